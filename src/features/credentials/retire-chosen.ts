@@ -27,8 +27,8 @@ export interface SecretIdChoice {
   readonly roles?: readonly string[] | undefined
   readonly accessors?: readonly string[] | undefined
   /**
-   * The issuer as reported by `listCredentials`, with or without its kind prefix. `unknown` matches secret IDs with no
-   * recorded issuer.
+   * The issuer as reported by `listCredentials`. The prefix up to the first colon may be omitted. Pass `unknown` to
+   * match secret IDs that have no recorded issuer.
    */
   readonly issuer?: string | undefined
   readonly machine?: string | undefined
@@ -65,7 +65,7 @@ export async function retireSecretIds(
       // Do not echo the input, because the user may have passed the secret ID itself.
       if (chosen.length === 0 || isComplete === false)
         throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
-          hint: 'run `plenum credentials` to list the secret IDs that are not yet retired; add --json to see every accessor',
+          hint: 'run `plenum credentials` to list the secret IDs that have not been revoked; add --json to see every accessor',
         })
       const held = (await readHoldings(hub, endpoint, client, options)).map(({ info }) => info?.accessor)
       const uses = await readUses(hub, options)
@@ -92,9 +92,9 @@ export async function retireSecretIds(
       })
       const endTokens = () => unlessDenied(() => revokeTokensOf(at, chosen))
       const take = async (): Promise<void> => {
-        // Revoke the tokens both before and after destroying the secret IDs. The first revocation protects against an
-        // interruption: once a secret ID is destroyed, a second run could not find it to revoke its tokens. The second
-        // revocation catches any logins that happened in between.
+        // Revoke the tokens twice. Revoke them before destroying the secret IDs, in case this run is interrupted: a
+        // retry cannot find the tokens of a destroyed secret ID. Revoke them again afterwards, in case a client logged
+        // in between the two steps.
         await endTokens()
         await logRevocation(
           hub,

@@ -1,7 +1,9 @@
 /**
- * Destroys old secret IDs after this machine has renewed them. This requires either evidence that the clients have
- * restarted, or the user's confirmation. A secret ID that was issued on another machine is never destroyed. An old
- * secret ID is kept until all credential files contain a working replacement.
+ * Destroys the old secret IDs that this machine has replaced with new ones.
+ *
+ * An old secret ID is kept until all credential files contain a working replacement. Plenum also needs evidence that
+ * the clients have restarted, or else the user's confirmation. Secret IDs that were issued on another machine are never
+ * destroyed.
  */
 import { statSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
@@ -41,13 +43,13 @@ export interface EvidenceOptions extends CredentialOptions, PreviewOptions {
 export interface Retirement {
   /** The roles whose replaced secret ID was destroyed. */
   readonly retired: string[]
-  /** The roles whose replaced secret ID still works, with the reason why it was not destroyed. */
+  /** The roles whose old secret ID still works. `why` explains why the secret ID was kept. */
   readonly waiting: { readonly role: string; readonly why: string }[]
 }
 
 /**
- * Destroys replaced secret IDs if there is proof that they are no longer used. The caller must pass only roles whose
- * current secret ID works and was issued before this run.
+ * Destroys each old secret ID if the running processes and the audit logs show that it is no longer used. For every
+ * role in `holdings`, the current secret ID must work and must have been issued before this run.
  */
 export async function retireOnEvidence(
   hub: OpenHub,
@@ -60,11 +62,11 @@ export async function retireOnEvidence(
   let uses: Uses | undefined
   const reasonToKeep = async ({ name: role, declared, files, info: current }: Holding, old: SecretIdInfo) => {
     if (current === undefined || declared === undefined || !isReader(declared.purpose))
-      return 'Plenum cannot detect which clients still use it'
+      return 'Plenum has no way to check which clients still use the old secret ID'
     if (hub.target.agent?.ports[shortRoleName(declared)] !== undefined)
-      return 'Plenum cannot detect whether every agent has the new secret ID'
+      return 'some agents may not have the new secret ID yet'
     const [service] = servicesOf(files)
-    if (service !== undefined) return `Plenum cannot detect whether ${SERVICE_TITLES[service]} has the new secret ID`
+    if (service !== undefined) return `${SERVICE_TITLES[service]} may not have the new secret ID yet`
     const reason = processGap(airflowProcesses(pids), files.folder, statSync(files.kwargs).mtimeMs)
     if (reason !== undefined) return reason
     uses ??= await readUses(hub, options)
@@ -75,7 +77,7 @@ export async function retireOnEvidence(
     const { role } = holding.credential
     const replaced = await unlessDenied(() => replacedOf(client, holding, options))
     if (replaced === 'hidden') {
-      result.waiting.push({ role, why: 'this token is not allowed to revoke it' })
+      result.waiting.push({ role, why: 'this token is not allowed to revoke the old secret ID' })
       continue
     }
     const reasons = new Set<string | undefined>()
@@ -95,7 +97,7 @@ export async function retireOnEvidence(
 
 /**
  * Checks whether programs other than Plenum use the credential. Returns false for the `operator` role and the renewal
- * job. Their old secret IDs expire on their own, so the user needs no reminder to retire them.
+ * job. The old secret IDs of those two expire automatically, so the user needs no reminder to revoke them.
  */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew
@@ -135,7 +137,7 @@ export function retireCredentials(
           retiring.push({ holding, old })
           says.push(
             `permanently revoke the old secret ID of role ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,
-            '  clients that still use it will fail at their next login, until they are restarted with the new secret ID',
+            '  clients that still use the old secret ID will fail to log in until you restart them with the new one',
             ...servicesOf(holding.files).map(
               (service) =>
                 `  ${SERVICE_TITLES[service]} uses the old secret ID until you load the new settings: a restart is not enough`,
@@ -159,8 +161,8 @@ export function retireCredentials(
 }
 
 /**
- * Warns about the role's other secret IDs that still work, such as those of other machines or those that a restore
- * reinstated.
+ * Warns if the role has other secret IDs that still work. For example, they may belong to other machines or come from a
+ * restored backup.
  */
 async function warnOfOthers(
   client: VaultClient,
@@ -186,8 +188,8 @@ async function warnOfOthers(
 }
 
 /**
- * Returns the replaced secret IDs that still work. Also removes the invalid ones from this machine's list of replaced
- * secret IDs.
+ * Returns the old secret IDs that this machine has replaced but that still work. Secret IDs that no longer work are
+ * removed from the machine's list.
  */
 async function replacedOf(
   client: VaultClient,
@@ -217,8 +219,8 @@ async function destroy(
   replaced: readonly Replaced[],
   { observer, signal }: CredentialOptions,
 ): Promise<void> {
-  // Log the revocation before destroying the secret ID. If this run is interrupted, a second run could not find a
-  // destroyed secret ID in order to log it.
+  // Log the revocation first, in case this run is interrupted. A retry cannot find a destroyed secret ID, so the
+  // revocation would never be logged.
   await logRevocation(
     hub,
     { client, observer },

@@ -22,8 +22,9 @@ export interface Uses {
   /** True if the audit logs are complete: all files of all nodes are present, and every line could be read. */
   readonly isWhole: boolean
   /**
-   * Returns the usage of the secret ID with this `metadata`, or of the whole role if `metadata` is omitted. Secret IDs
-   * without a serial number in their metadata cannot be told apart, so their usage is combined per role.
+   * Returns the usage of the secret ID with this `metadata`. If `metadata` is omitted, returns the usage of the whole
+   * role. Secret IDs are identified by a serial number in their metadata. All of a role's secret IDs that lack this
+   * number are counted together.
    */
   of(role: string, metadata?: Readonly<Record<string, string>>): Use | undefined
 }
@@ -46,7 +47,7 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
     },
     { signal },
   )
-  for (const gap of gaps) warn(observer, `last-use data may be incomplete: ${gap}`)
+  for (const gap of gaps) warn(observer, `the "last used" times may be incomplete: ${gap}`)
   const declared = hub.target.kind === 'remote' ? 1 + hub.target.otherAddresses.length : 1
   return {
     since,

@@ -107,8 +107,8 @@ function isIgnored(folder: string, path: string, env: NodeJS.ProcessEnv): boolea
 }
 
 /**
- * Returns a function that checks whether a file is shared through git. Outside a git repository, every file except
- * `.env` counts as shared.
+ * Returns a function that checks whether a file is committed or could be committed. Outside a git repository, the
+ * function returns true for every file except `.env`.
  */
 function sharedFiles(folder: string, env: NodeJS.ProcessEnv): (path: string) => boolean {
   const excluded = SKIPPED.filter((name) => name !== 'logs').map((name) => `--exclude=${name}`)

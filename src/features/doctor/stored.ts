@@ -1,7 +1,8 @@
 /**
- * Reads the names, but not the values, of what is stored in Vault and in Airflow's database. Connects only to an
- * address that the caller passes. An address in the project's files is never used, because that could send the user's
- * token to an untrusted server.
+ * Lists the names of the connections and variables in Vault and in Airflow's database. No values are read.
+ *
+ * Connects only to an address that the caller passes. An address from the project's files could point to an untrusted
+ * server, which would then receive the user's token.
  */
 import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -19,7 +20,7 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
   const folders = [...new Map(named.map((folder) => [prefixOf(folder), folder])).values()]
   if (folders.length === 0)
     throw new CommandError('doctor-not-asked', 'no project file specifies which Vault folders Airflow reads', {
-      hint: "omit --address, or run `plenum verify` to check a hub's Vault",
+      hint: 'omit --address; if the project has a plenum.yaml, run `plenum verify` to check Vault',
     })
   const client = openClient(await endpointAt(address, '--address', env), ambientTokens(env))
   try {

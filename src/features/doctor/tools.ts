@@ -1,7 +1,8 @@
 /**
- * Runs ruff, gitleaks and hadolint for the checks that they do better than doctor. Each tool runs with Plenum's
- * configuration, so the project cannot make the tool write files. Only locations and rule descriptions are taken from
- * the output, because the rest may quote a secret.
+ * Runs ruff, gitleaks and hadolint to supplement doctor's rules.
+ *
+ * Plenum supplies each tool's configuration, because the project's configuration could tell the tool to write files. A
+ * tool's output may quote a secret, so only locations and rule descriptions are kept.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -70,8 +71,8 @@ export async function runTool(
 const MAX_FILES_PER_RUN = 300
 
 /**
- * Runs ruff's Airflow rules. Using an API that Airflow 3 removed causes a warning if the project uses Airflow 3, and a
- * note otherwise.
+ * Runs ruff's Airflow rules. Uses of APIs that Airflow 3 removed are reported as warnings in an Airflow 3 project, and
+ * as notes in other projects.
  */
 async function ruff({ facts, run, place }: ToolContext): Promise<DoctorFinding[]> {
   const item = z.object({

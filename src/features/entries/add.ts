@@ -1,7 +1,7 @@
 /**
- * Adds a connection, variable or service secret. As with imported entries, the values are stored only in Vault and the
- * project declares the entry as `external`. This lets each environment have its own values, and lets the web UI edit
- * them.
+ * Adds a connection, variable or service secret. The values are stored only in Vault, and the entry is declared in
+ * plenum.yaml with `external: true`. Each environment can therefore have different values, and the web UI can edit
+ * them. Imported entries are stored in the same way.
  */
 import {
   assembleData,
@@ -42,14 +42,17 @@ export interface NewEntry {
   /** The entry's id. For a service secret, either `NAME` or `PROJECT/NAME`. */
   readonly id: string
   /**
-   * The owning project. The default is the first of these that exists: the project that declares the entry, the hub's
-   * only project, or the project in the id's `project_<name>_` prefix. If the hub has no projects, one is created, by
-   * default with the hub's name.
+   * The project that owns the entry. The default is the first of these that exists:
+   * 1. The project that already declares the entry.
+   * 2. The only project in plenum.yaml.
+   * 3. The project named in the id's `project_<name>_` prefix.
+   *
+   * If plenum.yaml has no projects, a project is created. By default, it is named after the hub.
    */
   readonly project?: string | undefined
   /**
-   * A variable's value, a connection as a URI or JSON, or a service secret's fields as JSON. If this is a function, it
-   * is called only after checking that the id is not in use.
+   * The value: a string for a variable, a URI or JSON for a connection, or a JSON object for a service secret. If you
+   * pass a function, Plenum checks that the id is available before calling it.
    */
   readonly value: Sensitive<string> | (() => Promise<Sensitive<string>>)
 }

@@ -1,6 +1,7 @@
 /**
- * Reads a Vault path using one of Airflow's roles. If the user cannot log in with that role, Plenum evaluates the
- * role's policy locally, and reads the secret's field names with the user's own token.
+ * Reads a Vault path with one of Airflow's roles, to see what Airflow would get. If the user cannot log in with that
+ * role, the read is simulated. Plenum then evaluates the role's policy locally, and reads the secret's field names with
+ * the user's token.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { HubAccess, HubRole } from '../../hub/index.ts'
@@ -15,13 +16,13 @@ import type { Session } from '../../core/entries/find.ts'
 import { connect } from '../../core/runtime/connect.ts'
 
 /**
- * The result of a read. `refused`: Airflow gets a 403. `hidden`: the user's token cannot determine the result.
- * Undefined: Airflow gets a 404.
+ * What Airflow gets when it reads a path. `refused` is a 403, and undefined is a 404. `hidden` means unknown: the
+ * user's token lacks the permissions to find out.
  */
 export type RoleReadResult = Content | 'refused' | 'hidden' | undefined
 
 export interface RoleReader {
-  /** Set if Plenum cannot read exactly as Airflow does. Explains why. */
+  /** The reason why Plenum could not make the same request as Airflow. Undefined if it could. */
   readonly limit: string | undefined
   ask(place: Pick<Entry, 'kind' | 'path'>): Promise<RoleReadResult>
   close(): Promise<void>
@@ -71,7 +72,7 @@ async function byPolicy(session: Session, { name }: HubRole): Promise<RoleReader
   const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
   const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
   return {
-    limit: `your token cannot be used to log in as role ${name}${acl === undefined ? " or to read the role's policy" : ", so the role's policy was evaluated locally"}`,
+    limit: `your token does not let Plenum log in as role ${name}${acl === undefined ? " or read the role's policy" : ", so the role's policy was evaluated locally"}`,
     async ask(place) {
       const request = {
         path: `${session.mount}/data/${place.path}`,

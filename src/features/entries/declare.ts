@@ -1,8 +1,8 @@
 /**
- * Adds an `external` declaration for entries that already exist in Vault. It is the same declaration that `plenum add`
- * writes. No values are read or written.
+ * Adds entries that already exist in Vault to plenum.yaml, with `external: true`, as `plenum add` does. No values are
+ * read or written.
  *
- * Invariant: a declaration always refers to the entry's current path, so it never moves an entry to another team.
+ * Invariant: declaring an entry never changes its Vault path, so the entry cannot move to another team.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -68,8 +68,8 @@ export function declareEntries(
 }
 
 /**
- * Fails if the id of this declared entry is also used by an entry of another team. An id can be declared only once per
- * hub.
+ * Fails if another project has an entry with the same id in Vault. That entry cannot be declared as well, because ids
+ * must be unique across all projects.
  */
 async function requireNoDuplicateId({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const { kind, id, declared } = entry

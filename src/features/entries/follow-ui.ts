@@ -1,9 +1,9 @@
 /**
- * Updates plenum.yaml to match changes made in a local web UI, as `plenum add`, `remove` and `restore` would. The
- * browser has already written the values to Vault when it requests this update.
+ * Updates plenum.yaml after a user adds, removes or restores an entry in a local web UI. The browser changes Vault
+ * first and then requests this update.
  *
- * Invariant: only plain `external: true` declarations are added or removed. The token must be able to write the entry
- * and to see the entry's project. No values are read, written or deleted.
+ * Invariant: a declaration is added or removed only if it consists of just `external: true`. The token needs permission
+ * to write the entry and to see the entry's project. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
@@ -71,7 +71,7 @@ async function undeclare(first: Session, entries: readonly Owned[], isDryRun: bo
   for (const entry of entries.filter(({ declared, stored }) => declared !== undefined && stored !== undefined)) {
     if (!isPlainExternal(session, entry)) {
       notes.add(
-        `the declaration of ${titleOf(entry)} was kept because it contains more than \`external: true\`; run \`plenum remove\` to remove it`,
+        `${titleOf(entry)} is still declared, because its declaration has other settings besides \`external: true\`; run \`plenum remove\` to remove it`,
       )
       continue
     }

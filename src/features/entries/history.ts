@@ -135,16 +135,16 @@ function changesOf({ stored }: Entry): StoredChange[] {
 }
 
 /**
- * Returns the deletion of a version, if that version was the newest when it was deleted. Deleting an older version does
- * not affect clients.
+ * Returns the change that deleted a version. Returns undefined if a newer version already existed at that time, because
+ * such a deletion does not affect clients.
  */
 function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | undefined {
   const { version, deletedAt: at } = one
   if (at === undefined || stateOf({ ...one, destroyed: false }) !== 'deleted') return undefined
   if (stored.versions.some((next) => next.version > version && next.createdAt < at)) return undefined
   const trace = traceOfDeletion(stored, one, at)
-  // The embedded server's timestamps have only millisecond precision, so a manual deletion can look like an expiry by
-  // coincidence. Require further evidence that `delete_version_after` deleted the version.
+  // Matching timestamps do not prove that `delete_version_after` deleted the version, so require further evidence.
+  // Plenum's embedded server records only milliseconds, so a manual deletion could match by coincidence.
   const hasTimer = stored.settings?.deleteVersionAfter !== undefined || (at - one.createdAt) % 60_000 === 0
   const isExpired = one.isScheduled === true && (hasTimer || one.isDeletedByRequest === false)
   return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }

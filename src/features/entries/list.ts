@@ -25,8 +25,8 @@ export interface ListFilter {
 }
 
 /**
- * The maximum number of entries whose field names are validated, because each entry takes one request. The entries that
- * were most recently written outside Plenum are validated first.
+ * Validating an entry's field names takes one request, so at most this many entries are validated. Entries recently
+ * written outside Plenum come first.
  */
 const MAX_CHECKED = 200
 

@@ -1,7 +1,9 @@
 /**
- * Warns that Airflow may still find an imported entry after it is removed from Vault, because Airflow falls back to its
- * environment and database. An import does not record where an entry came from. Plenum therefore assumes that a
- * database row may exist, unless an undo record of `plenum import finish` shows that the row was removed.
+ * Warns that Airflow may still find an imported entry after it is removed from Vault. Airflow falls back to its
+ * environment variables and database, which may hold the old value.
+ *
+ * An import does not record an entry's source, so Plenum assumes that a database row may exist. The warning is skipped
+ * if the undo data saved by `plenum import finish` shows that the row was removed.
  */
 import { shellQuote } from '../../airflow/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -15,8 +17,8 @@ export async function oldRowNotes(session: Session, entry: Entry): Promise<strin
   const { kind, id, stored } = entry
   if (kind === 'secret' || stored?.customMetadata[SOURCE] !== 'import') return []
   const isCleanedUp = await unlessDenied(() => isRowCleanedUp(session, entry)).catch((error: unknown) => {
-    // If the undo record is damaged, assume that the database row still exists. Failing here would block the removal of
-    // a credential.
+    // If the undo data of `plenum import finish` is damaged, assume that the database row still exists. Throwing here
+    // would stop the user from removing a credential.
     if (error instanceof FinishError) return false
     throw error
   })

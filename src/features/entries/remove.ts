@@ -1,7 +1,7 @@
 /**
- * Removes an entry, and undoes a removal. The newest version is soft-deleted in Vault. Each file that declared or
- * overrode the entry is copied to `.plenum/removed/`, so that the declaration can be restored too. These files contain
- * no secrets.
+ * Removes an entry, and undoes a removal. A removal soft-deletes the newest version in Vault. It also backs up every
+ * file that declares or overrides the entry, so that the declaration can be restored. The backups are in
+ * `.plenum/removed/` and contain no secrets.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -71,7 +71,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       notes: [
         ...(stored === undefined
           ? [
-              `Vault has no version of this entry to restore later; the declaration is saved in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
+              `this entry is not stored in Vault, so there will be no value to restore; its declaration is backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
             ]
           : []),
         ...(await oldRowNotes(session, entry)),
@@ -147,7 +147,7 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
   }
   if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
   declareExternal(session, edits, { ...entry, project })
-  return ["the entry's previous declaration is not saved on this machine, so it will be declared as external"]
+  return ["this machine has no backup of the entry's declaration, so the entry will be declared with `external: true`"]
 }
 
 /** Checks whether this machine has a saved copy of the declaration that `removeIn` removed. */
@@ -155,7 +155,10 @@ export function hasSavedDeclaration(open: OpenHub, entry: Entry & { readonly pro
   return savedDeclarationsOf(open, entry).length > 0
 }
 
-/** Returns the locations that the entry's declaration was removed from, each with the file's previous contents. */
+/**
+ * Returns each location where the removed entry was declared, together with the file's contents from before the
+ * removal.
+ */
 function savedDeclarationsOf(
   open: OpenHub,
   entry: Entry & { readonly project: string },
@@ -174,9 +177,9 @@ function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefin
 }
 
 /**
- * Returns the path where a declaration file is backed up when the entry is removed. `place` selects the file, by
- * default the one that declares the entry in its project. The backup is named with a hash, because an id may contain
- * slashes or be too long for a file name.
+ * Returns the backup path for a file that declared a removed entry. `place` selects the file, and defaults to the
+ * declaration in the entry's project. The backup's name is a hash, because an id may contain slashes or be too long for
+ * a file name.
  */
 function savedDeclarationPath(
   hub: OpenHub,

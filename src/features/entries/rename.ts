@@ -1,7 +1,9 @@
 /**
- * Renames an entry within its project. The entry's readable versions and settings are moved to the new id, so no values
- * are regenerated. References in plenum.yaml are updated. If plenum.yaml already has the new id, the command changes
- * Vault and nothing else. Users apply the rename to their other environments this way.
+ * Renames an entry within its project, and updates the references to it in plenum.yaml. The entry's settings and
+ * readable versions move to the new id, so no values are regenerated.
+ *
+ * If plenum.yaml already has the new id, only Vault is changed. This lets users repeat the command for each of their
+ * other environments.
  *
  * Invariant: the old path is deleted last, so running the same command again completes an interrupted rename.
  */
@@ -113,7 +115,7 @@ export function renameEntry(
             session,
             edits,
             (other) =>
-              `run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\` in that environment; applying alone does not move the entry's values to the new id`,
+              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\`, which does not move values to the new id`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
@@ -131,8 +133,8 @@ export function renameEntry(
           },
           ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
           ...copySteps(session, entry, { kind: 'delete' }),
-          // Delete all versions at the old path. Older versions often contain the current password, and they would stay
-          // readable after the entry is revoked or transferred to another project.
+          // Delete all versions at the old path, because older versions often contain the current password. If they
+          // were kept, they would stay readable even after the renamed entry is revoked or moved to another project.
           () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
         ],
       },
@@ -144,9 +146,11 @@ export function renameEntry(
 }
 
 /**
- * Fails unless the token can write the entry's shared copies under the new id. A team's policies allow each copy by id,
- * so they may not cover the new id. Without the copies, other teams could not find the entry under either id until
- * someone runs `plenum apply` for the whole hub.
+ * Fails unless the token can write the entry's shared copies under the new id. Other teams read a shared entry through
+ * these copies.
+ *
+ * A team's policies list each copy by id, so they may not cover the new id. Renaming anyway would leave the other teams
+ * without the entry until someone runs `plenum apply` for all projects.
  */
 async function requireCopiesWritable(
   { client, mount, signal }: Session,
@@ -158,7 +162,7 @@ async function requireCopiesWritable(
   if (paths.every((path) => may(path, 'create', 'update') !== false)) return
   throw new CommandError(
     'entry-denied',
-    `${titleOf(entry)} is shared, and your token cannot write its shared copies under the new id`,
+    `${titleOf(entry)} is shared with other projects, and your token is not allowed to write their copies under the new id`,
     {
       hint: 'ask someone with the `operator` role to rename the entry',
     },
@@ -186,7 +190,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 
 interface Target {
   readonly target: Entry
-  /** The versions that already exist at the new path and match the start of the history being copied. */
+  /** The numbers of the versions that were already copied to the new path. */
   readonly present: readonly number[]
 }
 
@@ -211,22 +215,23 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
   const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // Never count the current value as already copied. The newest version at the new path is deleted, so the value must
-  // be written again even if an earlier version contains it.
+  // Always copy the entry's current value, even if the new path has it in an older version. The newest version at the
+  // new path is deleted, so clients would otherwise find nothing.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
 /**
- * Checks whether an earlier run has already started to rename another entry to this id. A rename leaves two signs. It
- * first declares the new id, and then sets `HISTORY_OPEN` in the custom metadata before it copies the older versions.
+ * Checks whether an earlier run started to rename another entry to this id. Two steps of a rename can be detected: it
+ * declares the new id, and it sets `HISTORY_OPEN` in the custom metadata. Both happen before the older versions are
+ * copied.
  */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
 /**
- * Returns the numbers of the versions that were already copied to `target`. These are its last readable versions, if
- * their values match the first versions of the history being copied.
+ * Returns the numbers of the versions that were already copied to `target`. For example, if `history` has the values A,
+ * B, C and the readable versions of `target` end with A, B, returns the numbers of those two versions.
  */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)

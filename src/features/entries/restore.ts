@@ -21,8 +21,8 @@ import { denied } from '../../core/entries/refusals.ts'
 
 export interface EntryRestored extends EntryChanged {
   /**
-   * The result of testing the restored value against its provider. Set only if the entry has a `rotate` rule and was
-   * changed.
+   * The result of testing the restored credential against the system that it logs in to. Set only if the restore
+   * changed an entry that has a `rotate` rule.
    */
   readonly login?: LoginCheck
 }
@@ -78,15 +78,17 @@ async function restoreVersion(
 }
 
 /**
- * Undeletes a version, with its own confirmation. This is a separate step because a deleted version cannot be read for
- * comparison.
+ * Asks for confirmation and undeletes a version. This must happen before the restore itself: Plenum has to read the
+ * version to show what would change.
  */
 function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
   const save = async (): Promise<number> => {
     await withStore(session, entry, (kv, seen) => undeleteStored(kv, seen, version))
     return versionOf(entry)
   }
-  const notes = [`version ${version} is deleted, so this first step only undeletes it`]
+  const notes = [
+    `version ${version} is deleted and must be undeleted before it can be restored; this step only undeletes it`,
+  ]
   return propose(
     session,
     { action: 'restore', entry, edits: new FileEdits(session), fields: [], notes, undo: null, save, finish: () => [] },

@@ -15,8 +15,8 @@ import { fieldOfLabel, noField } from './show.ts'
 
 export interface FieldValue {
   /**
-   * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. Setting `extra` or `uri`
-   * replaces every field that is part of the extra or the URI. Optional for a variable.
+   * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. `extra` replaces the whole extra
+   * object, and `uri` replaces all the fields that a URI covers. Optional for a variable.
    */
   readonly field?: string | undefined
   /**
@@ -25,8 +25,8 @@ export interface FieldValue {
    */
   readonly value: Sensitive<string> | null | ((question: string, isSecret: boolean) => Promise<Sensitive<string>>)
   /**
-   * Whether to parse the new value as JSON. Applies when setting a key of `extra`. By default, the new value is parsed
-   * only if the key's existing value is not a string.
+   * Whether to parse the new value as JSON when setting a key of `extra`. Defaults to true if the key currently holds a
+   * non-string value, such as a number.
    */
   readonly isJson?: boolean | undefined
 }

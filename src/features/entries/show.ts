@@ -49,8 +49,8 @@ export function revealField(
   field: string,
   options: EntryOptions,
 ): Promise<Sensitive<string>> {
-  // Use a `change` session so that the read appears in the audit log. A read-only session may read from a copy of the
-  // store instead of from the server.
+  // Open the session in `change` mode, so that the read goes through the server and appears in the audit log. A
+  // read-only session may bypass the embedded server and read a copy of its data.
   return inSession(hub, options, 'change', async (session) => {
     const entry = await findEntry(session, name, 'or-copy')
     const content = await readContent(session, entry)
@@ -74,7 +74,8 @@ export function inFormOrder(fields: Values): Values {
 }
 
 /**
- * Returns the field that forms show under this label. Forms show custom keys of `extra` without the `extra.` prefix.
+ * Returns the field that has this label in the connection form. A custom key such as `extra.region` has the label
+ * `region`.
  */
 export function fieldOfLabel(
   { kind }: Entry,
@@ -86,8 +87,8 @@ export function fieldOfLabel(
   const keys = fieldLabelled(type, label)
   const labelled = keys && joinFieldPath(keys)
   const inExtra = known.find((one) => splitFieldPath(one).join('.') === `extra.${label}`)
-  // If the label matches both a standard field and a key of `extra`, it is ambiguous, so the user must specify the
-  // field's name.
+  // A label is ambiguous if it matches both a standard field and a key of `extra`. The user must then give the field's
+  // name instead.
   if (labelled === undefined || inExtra === undefined || labelled === inExtra) return labelled ?? inExtra
   return undefined
 }

@@ -1,4 +1,7 @@
-/** Repeats an Airflow lookup step by step, and explains why it fails and how to fix it. Never returns secret values. */
+/**
+ * Traces Airflow's lookup of an id step by step. If the lookup fails, explains why and how to fix it. Never returns
+ * secret values.
+ */
 import {
   checkConnectionId,
   checkVariableKey,
@@ -49,7 +52,7 @@ interface LookupStep {
 }
 
 interface Verdict {
-  /** `unknown` means that the user's token cannot see enough to determine the outcome. */
+  /** `unknown` means that the user's token lacks the permissions to check the lookup. */
   readonly outcome: 'found' | 'not-found' | 'unknown'
   readonly reason: string | null
   readonly mend: string | null
@@ -58,9 +61,7 @@ interface Verdict {
 export interface ExplainedLookUp extends Verdict {
   readonly kind: ObjectKind
   readonly id: string
-  /**
-   * The error that a task gets, unless the id is defined in the task's environment variables or in Airflow's database.
-   */
+  /** The error that a task gets if Airflow also fails to find the id in its environment variables and database. */
   readonly message: string | null
   readonly steps: readonly LookupStep[]
 }
@@ -125,7 +126,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       error.code === 'vault-rate-limited'
         ? RATE_LIMITED
         : fails(
-            "the request to Vault failed; if Airflow's request fails too, Airflow falls back to its other sources and may get an old value",
+            "Plenum's request to Vault failed. If the same happens to Airflow, it falls back to its other sources and may get an old value",
             describeFailure(error).problems[0]?.hint,
           )
   }
@@ -170,7 +171,7 @@ async function replay(
 /** Explains why Vault rejected the login. Returns undefined if the error was not a rejected login. */
 async function explainLogin(session: Session, role: HubRole, error: VaultError): Promise<RefusedLogin | undefined> {
   if (error.code !== 'vault-denied' && error.code !== 'vault-bad-request') return undefined
-  if (role.login !== undefined) return { text: 'Vault rejected its token', hint: refusedTokenHint(role.login) }
+  if (role.login !== undefined) return { text: "Vault rejected the role's token", hint: refusedTokenHint(role.login) }
   const { endpoint, client, signal } = session
   const files = roleFiles(session, role, endpoint.storeId)
   const stored = files && readCredentials(files)
@@ -232,7 +233,7 @@ function whyAbsent(session: Session, { kind, id, entry, near, role }: LookupRequ
   if (near?.id === id) return fails(`this id belongs to a ${near.kind}`, `read it as a ${near.kind} in the DAG`)
   if (near !== undefined)
     return fails(
-      `the hub has ${titleOf(near)}, but Vault requires an exact match of the id`,
+      `${titleOf(near)} has a similar id, but Vault requires an exact match`,
       `use the id ${visible(near.id)} in the DAG`,
     )
   if (entry === undefined) return fails(`the hub has no such ${kind}`, `run \`plenum add ${kind} ${id}\` to add it`)
@@ -242,7 +243,7 @@ function whyAbsent(session: Session, { kind, id, entry, near, role }: LookupRequ
   }
   if (entry.declared === undefined)
     return fails(
-      `the entry is stored at ${entry.path}, but Airflow does not search that path with role ${role.name}`,
+      `the entry is stored at ${entry.path}, but Airflow (role ${role.name}) does not search that path`,
       'declare the entry as external in a project, then run `plenum apply`',
     )
   if (isMeantFor(role.purpose, entry.declared))

@@ -9,7 +9,10 @@ import { isUnignoredByGit, mayBeTracked } from '../../core/entries/env-files.ts'
 export interface Permissions {
   readonly overwrite?: boolean | undefined
   readonly allowTracked?: boolean | undefined
-  /** If true, a file that stdout is redirected to is checked, but its permissions are not changed. Default: false. */
+  /**
+   * Applies when stdout is redirected to a file. If true, the file is checked but its permissions are left unchanged.
+   * Default: false.
+   */
   readonly dryRun?: boolean | undefined
   readonly processEnv: NodeJS.ProcessEnv
 }
@@ -38,8 +41,8 @@ export function writeExport(path: string, text: Sensitive<string>, { overwrite =
 }
 
 /**
- * Protects the output file when the shell has redirected the output. The file gets the same protections as with
- * `--out`: the git check and mode 0600.
+ * If stdout is redirected to a file, protects that file as `--out` would: checks that git will not track it, and sets
+ * its mode to 0600.
  * @throws {CommandError}
  */
 export function protectRedirection(descriptor: number, permissions: Permissions): void {
@@ -49,7 +52,7 @@ export function protectRedirection(descriptor: number, permissions: Permissions)
   if (existsSync(link)) checkGit(realpathSync(link), permissions)
   else if (permissions.allowTracked !== true)
     throw refused(
-      'cannot determine whether git would track the file that the output is redirected to',
+      'stdout is redirected to a file, and Plenum cannot check whether git would track that file',
       'use --out FILE',
     )
   if (permissions.dryRun !== true) fchmodSync(descriptor, 0o600)

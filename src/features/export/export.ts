@@ -21,7 +21,7 @@ import { denied } from '../../core/entries/refusals.ts'
 export interface ExportOptions extends OperationOptions, Omit<Scope, 'kinds'> {
   readonly format: ExportFormat
   readonly quoting?: EnvFormat | undefined
-  /** Reads a stopped embedded server's store without starting the server. Default: false. */
+  /** If true and the embedded server is stopped, its data is read from disk without starting it. Default: false. */
   readonly dryRun?: boolean | undefined
 }
 
@@ -37,8 +37,8 @@ const KINDS: Readonly<Record<ExportFormat, readonly ObjectKind[]>> = {
 export async function exportEntries(hub: OpenHub, options: ExportOptions): Promise<Export> {
   const { format, quoting, project, ids, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  // Use a `change` session so that every read appears in the audit log. If the embedded server is stopped, such a
-  // session starts the server instead of reading a copy of the server's store.
+  // Open the session in `change` mode, so that every read appears in the audit log. This mode starts the embedded
+  // server if needed. A read-only session would read a copy of the server's data instead.
   return inSession(hub, { observer, signal, isDryRun: options.dryRun }, 'change', async (session) => {
     const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))

@@ -37,7 +37,7 @@ export function formatItems(items: readonly Item[], format: ExportFormat, quotin
   const byName = new Map<string, Item[]>()
   const nameOf = (item: Item): string => (isDotenv ? envName(item) : item.id)
   for (const item of items) byName.set(nameOf(item), [...(byName.get(nameOf(item)) ?? []), item])
-  // A set, because ids that differ only in case produce the same dotenv line.
+  // Use a set to drop duplicates: ids that differ only in case can produce the same dotenv line.
   const lines = new Set<string>()
   const exported: EntryIdentity[] = []
   const leftOut: LeftOut[] = []
@@ -64,12 +64,15 @@ function canShareLine(item: Item, other: Item): boolean {
 function collision(item: Item, twin: Item): Refusal {
   return twin.id === item.id
     ? { reason: 'another team has an entry with the same id', hint: 'export each team separately with --project' }
-    : { reason: `${visible(twin.id)} also maps to ${visible(envName(item))} but has a different value`, hint: USE_JSON }
+    : {
+        reason: `the entry ${visible(twin.id)} would also be exported as ${visible(envName(item))}, but has a different value`,
+        hint: USE_JSON,
+      }
 }
 
 /**
- * Formats one member of the JSON object. A variable is always written as a string. Airflow would reformat a value of
- * any other type, and Airflow 3 would unwrap `{"value": …}`.
+ * Formats one entry as a property of the exported JSON object. A variable's value is always written as a string, to
+ * keep it intact. On import, Airflow reformats other JSON types, and Airflow 3 unwraps `{"value": …}`.
  */
 function jsonMember({ kind, id, value }: Item): string | Refusal {
   const reason = kind === 'connection' ? skippedByImport(id) : undefined
@@ -101,7 +104,8 @@ function envName({ kind, id }: EntryIdentity): string {
 }
 
 function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
-  // A shell would run a line with an invalid variable name as a command, and print the value in its error message.
+  // Reject ids that make an invalid variable name. A shell would try to run such a line as a command, and would print
+  // the secret in its error message.
   if (!(quoting === 'compose' ? /^[\w.-]+$/ : /^\w+$/).test(item.id)) {
     const hint = /^[\w.-]+$/.test(item.id) ? `pass --quoting compose, or ${USE_JSON}` : USE_JSON
     return { reason: 'its id is not valid in an environment variable name', hint }
@@ -117,8 +121,8 @@ function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
   const quoted = portableQuote(text)
   if (quoted !== undefined) return `${envName(item)}=${quoted}`
   return {
-    reason: 'its value cannot be quoted in a way that works for python-dotenv, Docker Compose and shells',
-    hint: 'choose one target with --quoting compose, shell or systemd',
+    reason: 'python-dotenv, Docker Compose and shells need different quoting for its value',
+    hint: 'choose the program that will read the file: --quoting compose, shell or systemd',
   }
 }
 

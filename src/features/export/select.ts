@@ -1,6 +1,6 @@
 /**
- * Selects the entries to export from plenum.yaml and Vault's metadata, and detects folders that the user's token cannot
- * fully see. Reads no values.
+ * Selects the entries to export, using plenum.yaml and Vault's metadata. Also reports the Vault folders where the
+ * user's token has limited access. Reads no values.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -22,8 +22,8 @@ export interface Scope {
 export interface Selection {
   readonly entries: readonly Entry[]
   /**
-   * The Vault folders that the user's token cannot fully see. They may contain undeclared entries that match the
-   * selection.
+   * The Vault folders where the user's token has limited access. Entries in them may be missing from the selection,
+   * unless plenum.yaml declares those entries.
    */
   readonly unseenFolders: readonly string[]
   /** The number of service secrets, which cannot be exported in Airflow's formats. */
@@ -66,8 +66,8 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
 }
 
 /**
- * Describes the entry at a path that the user's token cannot read. Returns an empty list if the path is a shared copy
- * of a declared entry.
+ * Builds an entry from its path alone, for a path that the user's token cannot read. Returns an empty list if the path
+ * only holds a copy of a declared entry, made for sharing with other teams.
  */
 function hiddenEntry(hub: Hub, path: string): Entry[] {
   const declared = hub.entries.find((one) => one.path === path)
@@ -96,8 +96,8 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
 }
 
 /**
- * With `teams: apart`, Airflow reads only the team folders. This function then omits the entries outside those folders
- * and warns about them.
+ * With `teams: apart`, drops the entries outside the team folders and warns about them. Airflow does not read those
+ * entries.
  */
 function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
   if (hub.teams !== 'apart') return [...entries]

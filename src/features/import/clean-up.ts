@@ -1,7 +1,7 @@
 /**
- * Cleans up after an import. It verifies that the values are in Vault, and then removes them from their sources.
- * Everything that is removed is first saved in an undo record in Vault. An interrupted clean-up resumes when it is run
- * again.
+ * Cleans up after an import: verifies that the values are in Vault, then removes them from the source files or
+ * database. The removed data is first saved in Vault as an undo record, for `plenum import undo`. Running the command
+ * again resumes an interrupted clean-up.
  */
 import { randomBytes } from 'node:crypto'
 import { type AirflowDatabase, emptiedColumns } from '../../airflow/db/index.ts'
@@ -41,8 +41,8 @@ import { verifyImport } from './plan-and-verify.ts'
 
 export type CleanUpEvent =
   /**
-   * An earlier clean-up was interrupted. `isOwn` is true if that clean-up had the same sources as this run, so this run
-   * can resume it.
+   * An earlier clean-up was interrupted. `isOwn` is true if it had the same sources as this run. Only then can this run
+   * resume it.
    */
   | { readonly kind: 'interrupted'; readonly index: UndoIndex; readonly isOwn: boolean }
   | { readonly kind: 'continued'; readonly outcome: FinishOutcome }
@@ -70,7 +70,7 @@ export interface CleanedUp {
   readonly isApproved: boolean
 }
 
-/** Checks whether the clean-up is complete, meaning that the source contains only what was left there on purpose. */
+/** Checks whether the clean-up removed everything that it should. Values that were kept on purpose do not count. */
 export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp): boolean {
   if (!isApproved || plan === undefined) return false
   if (plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')) return false
@@ -78,7 +78,8 @@ export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp)
 }
 
 /**
- * Resumes any interrupted clean-ups, then plans and runs a new one. `first` is the initial read of the sources.
+ * Resumes any interrupted clean-ups, then plans and runs a new one. `first` contains the sources as the caller has
+ * already read them.
  * @throws {CommandError | FinishError | VaultError}
  */
 export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpOptions): Promise<CleanedUp> {
@@ -150,8 +151,8 @@ async function cleanUpNow(
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
   const kubectl = await requestedKubectl(hub, options, signal)
-  // Verify the values with Airflow's own role, not with the user's token. After the clean-up, Airflow can get them only
-  // from Vault.
+  // Verify the values with Airflow's role, not with the user's token. Once the sources are cleaned up, Airflow depends
+  // on that role being able to read them from Vault.
   const proof = await verifyImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)

@@ -1,7 +1,8 @@
 /**
- * Reads DAG files from `--dags`, or else from Airflow's usual folders. The DAGs show which environment variables the
- * code reads. If an id comes from a source that does not preserve letter case, the DAGs also show the id's correct
- * case. DAGs that are passed with `--dags` are additionally used to assign entries to projects.
+ * Reads DAG files from `--dags`, or else from Airflow's usual folders. An import uses the DAGs to:
+ * - see which environment variables the code reads
+ * - recover an id's letter case, which a name such as `AIRFLOW_CONN_MY_DB` does not preserve
+ * - assign entries to projects (only with `--dags`)
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -56,9 +57,8 @@ export function lazyDagFiles(
 }
 
 /**
- * Reads the code folders that are next to the sources or are mounted by Airflow's services. Falls back to `dags` in the
- * Airflow home. An unreadable folder causes a warning instead of an error, because the user did not specify that
- * folder.
+ * Reads the DAG folders that are next to the source files or are mounted into Airflow's containers. Falls back to
+ * `dags` in the Airflow home. The user did not ask for these folders, so an unreadable one causes only a warning.
  */
 function filesNearby(
   { files, airflowHome }: Pick<ReadSources, 'files' | 'airflowHome'>,
@@ -79,7 +79,7 @@ function filesNearby(
       if (!(error instanceof ImportError)) throw error
       warn(
         observer,
-        `${error.message}; cannot determine which ids its DAGs use`,
+        `${error.message}; the DAGs at that path were not searched for connection and variable ids`,
         'make the DAG files readable, or pass a copy with --dags',
       )
       return []

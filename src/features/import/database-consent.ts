@@ -1,6 +1,6 @@
 /**
- * The files in a folder can specify a database server or a `_cmd` setting. This module requires the user's consent
- * before Plenum connects to such a server or runs such a command.
+ * Asks for the user's consent before Plenum connects to a database server or runs a `_cmd` command. Consent is needed
+ * when the server or command comes from the files being imported, which may be untrusted.
  */
 import { readDsn } from '../../airflow/db/dsn.ts'
 import type { DatabaseTarget } from '../../airflow/db/index.ts'
@@ -24,7 +24,7 @@ export async function requireDatabaseConsent(
   if (request === undefined || options.consent === undefined || (await options.consent.obtain(request))) return
   throw new ImportError(
     'address-untrusted',
-    `did not connect to ${visible(request.target)}: you have not approved this server for this folder`,
+    `did not connect to ${visible(request.target)}: this folder's files specify that server, and you have not approved it`,
     { hint: TRUST_HINT },
   )
 }
@@ -44,15 +44,15 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
     ...variables.map(([name]) => `the variable ${name}`),
     ...(dsn.tls.cert === undefined ? [] : [`the client certificate ${realPath(dsn.tls.cert)}`]),
   ]
-  // Mask the values of environment variables in the label. The label shows the host and database name, and a file can
-  // insert a secret from the user's environment into either of them.
+  // The label shows the URL's host and database name. A project file could put a secret there with a reference such as
+  // `${TOKEN}`, so mask the values of the user's environment variables.
   const label = variables.reduce((text, [name, value]) => text.replaceAll(value, () => `\${${name}}`), target.label)
   return { folder, kind: 'server', target: label, sends }
 }
 
 /**
- * Returns the user's environment variables whose values appear in the URL. Searching by value finds a variable
- * regardless of how the files inserted it into the URL. Short values are ignored, because they could match by chance.
+ * Returns the user's environment variables whose values appear in the URL. Matching on values works no matter which
+ * syntax a project file used to insert them. Short values are ignored, because they could match by chance.
  */
 function variablesWithin(url: string, env: NodeJS.ProcessEnv): [name: string, value: string][] {
   return Object.entries(env)

@@ -1,9 +1,8 @@
 /**
- * Finds files that belong to another environment. For example, `.env.dev` and `.env.prod` set the same variables to
- * different values, and `-e` selects one of them. Pure.
+ * Finds files to skip because they belong to another environment, such as `.env.dev` in an import with `-e prod`. Pure.
  *
- * Invariant: a file with no environment in its name, such as `.env.local`, belongs to every environment. If the user
- * has not selected an environment, a lone `.env.prod` also belongs to every environment.
+ * Invariant: a file with no environment in its name, such as `.env.local`, is never skipped. Without `-e`, a file such
+ * as `.env.prod` is skipped only if the folder also has files for a different environment.
  */
 
 /** Maps common environment names to a canonical name, such as `develop` to `dev`. */
@@ -25,8 +24,8 @@ export interface OtherEnvironmentFile {
 }
 
 /**
- * Returns the files that belong to an environment other than `chosen`. If `chosen` is `dev`, the user may simply have
- * omitted `-e`. In that case, files are returned only if the file names mention more than one environment.
+ * Returns the files that belong to an environment other than `chosen`. `dev` is a special case, because it is also the
+ * default when `-e` is omitted. For `dev`, the result is empty unless the file names mention at least two environments.
  */
 export function otherEnvironmentFiles(names: readonly string[], chosen: string): readonly OtherEnvironmentFile[] {
   const meant = (environment: string): string => ENVIRONMENT_ALIASES.get(environment) ?? environment

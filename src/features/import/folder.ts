@@ -1,7 +1,7 @@
 /**
- * Finds the importable files in a folder by name. Searches only the folder itself and its `airflow/` and
- * `.devcontainer/` subfolders. Other files that look like a source are reported but not read, because nothing indicates
- * that they are in use.
+ * Finds the importable files in a folder by their standard names. Searches only the folder itself and its `airflow/`
+ * and `.devcontainer/` subfolders. Similar files with nonstandard names may be unused, so they are reported but not
+ * imported.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
@@ -25,7 +25,7 @@ export interface FolderFiles {
   readonly calledIn: string | undefined
   /** The folder itself or its `airflow` subfolder, whichever contains airflow.cfg or airflow.db. */
   readonly airflowHome: string | undefined
-  /** The source files, in the order in which they are read. Paths start with the folder as the user passed it. */
+  /** The source files, in reading order. Each path starts with the folder argument exactly as the user typed it. */
   readonly texts: readonly {
     readonly source: TextSource
     readonly files: readonly string[]
@@ -108,7 +108,7 @@ export function filesOfFolder(
       if (source === undefined) return []
       if (other === undefined) return [skippedSourceFile(source, at(name), compose.map(at))]
       const call = `plenum import folder ${shellQuote(folder)} -e ${shellQuote(other)}`
-      const why = `it belongs to the ${other} environment (to import it, that environment must be declared in plenum.yaml)`
+      const why = `it belongs to environment ${other}, which must be declared in plenum.yaml before you import the file`
       return [{ source, file: at(name), why, call }]
     }),
   }

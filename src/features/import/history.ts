@@ -1,10 +1,9 @@
 /**
- * Imports entries' older versions and settings from another Vault. They are written before the newest version is
- * applied.
+ * Imports the older versions and settings of entries from another Vault. This happens before the import writes each
+ * entry's newest version.
  *
- * Invariant: no version is written twice. Before writing the first version, the import saves the number of versions in
- * the entry's metadata. An interrupted import can therefore resume after the last version that it wrote. An existing
- * entry that did not come from this import is not modified.
+ * Invariant: no version is written twice. The import first saves the number of versions in the entry's metadata, so an
+ * interrupted run can resume where it stopped. Existing entries that this import did not create are never modified.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type DeclaredEntry, type Hub, IMPORT_VERSIONS, mergeMarks, SOURCE, TIMER_DUE } from '../../hub/index.ts'
@@ -51,9 +50,10 @@ export async function importHistory(
 }
 
 /**
- * Must be called after the newest versions are applied. Sets `delete_version_after` on the entries for which this
- * setting was deferred. Warns if an entry's history is incomplete, for example because an earlier import stored the
- * entry without its older versions.
+ * Completes the import of older versions. Call it after the newest versions have been written.
+ *
+ * Sets `delete_version_after` on the entries that were written without it. Also warns if an entry's history is
+ * incomplete, for example because an earlier import skipped the older versions.
  */
 export async function finishHistory(
   hub: Hub,
@@ -75,8 +75,8 @@ export async function finishHistory(
 }
 
 /**
- * Returns the entries whose older versions an earlier run started to write. These entries belong to this import, even
- * though their metadata does not yet say that Plenum wrote them.
+ * Returns the entries whose older versions were being written when an earlier import was interrupted. This import may
+ * continue them, although they do not have Plenum's `managed-by` metadata yet.
  */
 export async function begunHistory(
   hub: Hub,
@@ -106,7 +106,9 @@ async function plannedVersions(
   }
 }
 
-/** Returns the number of older versions that each entry has in its source, keyed by its path in the hub. */
+/**
+ * Returns the number of older versions that each entry has in the source Vault, keyed by the entry's destination path.
+ */
 export function olderVersions(hub: Hub, entries: readonly ImportedEntry[], history: History): Map<string, number> {
   return new Map(withHistory(hub, entries, history).map(({ entry, versions }) => [entry.path, versions.length]))
 }
@@ -141,8 +143,8 @@ async function writeVersions(kv: KvMount, hub: Hub, history: WithHistory): Promi
   })
   if (versions.length === 0) return
   const marks = entryMarks(hub, { entry, metadata: { [SOURCE]: 'import' } })
-  // Record in the metadata that Plenum wrote these versions, so that writing the newest version counts as an ordinary
-  // update.
+  // Record in the metadata that Plenum wrote these versions. Otherwise they would look like someone else's changes when
+  // the import writes the newest version.
   await writeMarks(kv, written, (present) => {
     const { [IMPORT_VERSIONS]: _, ...rest } = present
     return mergeMarks(rest, marks, written.version)

@@ -31,8 +31,8 @@ export interface ImportHub {
   /** Warnings about versions that had to be guessed for a new plenum.yaml. */
   readonly warnings: ChosenVersions['warnings']
   /**
-   * Declares `additions`, and returns the changed files and the resulting hub. With `trial`, no warnings are reported.
-   * Each project in `projects` is declared even if it has no entries.
+   * Adds declarations for `additions` in memory, and returns the changed files and the resulting hub. Pass `trial` to
+   * suppress warnings. Each project in `projects` is declared even if it has no entries.
    */
   declaring(additions: readonly DeclaredAddition[], how?: 'trial', projects?: readonly string[]): Declared
 }
@@ -73,7 +73,8 @@ export function openImportHub(
       file === undefined ? [] : [[name, { file, text: readHubFile(file) }] as const],
     ),
   )
-  // Skip the entries that this environment overrides, so that the import does not declare them for all environments.
+  // Skip the entries that already have an override for this environment. Adding them to a project would declare them
+  // for all environments.
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )
@@ -123,7 +124,7 @@ function locate({ hub }: SourceOptions): FoundHub {
   } catch (error) {
     if (!(error instanceof CommandError) || error.code !== 'hub-not-found') throw error
     const folder = resolve(hub ?? '.')
-    // Do not create a missing folder, because the path is probably a typo.
+    // Fail if the folder is missing, instead of creating it. The path is probably a typo.
     if (!existsSync(folder) || basename(folder) === HUB_FILE) throw error
     return { folder, file: join(folder, HUB_FILE) }
   }

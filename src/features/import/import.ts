@@ -72,8 +72,8 @@ export async function importEntries(
       const applied = await apply(hub, last, planning)
       const changes = last.plan.changes.map(({ address }) => address)
       const arrived = arrivedEntries(entries, { applied, leftAlone, planned: changes })
-      // Report the result of the apply immediately. If some changes were not applied, a later step may fail, and the
-      // user would never see this result.
+      // Report the applied changes now, not at the end. After a partial apply, a later step may throw, and the user
+      // would never learn what was written.
       observer.tell({ kind: 'applied', applied })
       const written = new Set(applied.done.map(({ address }) => address))
       await finishHistory(hub.hub, arrived, written, planning)
@@ -84,7 +84,8 @@ export async function importEntries(
       }
       if (signal.aborted) throw interrupted(applied)
       if (arrived.length === 0) return { applied, leftAlone, proof: [] }
-      // Publish the hub's catalog only if every declaration in `hub` has been written to plenum.yaml.
+      // The catalog is built from the declarations in `hub`, so publish it only if all of them were saved to
+      // plenum.yaml.
       if (arrived.length === entries.length && options.out === undefined)
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
@@ -104,7 +105,8 @@ export async function checkImport(
   { port, kubectl, observer, signal }: Pick<ImportRunOptions, 'port' | 'kubectl' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
   requireImported(into)
-  // Treat all entries as declared, because the check compares values in Vault whether or not plenum.yaml declares them.
+  // Declare all entries in memory only. This lets the check compare their values in Vault even if plenum.yaml does not
+  // list them.
   const { hub } = into.declaring(entries)
   const proof = await withVault({
     hub,
@@ -118,8 +120,8 @@ export async function checkImport(
 }
 
 /**
- * Writes the entries' older versions, if there are any, and creates the mount first if needed. Returns a new plan,
- * because these writes make the original plan outdated.
+ * Writes any older versions of the entries, creating the mount if needed. These writes make the existing plan outdated,
+ * so a new plan is returned.
  */
 async function afterHistory(
   hub: OpenHub,
@@ -167,7 +169,10 @@ function declare({ text, changed }: Declared, { out, observer }: ImportRunOption
   }
 }
 
-/** Fails if the file was edited while the plan was being reviewed, so that those edits are not overwritten. */
+/**
+ * Fails if someone edited the file while the user was reviewing the plan. Writing the file now would overwrite those
+ * edits.
+ */
 function requireSame({ file, before }: ChangedFile): void {
   if ((existsSync(file) ? readHubFile(file) : undefined) === before) return
   throw new CommandError(

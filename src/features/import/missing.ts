@@ -72,4 +72,4 @@ export class UnreadableSources {
 }
 
 const LATER = 'once the source is readable, run the import again to add the missing entries (nothing is written twice)'
-const LATER_ROWS = `${LATER}, or set PLENUM_IMPORT_DSN and run \`plenum import airflow-db\``
+const LATER_ROWS = `${LATER}; to import only the database, set PLENUM_IMPORT_DSN and run \`plenum import airflow-db\``

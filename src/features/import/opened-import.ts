@@ -9,6 +9,6 @@ export interface OpenedImport extends ReadSources {
   /** The entries' older versions and settings, when importing from another Vault. */
   readonly history: History
   readonly selection: Selection
-  /** Returns the DAG files from `--dags`, or else those next to the sources. */
+  /** Returns the DAG files from `--dags`. Without that option, returns the DAG files found next to the source files. */
   readonly dags: () => readonly DagFile[]
 }

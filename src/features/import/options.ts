@@ -50,7 +50,10 @@ export interface ImportOptions extends HubOptions {
 
   /** The contents of standard input, used for the path `-`. */
   readonly input?: Sensitive<Buffer>
-  /** Whether to decrypt explicitly passed files with `sops`. Files found in a folder are never decrypted. */
+  /**
+   * Whether to use `sops` to decrypt the files that the user named. Files found by scanning a folder are never
+   * decrypted.
+   */
   readonly decrypt?: boolean
 
   // Options for the `airflow-db` source.
@@ -59,7 +62,10 @@ export interface ImportOptions extends HubOptions {
   readonly fernetKeyFile?: string
   readonly schema?: string
   readonly writeDsn?: string
-  /** Called with the name of a `_cmd` setting to approve running its command. If omitted, `consent` is used. */
+  /**
+   * Decides whether the command in a `_cmd` setting may run. Receives the setting's name. If omitted, the `consent`
+   * option decides.
+   */
   readonly mayRun?: (setting: string) => Promise<boolean>
   // Options for the `folder` source.
   /** If true, a folder without any sources yields no entries instead of an error. */

@@ -1,5 +1,6 @@
 /**
- * Opens the source Vault for `plenum import vault --from-address`. Tokens for the hub's own Vault are never sent to it.
+ * Opens the source Vault for `plenum import vault --from-address`. The source Vault never receives a token for the
+ * destination Vault.
  */
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { fileToken, newPace, VaultClient } from '../../vault/index.ts'
@@ -17,7 +18,7 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
   if (fromTokenFile === undefined)
     throw usageError(
       '--from-address requires --from-token-file',
-      'pass a file that contains a token for the source Vault, such as ~/.vault-token if you are logged in to it',
+      'pass a file that contains a token for the source Vault, such as ~/.vault-token after `vault login` to that Vault',
     )
   return new VaultClient({
     address: fromAddress,

@@ -30,8 +30,8 @@ export function arrivedEntries(
 }
 
 /**
- * Returns the roles that cannot log in from this machine. The entries that these roles normally read were verified with
- * the user's own token instead.
+ * Returns the roles that Plenum could not log in with from this machine. For these roles, Plenum verified the entries
+ * with the user's token instead.
  */
 export function untriedReaders(proof: readonly ArrivalFinding[]): string[] {
   return [...new Set(proof.flatMap(({ untriedRole }) => untriedRole ?? []))]

@@ -1,11 +1,11 @@
 /**
- * The main steps of an import, called by `import.ts`: plan the writes to Vault, and afterwards verify that each entry's
- * client can read it back.
+ * The main steps of an import, called by `import.ts`: planning the writes to Vault, and verifying that clients can read
+ * the entries.
  *
- * Values are written to Vault before declarations are written to plenum.yaml. A value without a declaration is
- * harmless: the next plan lists it and never deletes it, because its metadata has `source: import`. A declaration
- * without a value would be reported as missing. If an import is killed between the two steps, the next run recognises
- * the values that are already in Vault and does not write them again.
+ * An import writes the values to Vault first, and the declarations to plenum.yaml second. In the opposite order, an
+ * interruption would leave declared entries with missing values. An undeclared value is harmless: its metadata has
+ * `source: import`, so plans list it but never delete it. The next import recognizes such a value and does not write it
+ * again.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -71,8 +71,8 @@ export async function planImport(
 }
 
 /**
- * Plans an update for entries whose older versions were partly written by an interrupted run. These entries would
- * otherwise count as drifted, and this run could not finish importing them.
+ * Changes the plan to update the entries that an interrupted import left partly written. Otherwise they would look like
+ * changes made outside Plenum, and the plan would skip them.
  */
 function withResumedEntries(plan: Plan, begun: ReadonlySet<Address>): Plan {
   const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
@@ -117,8 +117,8 @@ interface SecretReadOptions {
 }
 
 /**
- * Prepares the entries for planning. Imported entries are declared as external, and Plenum normally never writes an
- * external entry. For the duration of this import, the entries are therefore treated as managed.
+ * Prepares the entries for planning, by treating them as managed by Plenum during this import. They are declared with
+ * `external: true`, which would normally stop a plan from writing them.
  */
 function resolvedEntries(
   declared: DeclaredEntries,
@@ -154,8 +154,8 @@ interface VerifyImportOptions extends OperationOptions {
   /** Used to get tokens for roles that log in with a service account. */
   readonly kubectl?: Kubectl | undefined
   /**
-   * Whether to fail if a role needs a platform token, such as a Kubernetes service account token, and none is
-   * available. By default, verification falls back to the user's own Vault token.
+   * Some roles log in with a platform token, such as a Kubernetes service account token. If true, verification fails
+   * when that token is unavailable. By default, verification falls back to the user's Vault token.
    */
   readonly requiresReaders?: boolean
 }

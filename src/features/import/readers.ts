@@ -1,6 +1,6 @@
 /**
- * Finds the services in nearby compose files, and the DAGs that read environment variables. Both may still depend on
- * the files that a clean-up is about to edit. Only dependencies that are visible on this machine can be found.
+ * Finds what may still depend on the files that `plenum import finish` is about to edit: services in nearby compose
+ * files, and DAGs that read environment variables. Only files on this machine are searched.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
@@ -44,7 +44,8 @@ export function findReaders(
 ): FoundReaders {
   const { moved = [] } = options
   const { projects, sameFolder } = projectsAround(files, options)
-  // Include other environments' Helm values, which may refer to a Secret key that is defined in the edited files.
+  // Include the Helm values of other environments. They may refer to a Kubernetes Secret key that the clean-up would
+  // remove.
   const otherValues = sameFolder
     .flatMap((one) => one.passedOver)
     .flatMap(({ source, file }) => (source === 'helm' ? file : []))
@@ -73,8 +74,8 @@ export function findPodFiles(
 }
 
 /**
- * Returns a function that lists the services of the compose projects that use these files. Its `instead` argument
- * overrides files on disk, by absolute path.
+ * Finds the compose projects that use these files, and returns a function that lists their services. The function's
+ * `instead` argument maps absolute paths to contents that replace the files on disk.
  */
 export function containersAround(
   files: readonly string[],
@@ -136,9 +137,9 @@ function opened(paths: readonly string[]): TextFile[] {
 }
 
 /**
- * Returns the folders whose compose files might refer to a file in `folders`, with a path such as `env/db.env` or
- * `../.env`. The search goes up from `folders` to the working directory, and includes the direct subfolders of every
- * folder on the way.
+ * Returns the folders to search for compose files. A compose file in a nearby folder can refer to a file in `folders`,
+ * with a path such as `env/db.env` or `../.env`. The result covers every folder from `folders` up to the working
+ * directory, plus their direct subfolders.
  */
 function foldersNear(folders: readonly string[]): string[] {
   const upwards = (folder: string): string[] =>
@@ -153,8 +154,8 @@ function foldersNear(folders: readonly string[]): string[] {
 }
 
 /**
- * Returns an empty list if `read` fails. A nearby folder, such as a database's data folder, may be unreadable for this
- * user, and that must not stop a clean-up.
+ * Returns an empty list if `read` fails, so that an unreadable folder does not stop the clean-up. For example, a
+ * database's data folder may belong to another user.
  */
 function orNone<T>(read: () => readonly T[]): readonly T[] {
   try {

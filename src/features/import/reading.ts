@@ -3,8 +3,8 @@ import { ImportError } from '../../sources/read/index.ts'
 import { systemHint } from '../../base/findings/failure.ts'
 
 /**
- * Calls `read` and converts a system error into an `ImportError` that shows `path` as the user passed it. Other errors
- * are rethrown.
+ * Calls `read`, and converts an operating system error into an `ImportError` that names `path`. Other errors are
+ * rethrown.
  * @throws {ImportError} 'import-unreadable'
  */
 export function reading<T>(path: string, read: () => T): T {

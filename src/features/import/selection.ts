@@ -69,7 +69,10 @@ export async function openImport(
   return { ...local, hub, history: new Map(), selection, dags }
 }
 
-/** Warns about an empty project map, which probably comes from a failed script or spreadsheet export. */
+/**
+ * Warns if the file that maps entries to projects is empty. The script or spreadsheet export that produced the file
+ * probably failed.
+ */
 function warnOfEmptyMap(path: string, observer: Observer): void {
   if (parseProjectMap(openText(path)).length === 0)
     warn(observer, `${path} contains no rules, so it does not assign any entries to projects`)
@@ -103,28 +106,26 @@ function selectFrom(
 const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
 
 /**
- * Fails if a service secret is assigned to a project that is not in plenum.yaml. An earlier import cannot have used
- * that project, because a service secret needs a declared project whose role can read it.
+ * Fails if this run assigns a service secret to a project that is missing from plenum.yaml. An import always declares
+ * the project, because only the project's role can read the secret. A missing project therefore means that the secret
+ * was imported into another project, or not at all.
  */
 function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
   const names = current?.hub.projects.map(({ name }) => name)
   const stray = entries.find(({ kind, project }) => kind === 'secret' && names?.includes(project) === false)
   if (stray === undefined) return
-  throw new CommandError(
-    'project-unknown',
-    "cannot determine which project this source's service secrets were imported into",
-    {
-      hint: `pass the same --project as for the import (projects in plenum.yaml: ${names?.join(', ')}), or import the source first`,
-      status: 2,
-    },
-  )
+  throw new CommandError('project-unknown', 'cannot find the project that the service secrets were imported into', {
+    hint: `pass the --project that you used for the import (projects in plenum.yaml: ${names?.join(', ')}), or import the source first`,
+    status: 2,
+  })
 }
 
 /**
- * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared` or
- * in a project named after the hub. As a fallback, `import check` and `import finish` use the project that has a secret
- * named `ENV_SECRET`, if exactly one does. A wrong guess is harmless, because values are compared before anything is
- * removed.
+ * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared`,
+ * or in a project named after the hub.
+ *
+ * If neither applies, `import check` and `import finish` guess: they pick the only project that has the `ENV_SECRET`
+ * service secret. A wrong guess is harmless, because values are compared before anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -184,8 +185,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // A `--project NAME` without a pattern matches every entry. The user passed it explicitly, so it takes precedence
-    // over assignment by name or by DAG. The project map still takes precedence over it.
+    // `--project NAME` without a pattern matches every entry. The project map file takes precedence over this option.
+    // The option takes precedence over guesses from entry names or DAGs, because the user passed it explicitly.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,

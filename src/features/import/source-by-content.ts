@@ -1,4 +1,7 @@
-/** Detects a file's source type from the start of its contents, when its name does not indicate the type. */
+/**
+ * Detects a file's source type, such as compose or Helm, from its first bytes. Used when the file name does not show
+ * the type.
+ */
 import { statSync } from 'node:fs'
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
 

@@ -61,7 +61,7 @@ export interface ReadSources {
   readonly files: readonly string[]
   /** The Airflow home that was found, when importing a whole folder. */
   readonly airflowHome: string | undefined
-  /** Reads the file sources again, with `files` overriding the files on disk, by absolute path. */
+  /** Reads the source files again. `files` maps absolute paths to contents that replace the files on disk. */
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
 }
 
@@ -77,8 +77,8 @@ export async function readLocalSources(
   const found =
     source === 'folder' ? filesOfFolder(paths[0] ?? '.', options, options.composeFiles) : filesGiven(source, paths)
   const { airflowHome } = found
-  // A clean-up requires every source to be readable. Otherwise the clean-up might remove something that an unread
-  // source still needs.
+  // `plenum import finish` requires every source to be readable. Otherwise it might remove a value that an unreadable
+  // source refers to.
   const missing = new UnreadableSources(source === 'folder' && options.finish === undefined)
   const unedited = source === 'folder' ? new Map<string, UneditedFile>() : await openUnedited(paths, options, signal)
   const more = { source: 'airflow-export', files: options.exports ?? [] } as const
@@ -102,8 +102,8 @@ export async function readLocalSources(
     const all = texts.flatMap(({ files }) =>
       files.map((path): [string, TextFile] => [resolve(path), unedited.get(resolve(path)) ?? openText(path)]),
     )
-    // A compose file may refer to a file that the user also passed directly. Such a file is parsed twice, and must have
-    // the same name and contents both times.
+    // A file is parsed twice if the user passed it and a compose file also refers to it. Reuse the opened file, so that
+    // both parses see the same name and contents.
     const given = new Map([...all, ...instead, ...unedited])
     const named = remembering(diskFilesWith(given), opened)
     return texts.map(({ source: kind, files }) => {
@@ -128,7 +128,7 @@ export async function readLocalSources(
     hint:
       calls.length === 0
         ? DEFAULT_NAMES
-        : `files with other names, or for other environments, must be imported separately:\n${calls.join('\n')}`,
+        : `some files were skipped because they have nonstandard names or belong to other environments; to import them, run:\n${calls.join('\n')}`,
   })
 }
 
@@ -204,8 +204,8 @@ export async function findDatabase(
   }
   const home = resolve(airflowHome ?? defaultAirflowHome(options))
   const own = processEnvOf(options)
-  // No consent is needed for settings from the user's own environment variables, or from an Airflow home that those
-  // variables specify.
+  // Settings need no consent if they come from the user's own environment variables, or from the user's own Airflow
+  // home.
   const isUsers = (where: string): boolean => airflowHome === undefined || own[where] !== undefined
   const run = async (command: string, where: string): Promise<Sensitive<string>> => {
     const isAllowed =
@@ -217,7 +217,7 @@ export async function findDatabase(
       'import-command',
       `the database was not read, because the command in ${where} was not approved`,
       {
-        hint: `review the command first; ${mayRun === undefined ? TRUST_HINT : 'then run again without --dry-run, and answer yes or pass --yes'}`,
+        hint: `review that command first; ${mayRun === undefined ? TRUST_HINT : 'then rerun Plenum without --dry-run, and confirm at the prompt or pass --yes'}`,
       },
     )
   }
@@ -293,7 +293,7 @@ export async function databaseOfSource(
 }
 
 /**
- * Opens the database for writing, using `--write-dsn` if it is set and otherwise the same connection settings as for
+ * Opens the database for writing. Uses `--write-dsn` if it is set. Otherwise reuses the connection settings for
  * reading.
  */
 export async function openForWriting(options: DatabaseOptions, source: DatabaseSource): Promise<AirflowDatabase> {
@@ -307,7 +307,10 @@ export async function openForWriting(options: DatabaseOptions, source: DatabaseS
 /** The timeout for a `_CMD` setting's command, in milliseconds. */
 const COMMAND_TIMEOUT = 30_000
 
-/** Runs a `_CMD` setting's command without a shell, as Airflow does. Its output is the setting's value. */
+/**
+ * Runs the command of an Airflow `_CMD` setting, and returns its output as the setting's value. Like Airflow, this does
+ * not use a shell.
+ */
 async function runCommand(command: string, env: NodeJS.ProcessEnv): Promise<Sensitive<string>> {
   const [program, ...args] = shellWords(command) ?? []
   if (program === undefined) throw commandFailed()

@@ -55,7 +55,7 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   const listed = await listUndo(storeOf(hub, client), signal)
   const wanted = options.undo ?? 'last'
   const { index: newest } = chosen(listed, wanted)
-  // A dry run does not need the database if the undo record does not identify one.
+  // A dry run needs the database only if the undo record says which database the rows came from.
   const needsDatabase = newest.rows > 0 && (options.dryRun !== true || newest.database !== undefined)
   const database = needsDatabase
     ? await openForWriting(options, await databaseOfSource(source, paths, options))
@@ -90,7 +90,7 @@ export async function removeRecord(
     warn(
       observer,
       `the undo record ${id} remains in Vault because your token is not allowed to delete it`,
-      `run \`plenum apply\` to grant that permission to the \`operator\` role, then run \`plenum import undo forget ${id}\``,
+      `run \`plenum apply\` to let the \`operator\` role delete undo records, then run \`plenum import undo forget ${id}\``,
     )
   }
 }

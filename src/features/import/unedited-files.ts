@@ -1,6 +1,6 @@
 /**
- * Opens pipes, and files that are decrypted with the user's `sops`. The plaintext of these inputs exists only in
- * memory, so a clean-up never edits them.
+ * Opens piped input and SOPS-encrypted files. Their plaintext exists only in memory, so `plenum import finish` never
+ * edits them.
  *
  * Decrypting an untrusted file is risky, because `sops` logs in to the key services that the file specifies. A file is
  * therefore decrypted only if the user passed it explicitly. If a key service is a Vault, the user must also consent,
@@ -58,7 +58,7 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
       hint: 'check whether the command that produces the piped input failed',
     })
   const instruction =
-    'once Airflow reads Vault, remove the value from the pods, and then from the Secret or file that the piped input came from'
+    'once Airflow reads Vault, remove the value manually: first from the pods, then from the Secret or file that you piped in'
   return { shown, path: resolve(path), bytes, instruction }
 }
 

@@ -10,13 +10,13 @@ import { moveStores } from './move-store.ts'
 
 export interface AttachOptions extends EnvironmentOptions {
   /**
-   * If true, accepts that the environment's store is missing. The embedded server then creates an empty store when it
-   * next starts.
+   * If true, a missing store (the embedded server's data folder) is not an error. The server creates an empty store
+   * when it next starts.
    */
   readonly newStore?: boolean | undefined
   /** Returns the outcome without changing anything. Default: false. */
   readonly dryRun?: boolean | undefined
-  /** Asks the user whether this folder may use a store that belongs to another folder. */
+  /** Asks the user whether this folder may share the embedded server's data with another project folder. */
   readonly approve: (problem: string) => Promise<boolean>
 }
 
@@ -25,7 +25,8 @@ export type Attached =
   | { readonly outcome: 'moved' | 'shared'; readonly store: string }
 
 /**
- * Connects an existing hub to its store. Never deletes a store and never changes plenum.yaml.
+ * Connects an existing plenum.yaml to its store, the embedded server's data folder. Never deletes a store and never
+ * changes plenum.yaml.
  * @throws {CommandError | ProblemsError}
  */
 export async function attachStore(found: FoundHub, options: AttachOptions): Promise<Attached> {

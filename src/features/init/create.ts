@@ -21,7 +21,7 @@ export interface InitOptions extends ProcessEnvOptions {
   /** The hub's name. By default it is derived from the folder name. */
   readonly name?: string | undefined
   readonly project: string
-  /** Returns the files to write without writing them. Default: false. */
+  /** If true, nothing is written, and the result lists the files that would be written. Default: false. */
   readonly dryRun?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
@@ -97,8 +97,8 @@ export function createHub(draft: HubDraft, options: Pick<InitOptions, 'processEn
     writeFileSync(file, text, { flag: 'wx' })
   } else if (existsSync(folder)) requireWritable(file)
   const files = [file, ...addToIgnoreFile(join(folder, '.gitignore'), dryRun), ...keepOutOfImages(folder, true, dryRun)]
-  // Clear this machine's list of the stores that this folder used before, so that the new hub does not report them as
-  // missing.
+  // Plenum remembers which stores (embedded server data) this folder has used. Clear that list, so that the new hub
+  // does not report an old store as missing.
   const earlier = readKnownStores(config, { folder })?.folder
   if (!dryRun) writeKnownStores(config, { folder }, undefined)
   const isKept = earlier !== undefined && earlier !== run.path && homesIn(earlier).some(hasStore)

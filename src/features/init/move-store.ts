@@ -27,7 +27,7 @@ export async function moveStores(hub: OpenHub, name: string, to: string, dryRun 
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
-      hint: `to keep both stores, change \`store\` in plenum.yaml\nto use the store at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
+      hint: `to keep both stores, set \`store\` in plenum.yaml to another name\nto use the store that is already at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
     })
   await requireStopped(hub)
   if (dryRun) return
@@ -36,7 +36,8 @@ export async function moveStores(hub: OpenHub, name: string, to: string, dryRun 
     const [, environment = '', restoring = ''] = RECORD.exec(file) ?? []
     return SERVER_FILES.test(file) || embedded.has(environment) || embedded.has(restoring)
   })
-  // The `removed` folder is copied rather than moved, because other environments also use it.
+  // The `removed` folder holds the backups made by `plenum remove`. Copy it instead of moving it, because other
+  // environments also use it.
   const copied = [...moved, ...(existsSync(join(from, 'removed')) ? ['removed'] : [])]
   // Store names never start with a dot, so this temporary name cannot collide with a store.
   const draft = join(dirname(to), `.${name}.new`)

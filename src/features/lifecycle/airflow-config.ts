@@ -51,8 +51,8 @@ export interface AirflowConfigOptions extends KubernetesConfigOptions {
   /** The team that the process belongs to. */
   readonly project?: string | undefined
   /**
-   * The process to configure. Defaults to the workers of `project`, or to the processes shared by all teams if no
-   * project is set.
+   * The Airflow process to configure. If `project` is set, the default is that project's workers. Otherwise the default
+   * is the processes that all teams share.
    */
   readonly process?: ProcessKind | 'api-server' | undefined
 }
@@ -67,7 +67,10 @@ export interface AirflowConfig {
   readonly note: string | undefined
   /** For the Kubernetes formats: the roles that the pods log in with. */
   readonly roles?: readonly HubRole[]
-  /** For the Kubernetes formats: the folders that were written for the Secrets, or would be in a dry run. */
+  /**
+   * For the Kubernetes formats: the folders with the files to create Kubernetes Secrets from. A dry run lists the
+   * folders without writing them.
+   */
   readonly folders?: readonly string[]
 }
 
@@ -84,7 +87,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
     warn(observer, LOOPBACK_ONLY, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded') warn(observer, NO_POD, OTHER_VAULT)
-  // Ignore the configured agent: pods run their agent as a sidecar, so the user does not need to start one.
+  // For the Kubernetes formats, ignore the `agent` setting (Plenum's caching proxy). Pods run the agent as a sidecar,
+  // so the user does not need to start one.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
@@ -128,7 +132,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
     start === undefined
       ? SHARED_PROCESS_NOTE
       : isPodOfTask
-        ? "set pod_template_file to this file in the executor_config of the team's tasks"
+        ? "in the executor_config of the team's tasks, set pod_template_file to this file"
         : startNote(start)
   const isCopied = there.folder !== folder && format !== 'pod' && !hasAgent
   const notes = [
@@ -165,7 +169,7 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
   requireProject(hub, project)
   if (process === 'api-server')
     throw usageError(
-      "the API server cannot use a team's role, because it passes the secrets that it reads to every task",
+      "the API server cannot use a team's role, because it would serve that team's secrets to the tasks of all teams",
       'omit --project',
     )
   const kind = process ?? 'worker'
@@ -174,12 +178,13 @@ function choose(hub: Hub, { project, process }: AirflowConfigOptions): Chosen {
 }
 
 const SHARED_PROCESS_NOTE =
-  "these settings give access only to the entries shared with all teams. This also applies to a LocalExecutor, DAG processor or triggerer that uses the settings. Pass --project to print a team's settings"
+  "these settings give access only to the entries shared with all teams. A LocalExecutor, DAG processor or triggerer that uses them cannot read a team's own entries. Pass --project to print a team's settings"
 const NO_POD = 'pods cannot reach the embedded server'
 const OTHER_VAULT = 'use -e to select an environment that has a Vault address'
 const DEFAULT_TOKEN_WARNING =
-  "the Vault role requires a token with a specific audience, but these settings use the pod's default token, whose audience is the Kubernetes API"
-const PROJECTED_TOKEN_HINT = 'use `plenum airflow config helm` or `patch`, or set token_file to a projected token'
+  "these settings use the pod's default service account token, but the Vault role requires a token with a specific audience (the default audience is the Kubernetes API)"
+const PROJECTED_TOKEN_HINT =
+  'use `plenum airflow config helm` or `patch`, or set token_file to the path of a projected service account token'
 const LOOPBACK_ONLY =
   "the embedded server listens only on 127.0.0.1, so containers must use the host's network to reach it"
 const LISTEN_HINT =

@@ -1,4 +1,4 @@
-/** Applies plenum.yaml, or one of its projects, to Vault and publishes the data that the web UI needs. */
+/** Applies plenum.yaml to Vault, for all projects or for one. Also publishes the data that the web UI needs. */
 import { NOTHING_DONE } from '../../core/apply/result.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'

@@ -23,13 +23,17 @@ export async function bringDown(
 ): Promise<StoppedServer | undefined> {
   const folder = findRun(options)
   const running = await findRunning(folder)
-  // A server may still be running from before this folder was moved. Report it, but never send it a signal: its PID is
-  // read from a file that could come from an untrusted repository.
+  // If the project folder was moved, a server started from the old path may still be running. Report that server, but
+  // never send it a signal. The PID comes from a file, and an untrusted repository could put any PID there.
   const moved = running === undefined ? await findMoved(folder) : undefined
   if (moved !== undefined)
-    throw new CommandError('store-locked', 'a server that was started before this folder was moved is still running', {
-      hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
-    })
+    throw new CommandError(
+      'store-locked',
+      'this folder was moved, and a server started from its old location is still running',
+      {
+        hint: `run \`ps ${moved.pid}\` to confirm that the process is Plenum, then stop it with \`kill ${moved.pid}\``,
+      },
+    )
   if (running === undefined) return undefined
   const server = { pid: running.pid, data: folder.vault }
   if (options.dryRun === true) return server

@@ -1,8 +1,8 @@
 /**
  * Keeps the embedded server available during one `plenum run`. Uses the running server, or starts one in this process.
  *
- * Invariant: if the process that owns the server stops it, this process restarts the server at the same address.
- * Several `plenum run` commands for one hub can therefore start and exit in any order.
+ * Invariant: if the server runs in another process and stops, this process starts a new server at the same address.
+ * Several `plenum run` commands can therefore share the server and exit in any order.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
@@ -31,7 +31,10 @@ export interface HeldServer {
   release(): Promise<void>
 }
 
-/** How often to check that the server is alive. Airflow's backend retries a refused connection for only 0.6 s. */
+/**
+ * How often to check that the server is alive. A stopped server must be restarted quickly, because Airflow's backend
+ * retries a refused connection for only 0.6 s.
+ */
 const WATCH_MS = 25
 
 const STARTUP = { overwrite: false, keepsEntries: true, skipsAdvice: true, skipsIndex: true } as const
@@ -81,8 +84,8 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
 }
 
 /**
- * Watches a server that runs in another process. If that server exits, restarts it in this process. Returns a function
- * that stops watching, and also stops the server if it now runs in this process.
+ * Watches a server that runs in another process. If that server exits, starts a replacement in this process. The
+ * returned function stops the watcher and any replacement server.
  */
 function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => Promise<void> {
   const watch = new AbortController()

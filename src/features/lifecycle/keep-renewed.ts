@@ -5,7 +5,10 @@ import type { Identity } from '../../core/runtime/identity.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 
 const MIN_PAUSE_MS = 1000
-/** The maximum time between renewals. If the token is revoked, the user is therefore warned within this time. */
+/**
+ * The maximum time between renewals. A failed renewal is how Plenum notices a revoked token, so this also limits how
+ * late the user is warned.
+ */
 const MAX_PAUSE_MS = 30_000
 const MAX_APPROLE_PAUSE_MS = 1_200_000
 const RETRY_MS = 10_000
@@ -36,7 +39,7 @@ export function keepRenewed(own: OwnLogin, observer: Observer): () => Promise<vo
           problem?.hint,
         )
       isFailing = true
-      // Do not retry an AppRole login: repeating a rejected secret ID would make Vault lock the role.
+      // Do not retry an AppRole login. Vault locks the role out after repeated logins with an invalid secret ID.
       if (own.identity.method !== 'approle') after(RETRY_MS)
     }
   }

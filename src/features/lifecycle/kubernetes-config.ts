@@ -94,14 +94,14 @@ export function configureForKubernetes(
   for (const { role: own, accounts } of unadmittedAccounts(pods, release, namespace))
     warn(
       observer,
-      `role ${shortRoleName(own)} does not allow these service accounts of release ${name} in namespace ${namespace}: ${accounts.join(', ')}`,
+      `these service accounts are not allowed to log in as role ${shortRoleName(own)}: ${accounts.join(', ')} (release ${name}, namespace ${namespace})`,
       'add the accounts in plenum.yaml, or pass the correct --release and --namespace',
     )
   for (const option of hiddenOptions(hub.hub.airflow.options.keys(), values))
     warn(
       observer,
       `the chart sets ${variableOfOption(option)}, so Airflow ignores the value in Vault`,
-      `once Vault has the same value as the cluster, set \`${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)}: false\`. Run \`plenum adopt --kubectl\` to compare the values`,
+      `run \`plenum adopt --kubectl\` to compare the values in Vault and in the cluster. Once they match, set \`${BUILT_IN_VARIABLES_KEY}.${variableOfOption(option)}: false\` in the Helm values`,
     )
   const ofTeams = pods.teams.length === 0 ? [] : [SHARED_ONLY, 'worker sets need version 1.19 of the chart']
   return {
@@ -126,8 +126,8 @@ function patchOf(
     {
       containers: container.length === 0 ? ['airflow'] : container,
       initContainers: initContainer,
-      // Set the service account only for a team's process. Shared processes, such as the scheduler and the API server,
-      // must keep their own accounts because they need different Kubernetes permissions.
+      // Override the service account only for a team's process. The scheduler, the API server and other shared
+      // processes keep their existing accounts, because each needs different Kubernetes permissions.
       account: purpose.kind === 'team' ? named[0]?.name : undefined,
     },
   )

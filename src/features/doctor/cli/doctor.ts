@@ -49,7 +49,7 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
     )
   if (!options.tools || examined.missingTools.includes('gitleaks'))
     screen.say(
-      'Not checked: secrets in other files and in comments, because gitleaks did not run. Without it, doctor only checks where Airflow projects usually store secrets.',
+      'Not checked: secrets in comments and in other kinds of files, because gitleaks did not run. Doctor itself only checks the usual locations of Airflow secrets.',
     )
   if (examined.missingTools.length > 0) screen.say(`Skipped (not installed): ${examined.missingTools.join(', ')}.`)
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
@@ -70,8 +70,8 @@ async function fix(folder: string, options: DoctorFlags, screen: Screen): Promis
 }
 
 /**
- * Prepares a finding for display: adds the default hint for its code, and makes its path relative to the current folder
- * so that editors and CI can resolve it.
+ * Prepares a finding for display. Adds the default hint for the finding's `code`. Makes the file path relative to the
+ * current folder, so that editors and CI can open the file.
  */
 function forDisplay({ code, severity, at, where, id, text, hint }: DoctorFinding, folder: string): DoctorFinding {
   const place = at === undefined ? where : { ...at, file: relative('.', join(folder, at.file)) }

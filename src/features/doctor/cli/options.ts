@@ -16,7 +16,7 @@ export const DOCTOR_OPTIONS = {
   '--write-baseline': 'replace the baseline with the current findings',
   '--address <url>': 'also check this Vault, using VAULT_TOKEN or ~/.vault-token',
   '--dsn <url>': { help: "also check Airflow's database (prefer setting PLENUM_DOCTOR_DSN)", env: 'PLENUM_DOCTOR_DSN' },
-  '--fix': 'first apply safe fixes that need no Vault, after confirmation',
+  '--fix': 'apply safe fixes before checking (asks first; does not need Vault)',
   '-y, --yes': 'with --fix: skip the confirmation prompt',
   ...DRY_RUN,
   '--allow-dirty': 'with --fix: edit files even if git cannot restore them',

@@ -9,8 +9,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 
 const MAX_LINES = 8
 /**
- * The codes of findings that explain why a project does not work yet. Unlike other notes, they are listed even without
- * `--all`.
+ * Findings at the `note` level are normally listed only with `--all`. Notes with these codes are always listed, because
+ * they explain why a project does not work yet.
  */
 const ALWAYS_LISTED = new Set(['service-cannot-start', 'airflow-does-not-read-vault'])
 

@@ -1,6 +1,4 @@
-/**
- * Finds the VaultBackend configurations among a project's settings, and the Vault folders that they make Airflow read.
- */
+/** Finds the VaultBackend configurations in a project's settings, and works out which Vault folders Airflow reads. */
 import { backendFolders } from '../../../airflow/backend-folders.ts'
 import { isVaultImage } from './dev-server.ts'
 import type { Backend, Definition, FileFacts, Service, Setting, VaultFolder, VaultSecret } from './facts.ts'
@@ -27,8 +25,8 @@ export function backendsOf(settings: readonly Setting[]): Backend[] {
 }
 
 /**
- * Checks whether the project configures a secrets backend that may read Vault. A backend is assumed to read Vault if
- * its class is a custom one or is set through a variable.
+ * Checks whether the project configures a secrets backend that may read Vault. Also returns true if the backend is a
+ * custom class, or if the class name comes from a variable.
  */
 export function readsVault({ settings, services }: FileFacts): boolean {
   return (

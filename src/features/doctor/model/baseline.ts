@@ -25,8 +25,8 @@ const baselineEntryOf = ({ code, at, where, id = '' }: DoctorFinding): BaselineE
 const keyOf = ({ file, code, id }: BaselineEntry): string => JSON.stringify({ file, code, id })
 
 /**
- * Serializes findings as a baseline file. Checks that failed to run are omitted, because recording them would hide
- * later failures.
+ * Serializes findings as a baseline file. Omits findings that say a check failed to run. Otherwise the baseline would
+ * hide every later failure of that check.
  */
 export function baselineText(findings: readonly DoctorFinding[]): string {
   const lines = findings

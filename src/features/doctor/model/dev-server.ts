@@ -1,6 +1,6 @@
 /**
- * Detects compose services that run a Vault or OpenBao dev server. Shared by `doctor`, which reports them, and `adopt`,
- * which replaces them.
+ * Detects compose services that run a Vault or OpenBao dev server. `plenum doctor` reports these services, and `plenum
+ * adopt` replaces them.
  */
 
 export interface ServerTraits {

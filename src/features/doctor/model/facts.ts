@@ -10,11 +10,14 @@ import type { FilePosition } from '../../../base/findings/index.ts'
 export interface ProjectFiles {
   readonly paths: readonly string[]
   /**
-   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. The
-   * implementation must report such files, because callers do not.
+   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. Callers skip
+   * such a file silently, so the implementation must report it.
    */
   read(path: string): string | undefined
-  /** Checks whether the file may be shared through git. Returns false if the file is both ignored and untracked. */
+  /**
+   * Checks whether the file is committed or could be committed. Returns false only if the file is untracked and git
+   * ignores it.
+   */
   isShared(path: string): boolean
   /**
    * Checks whether a file or folder exists. The path may be absolute or outside the project. If this method is not
@@ -26,8 +29,8 @@ export interface ProjectFiles {
 }
 
 /**
- * A setting found in a file. Options from airflow.cfg and Helm values use the name of the equivalent environment
- * variable.
+ * A setting found in a file. An option from airflow.cfg or from Helm values is named after its environment variable,
+ * such as `AIRFLOW__CORE__FERNET_KEY`.
  */
 export interface Setting {
   readonly name: string
@@ -39,7 +42,7 @@ export interface Setting {
   readonly service?: string | undefined
   /** Whether `$NAME` in the value is expanded, for example by compose, before Airflow sees it. */
   readonly isFilledIn?: boolean
-  /** Set if the file's syntax corrupts the value. Describes the problem. */
+  /** Describes a syntax mistake that corrupts the value, such as an unescaped `%` in airflow.cfg. */
   readonly fault?: string | undefined
 }
 
@@ -101,7 +104,7 @@ export interface Service {
 export interface Definition {
   readonly kind: 'connection' | 'variable'
   /**
-   * The id is lowercased if it comes from an environment variable, because the variable's name does not preserve the
+   * Lowercase if the id comes from an environment variable. A name such as `AIRFLOW_CONN_MY_DB` does not preserve the
    * id's case.
    */
   readonly id: string
@@ -150,7 +153,10 @@ export interface ManagedSetting {
 }
 
 export interface ManagedFacts {
-  /** The files that indicate a managed service. Each item includes the Airflow version that its file specifies. */
+  /**
+   * The files that show that the project runs on a managed Airflow service, each with the Airflow version that it
+   * specifies.
+   */
   readonly environments: { service: ManagedService; at: FilePosition; airflow: string | undefined }[]
   readonly settings: ManagedSetting[]
 }
@@ -189,7 +195,7 @@ export interface FileFacts {
   /** The Airflow options that plenum.yaml stores in Vault. */
   readonly hubOptions: LocatedText[]
   readonly vaultSecrets: VaultSecret[]
-  /** The Vault folders where plenum.yaml stores its entries. Empty with `teams: apart`. */
+  /** The Vault folders for the entries that plenum.yaml declares. Empty if plenum.yaml sets `teams: apart`. */
   readonly hubFolders: VaultFolder[]
   /** The Airflow versions declared in plenum.yaml files. */
   readonly hubVersions: string[]
@@ -221,7 +227,9 @@ export interface Facts extends FileFacts {
   readonly hasHub: boolean
   /** The path of plenum.yaml. */
   readonly hubFile: string | undefined
-  /** Whether an active file configures a secrets backend that can read Vault. */
+  /**
+   * Whether the project configures a secrets backend that can read Vault. Inactive files such as `*.bak` do not count.
+   */
   readonly readsVault: boolean
   /** Whether `definitions` includes the rows of Airflow's database. */
   readonly isDatabaseRead: boolean

@@ -1,12 +1,12 @@
 /**
- * Groups findings that share a cause or a fix, for human-readable reports. The underlying data keeps one finding per
- * location, because edits, baselines, ignore comments and SARIF all refer to individual locations.
+ * Groups findings that share a cause or a fix. Only the human-readable reports use groups. Edits, baselines, ignore
+ * comments and SARIF need one finding per location.
  */
 import type { DoctorFinding } from './rule.ts'
 import { append } from '../../../base/collections/groups.ts'
 
 interface Grouping {
-  /** What findings must have in common to be grouped, in addition to their code and level. */
+  /** Findings are grouped if they have the same code, the same severity and the same value for this property. */
   readonly by: 'project' | 'file' | 'id'
   /** Builds the message for a group with several ids. */
   readonly text?: (ids: string) => string
@@ -19,7 +19,10 @@ interface Grouping {
 const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
   [
     'empty-entry-hides-variable',
-    { by: 'project', text: (ids) => `these variables are empty, or are empty unless set on the host: ${ids}` },
+    {
+      by: 'project',
+      text: (ids) => `these variables are empty, or default to empty when the host does not set them: ${ids}`,
+    },
   ],
   ['dag-reads-variable-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
   ['dag-reads-connection-at-parse-time', { by: 'file', text: (ids) => `reads ${ids} every time the file is parsed` }],
@@ -33,7 +36,8 @@ const GROUPINGS: ReadonlyMap<string, Grouping> = new Map<string, Grouping>([
  */
 const AIRFLOW_ENV_GROUPING: Grouping = {
   by: 'project',
-  text: (ids) => `code reads ${ids} from the environment, which stops working once they move to Vault`,
+  text: (ids) =>
+    `code reads ${ids} directly from the environment; this will stop working when the values move to Vault`,
 }
 const MAX_IDS = 4
 const MAX_UNGROUPED = 8

@@ -9,8 +9,8 @@ export function managedServicesOf({ managed }: Pick<Facts, 'managed'>): ManagedS
 }
 
 /**
- * Returns the project's managed service, unless the project also runs Airflow in its own containers. Never returns
- * Astro, because Astro projects always have their own containers.
+ * Returns the managed service if the project runs Airflow only there. Returns undefined if the project also defines
+ * Airflow containers. Astro projects always define containers, so Astro is never returned.
  */
 export function soleService({ managed, services }: Facts): ManagedService | undefined {
   const isOwn = services.some(
@@ -23,10 +23,7 @@ export function configHint(service: ManagedService): string {
   return `Run \`plenum airflow config ${service} -e ENVIRONMENT\` to write the settings for ${SERVICE_TITLES[service]} to a private file`
 }
 
-/**
- * If Airflow runs on a managed service, replaces the hints that would require access to Airflow's files, shell or
- * database.
- */
+/** Adapts a finding's hint to a managed service, where users have no access to Airflow's files, shell or database. */
 export function withManagedAdvice(found: DoctorFinding, facts: Facts): DoctorFinding {
   const service = soleService(facts)
   if (service === undefined) return found

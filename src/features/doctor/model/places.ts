@@ -1,4 +1,7 @@
-/** Infers a file's purpose from its path. The purpose affects the level of the findings in that file. */
+/**
+ * Infers a file's purpose, such as test or template, from its path. The purpose affects the severity of the findings in
+ * that file.
+ */
 import type { FilePosition } from '../../../base/findings/index.ts'
 import type { Facts, Service } from './facts.ts'
 import type { Level } from './rule.ts'
@@ -23,8 +26,8 @@ export function noteInDevelopment(at: FilePosition): Level | undefined {
 }
 
 /**
- * Lowers a finding to a note for containers other than Airflow's. They run no DAG code, so their privileges matter
- * less.
+ * Lowers a finding's severity to `note` if the container does not run Airflow. Such a container runs no DAG code, so
+ * its privileges matter less.
  */
 export function noteOutsideAirflow({ isAirflow }: Pick<Service, 'isAirflow'>, at: FilePosition): Level | undefined {
   return isAirflow ? noteInDevelopment(at) : 'note'

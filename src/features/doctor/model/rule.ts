@@ -1,6 +1,6 @@
 /**
- * A rule is a pure function from facts to the locations of problems. The general explanation of each rule is in
- * `src/base/findings`.
+ * A doctor rule is a pure function. It takes the facts collected about a project and returns the location of each
+ * problem. The explanation that users see for each rule is in `src/base/findings`.
  */
 import type { FilePosition, FindingCode } from '../../../base/findings/index.ts'
 import type { Facts } from './facts.ts'
@@ -9,8 +9,8 @@ export type Level = 'error' | 'warning' | 'note'
 
 export interface Hit {
   /**
-   * A position in a file, whose path is relative to the project folder and uses `/`. A string describes a location that
-   * is not a file, such as a Vault path.
+   * Either a position in a file, or a string for any other location, such as a Vault path. File paths are relative to
+   * the project folder and use `/`.
    */
   readonly at: FilePosition | string
   /**

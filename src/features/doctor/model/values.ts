@@ -19,8 +19,8 @@ const PLACEHOLDER =
   /^(?:\**|x+|\.{3}|(?:change|replace)[-_ ]?(?:me|this|it).*|your[-_ ].*|todo|placeholder|dummy|example|test|minioadmin|localstack|true|false|none|null|~)$/i
 
 /**
- * Checks whether `text` is an actual secret rather than a reference or a placeholder. A variable's default counts as an
- * actual value.
+ * Checks whether `text` is an actual secret rather than a variable reference or a placeholder. In `${X:-y}`, the
+ * default `y` counts as an actual value.
  */
 export function isLiteral(text: string): boolean {
   const value = withDefaults(text).trim()
@@ -37,7 +37,10 @@ export function jsonObjectOf(text: string): Readonly<Record<string, unknown>> | 
   return value !== undefined && isJsonObject(value) ? value : undefined
 }
 
-/** Parses a URI whose password contains an unencoded `/`, which would normally end the credentials part. */
+/**
+ * Matches a URI whose password contains an unencoded `/`. A standard parser would take that `/` as the start of the
+ * path.
+ */
 const SPILLED_LOGIN = /^[\w+.-]+:\/\/[^:/@{]*:(?!\/\/)(?<password>.*)@(?<host>[^:/?]*)/
 
 /** Returns the password and host of a connection written as a URI or as JSON. A missing part is an empty string. */

@@ -100,8 +100,8 @@ function change(
   const memory: RetryState = {
     processEnv: options.processEnv,
     async once(enter) {
-      // With --json or a redirected stderr, the user could type a value but could not be asked to confirm it. Require
-      // the confirmation in advance, before any value is typed.
+      // With --json or a redirected stderr, Plenum can prompt for a value but not for confirmation. Check for --yes
+      // now, so that the command does not fail after the user has typed the value.
       if (screen.io.stdin.isTTY === true && !screen.interactive && !dryRun)
         await confirmOrFail('save a value', options, screen)
       return (memory.typed ??= await enter())
@@ -130,8 +130,8 @@ function change(
 }
 
 /**
- * Asks whether to save a typed value. The default answer is no if the change overwrites a value and has warnings.
- * Otherwise it is yes.
+ * Asks whether to save the value that the user typed. The default answer is yes, unless the change both overwrites a
+ * value and has warnings.
  */
 async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolean> {
   const question = `${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`
@@ -203,7 +203,8 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
 /** Prints the result of testing the restored credential. Returns true if the target system rejected it. */
 function reportLogin({ status, cause, reason, fix }: NonNullable<EntryRestored['login']>, screen: Screen): boolean {
   if (status === 'works') screen.say('the target system accepts the restored value')
-  else if (status === 'stale') screen.fail(`the restored value is stale: ${reason}`, fix ?? undefined, 'rotation-stale')
+  else if (status === 'stale')
+    screen.fail(`the restored value no longer works: ${reason}`, fix ?? undefined, 'rotation-stale')
   else if (status === 'expiring') screen.warn(`the restored value works, but ${reason}`, fix ?? undefined)
   else if (cause !== 'no-provider')
     screen.warn(`the restored value was not tested against the target system: ${reason}`, fix ?? undefined)

@@ -28,7 +28,7 @@ export async function enterConnection(
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
       return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
-    throw usageError('missing connection type', 'pass --type with a value such as postgres, http or generic')
+    throw usageError('missing connection type', 'pass --type with a connection type, such as postgres, http or generic')
   }
   const given = objectIn(options.extra ?? '{}')
   if (given === undefined)

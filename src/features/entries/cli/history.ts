@@ -34,7 +34,7 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ageOf(at, Date.now()),
     ...writerCells(namePrefix(hub.hub), writer, Number.POSITIVE_INFINITY),
   ]
-  // Consecutive versions that were copied together get a single "copied" row above them.
+  // A rename or move can copy several versions at once. Show one "copied" row above the whole range of versions.
   const copyRows = (index: number): string[][] => {
     const isWithNext = (at: number): boolean => isSameCopy(versions[at]?.copied, versions[at + 1]?.copied)
     const { version, copied } = versions[index] ?? {}
@@ -107,7 +107,7 @@ function explainGaps(screen: Screen, rows: readonly Row[]): void {
   const unrecorded = rows.filter(({ reported, action }) => reported === null && action !== 'expired')
   if (unrecorded.length === 0) return
   screen.say(
-    `"${NO_RECORD}" means that Plenum has no details of the change. Either it was made outside Plenum or with an older release, or the details were not kept. See Vault's audit log.`,
+    `"${NO_RECORD}" means that Plenum has no details of the change. The change may have been made outside Plenum or by an older Plenum release, or its details were not kept. See Vault's audit log.`,
   )
   const entities = [...new Set(unrecorded.flatMap(({ writtenByEntity }) => writtenByEntity ?? []))]
   if (entities.length > 0) screen.say(`Entity IDs to search for in the audit log: ${visible(entities.join(', '))}`)

@@ -1,7 +1,6 @@
 /**
  * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM. The
- * Snowflake provider has accepted this format since 6.3.0, and several of its releases since then accept only this
- * format.
+ * Snowflake provider supports this format from version 6.3.0, and several releases require it.
  */
 import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'

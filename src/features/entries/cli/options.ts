@@ -11,11 +11,11 @@ export const CHANGE_OPTIONS = {
 export type ChangeFlags = Flags<typeof CHANGE_OPTIONS>
 
 const OWNER = {
-  '--project <name>': 'project to add the entry to (default: the only project, or the one in the id)',
+  '--project <name>': 'project to add the entry to (default: the only project, or the project named in the id)',
 } as const
 
 export const DECLARE_OPTIONS = {
-  '--project <name>': 'project to declare the entries in (default: the project each was created in)',
+  '--project <name>': 'project to declare the entries in (default: the project where each entry was created)',
   ...CHANGE_OPTIONS,
 } as const
 export type DeclareFlags = Flags<typeof DECLARE_OPTIONS>
@@ -46,14 +46,14 @@ export const HISTORY_OPTIONS = {
 export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 
 export const WHY_OPTIONS = {
-  '--project <name>': "with `teams: apart`, look up the id as this project (default: the entry's project)",
+  '--project <name>': "with `teams: apart`, simulate a lookup by this project's tasks (default: the entry's project)",
 } as const
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 
 export const SET_OPTIONS = {
   '--from-file <path>': { help: 'read the value from this file', conflicts: ['unset'] },
   '--unset': 'remove the field',
-  '--as-json': { help: 'parse the value as JSON (for keys of extra)', conflicts: ['unset'] },
+  '--as-json': { help: 'parse the value as JSON (for extra.KEY fields)', conflicts: ['unset'] },
   ...CHANGE_OPTIONS,
 } as const
 export type SetFlags = Flags<typeof SET_OPTIONS>
@@ -103,8 +103,8 @@ export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
 
 export const ADD_SECRET_OPTIONS = {
   ...OWNER,
-  '--field <name>': { help: 'name of a field to enter a value for', repeat: true },
-  '--from-file <path>': "read the field's value (with --field) or a JSON object from this file",
+  '--field <name>': { help: 'name of a field to set', repeat: true },
+  '--from-file <path>': "read a JSON object from this file; with --field, read that field's value",
   ...CHANGE_OPTIONS,
 } as const
 export type AddSecretFlags = Flags<typeof ADD_SECRET_OPTIONS>

@@ -29,7 +29,7 @@ export const LIST_COMMAND = defineCommand({
   name: 'list',
   summary: 'List connections, variables and secrets',
   description:
-    'Lists the entries that you have access to, with the source of their values, their version and age, and any problems. Does not read secret values.',
+    "Lists the entries that you have access to. Shows each entry's source, version, age and problems. Does not read secret values.",
   arguments: { '[text]': 'only entries whose id contains this text' },
   options: LIST_OPTIONS,
   examples: ['plenum list', 'plenum list --problems -e prod', 'plenum list --older-than 90d'],
@@ -50,7 +50,7 @@ export const WHY_COMMAND = defineCommand({
   name: 'why',
   summary: 'Explain why Airflow does or does not find an id',
   description:
-    'Repeats an Airflow lookup step by step, and explains why it fails and how to fix it. Exits with status 1 unless Airflow can read the entry from Vault.',
+    "Traces Airflow's lookup of an id step by step. If the lookup fails, explains why and how to fix it. Exits with status 1 if it cannot confirm that Airflow can read the entry from Vault.",
   arguments: ID,
   options: WHY_OPTIONS,
   examples: ['plenum why warehouse', 'plenum why variable:region --project analytics'],
@@ -81,14 +81,14 @@ export const ADD_COMMAND = defineCommand({
   name: 'add',
   summary: 'Add a connection, variable or service secret',
   description:
-    'Writes a new entry to Vault, and declares it in its project with `external: true`, which means that its values are stored only in Vault.',
+    'Writes a new entry to Vault, and declares the entry in its project with `external: true`. The values are stored only in Vault.',
   examples: ['plenum add connection warehouse', 'plenum add variable region', 'plenum add secret stripe'],
   commands: [
     defineCommand({
       name: 'connection',
       summary: 'Add a connection from prompts, options, a URI or JSON',
       description:
-        'Prompts for the fields of the connection type that were not passed as options. If there is no terminal and no --type, reads a URI or JSON from standard input.',
+        'Prompts for any connection fields that you do not pass as options. When run without a terminal and without --type, reads a URI or JSON from standard input.',
       arguments: { '<id>': 'the connection id (conn_id)' },
       excessHint: VALUE_HINT,
       options: ADD_CONNECTION_OPTIONS,
@@ -116,7 +116,7 @@ export const ADD_COMMAND = defineCommand({
       name: 'secret',
       summary: 'Add a service secret',
       description:
-        "Adds a secret for a project's own services, which receive it through `plenum exec`. Prompts for its fields and their values. If there is no terminal, reads standard input as the value of --field, or as a JSON object if --field is not passed.",
+        "Adds a secret for a project's own services, which receive it through `plenum exec`. Prompts for the field names and values. Without a terminal, reads standard input instead: a JSON object by default, or one field's value if you pass --field.",
       arguments: { '<name>': 'NAME or PROJECT/NAME' },
       excessHint: VALUE_HINT,
       options: ADD_SECRET_OPTIONS,
@@ -145,7 +145,7 @@ export const DECLARE_COMMAND = defineCommand({
   name: 'declare',
   summary: 'Add entries that exist only in Vault to plenum.yaml',
   description:
-    'Declares entries with `external: true`, as `plenum add` does, so their values stay only in Vault. Without an id, declares all entries that were created in the web UI. Does not read or change any values.',
+    'Adds entries to plenum.yaml with `external: true`, as `plenum add` does. Their values stay only in Vault, and are not read or changed. Without an id, declares all entries that were created in the web UI.',
   arguments: { '[id...]': ID['<id>'] },
   options: DECLARE_OPTIONS,
   examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],
@@ -167,7 +167,7 @@ export const RESTORE_COMMAND = defineCommand({
   name: 'restore',
   summary: 'Restore an older version or a removed entry',
   description:
-    'Saves an older version as the newest version, and updates the files that define its fields. For a removed entry, undoes the deletion and restores its declaration.',
+    "Saves a copy of an older version as the newest version, and updates the files that define the entry's fields. If the entry was removed, undeletes it in Vault and declares it in plenum.yaml again.",
   arguments: { ...ID, '<version>': { help: 'a version number from `plenum history`', parse: checkVersion } },
   options: CHANGE_OPTIONS,
   examples: ['plenum restore warehouse 3'],

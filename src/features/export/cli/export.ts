@@ -58,7 +58,10 @@ export async function exportCommand(
 
 function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): void {
   if (json)
-    throw usageError('--json requires --out, because it prints a report instead of the export', 'pass --out FILE')
+    throw usageError(
+      '--json requires --out, because the JSON report and the export cannot both go to stdout',
+      'pass --out FILE',
+    )
   if (stdout.isTTY === true && options.reveal !== true)
     throw refused(
       'refusing to print secrets to a terminal',
@@ -74,9 +77,9 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
     screen.fail(`${titleOf(one)}${owner} was not exported: ${one.reason}`, one.hint, 'export-incomplete')
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
-  const message = `your token cannot see everything in ${unseenFolders.join(' and ')}, so the export may be missing entries that are not declared in plenum.yaml`
-  // When a single project is exported, a folder that cannot be listed causes a warning instead of an error. Project
-  // members can never list the folders that all projects share.
+  const message = `the export may be incomplete: your token has limited access to ${unseenFolders.join(' and ')}, so entries that exist only in Vault may be missing`
+  // Project members are never allowed to list the folders that all projects share. When exporting a single project,
+  // report the missing access as a warning, so that their exports can succeed.
   if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')
   else screen.fail(message, 'limit the export with --project, or specify the ids to export', 'export-incomplete')
   return isOneProject && leftOut.length === 0

@@ -6,7 +6,7 @@ export const EXPORT_OPTIONS = {
   '--project <name>': "only this project's entries",
   '--out <file>': 'write to this file, with mode 0600 (default: stdout)',
   '--overwrite': 'replace the file if it exists',
-  '--allow-tracked': 'allow a file that git tracks or would track',
+  '--allow-tracked': 'allow writing to a file that could be committed to git',
   '--reveal': { help: 'allow printing the secrets to a terminal', conflicts: ['out'] },
   '--quoting <reader>': {
     help: 'quote dotenv values for one program (default: compatible with python-dotenv, Compose and shells)',

@@ -50,7 +50,7 @@ function reportStillRead(places: readonly SkippedLocation[], screen: Screen): vo
   const rows = places.slice(0, MAX_ROWS).map(({ name = '', where, text }) => [`  = ${name}`, `${where}: ${text}`])
   screen.print(table(rows).join('\n'))
   if (places.length > MAX_ROWS) screen.print(`  and ${places.length - MAX_ROWS} more`)
-  screen.print('  once a program reads Vault, pass --moved NAME to remove its value too')
+  screen.print('  after you switch a program to Vault, pass --moved NAME to remove the variable that it used')
 }
 
 /**

@@ -76,8 +76,8 @@ function reportCleanUpEvent(event: CleanUpEvent, flags: readonly string[], scree
 }
 
 /**
- * Warns about an interrupted clean-up of another source or database. To resume that clean-up, the user must run the
- * command for its source.
+ * Warns that a clean-up of a different source or database was interrupted. This run cannot resume it, so the warning
+ * names the command that can.
  */
 function warnAboutOtherCleanUp({ id, source, database }: UndoIndex, screen: Screen): void {
   const databaseLabel = database === undefined ? '' : `, ${database.label},`

@@ -52,15 +52,15 @@ export async function importCommand(
     const report = reportSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
-      // A file with no entries is normal after a clean-up. Piped input with no entries more likely means a wrong
-      // namespace or filter.
+      // Fail the check if piped input has no entries: the command that produced it probably used the wrong namespace or
+      // filter. A file with no entries is normal after `plenum import finish`.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
       if (isFailure)
         screen.fail(
           'nothing was checked: the input has no entries',
-          'check the command that produces the piped input, including its namespace',
+          'check the command that produces the input, for example its Kubernetes namespace',
         )
-      else screen.say(mode === 'check' ? 'nothing to import, so nothing was checked' : 'nothing to import')
+      else screen.say(mode === 'check' ? 'nothing was checked: there are no entries to import' : 'nothing to import')
       return conclude(run, undefined, !isFailure)
     }
     return mode === 'check' ? check(run) : runImport(run)

@@ -7,7 +7,7 @@ const { '--project <rule>': PROJECT, ...OTHER_PROJECT_RULES } = PROJECT_RULES
 
 const FILTERS = {
   '--only <pattern>': {
-    help: 'select only ids that match (with * and ?), or kind:pattern such as variable:report_*',
+    help: 'select only matching ids, such as report_* or variable:report_* (supports * and ?)',
     repeat: true,
   },
   '--except <pattern>': { help: 'skip entries that match this pattern', repeat: true },
@@ -32,7 +32,7 @@ const SELECTION = withAll(
       repeat: true,
     },
     '--spelling <case>': {
-      help: 'letter case for ids derived from environment variable names, if the spelling is unknown',
+      help: 'letter case for ids that are known only from an environment variable name',
       choices: ['lower', 'upper'],
       default: 'lower',
     },
@@ -72,7 +72,7 @@ export const CHECK_OPTIONS = { ...FILTERS, ...SELECTION, ...OTHER } as const
 
 const MOVED = {
   '--moved <name>': {
-    help: 'also remove this variable; use once its program reads from Vault (supports * and ?)',
+    help: 'also remove this variable, because the program that used it now reads Vault (supports * and ?)',
     repeat: true,
   },
 } as const
@@ -94,7 +94,7 @@ export const UNDO_OPTIONS = {
   ...withAll(
     { group: 'Options for restoring database rows' },
     {
-      '--folder <dir>': 'find the database in this folder, as `import folder` does',
+      '--folder <dir>': 'read the database settings from this folder, as `import folder` does',
       ...DATABASE,
       ...RESTORED,
     },

@@ -13,15 +13,15 @@ export function readBackSummary(proof: readonly ArrivalFinding[]): string {
   const equal = proof.filter(({ outcome }) => outcome.kind === 'equal').length
   const untried = untriedReaders(proof)
   if (untried.length > 0)
-    return `${equal} of ${plural(proof.length, 'entry', 'entries')} in Vault ${equal === 1 ? 'matches' : 'match'} the source, field by field (read with your own login instead of ${untried.join(', ')})`
+    return `${equal} of ${plural(proof.length, 'entry', 'entries')} in Vault ${equal === 1 ? 'matches' : 'match'} the source, field by field (read with your credentials, not as ${untried.join(', ')})`
   return `${equal} of ${plural(proof.length, 'entry', 'entries')} read back from Vault, identical to the source`
 }
 
 const MAX_NAMED = 5
 
 /**
- * Warns about connection types that Airflow's Vault backend normalizes when it reads a connection. Tasks then see a
- * different type than they saw before the import. Storing the type differently would not prevent this change.
+ * Warns if tasks will see a different connection type after the import. Airflow's Vault backend normalizes the type on
+ * every read, for example from `postgresql` to `postgres`. Plenum cannot prevent this.
  */
 export function translationWarning(proof: readonly ArrivalFinding[]): string | undefined {
   const ids = proof.flatMap(({ id, outcome }) =>
@@ -52,7 +52,7 @@ const OUTCOME_TEXTS: {
   equal: () => undefined,
   different: ({ fields }) => ({
     text: `differs from the source: ${fields.join(', ')}`,
-    hint: "the source or Vault changed after the import; import again to use the source's value (with --overwrite if Vault is newer)",
+    hint: "the value changed in the source or in Vault after the import; to use the source's value, import again (add --overwrite if the value in Vault is newer)",
   }),
   unreadable: ({ reason }) => ({
     text: `Airflow could not read it: ${reason}`,

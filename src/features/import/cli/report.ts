@@ -42,7 +42,7 @@ const WRITERS: Readonly<Record<string, Writer>> = {
 }
 
 /**
- * Validates the report's file extension before anything is read, so that an import does not fail at the very end.
+ * Validates the file extension of `--report`. Called before the import starts, because the report is written last.
  * @throws {CommandError}
  */
 export function checkReportFile({ report }: ImportOptions): void {

@@ -28,7 +28,7 @@ export const SOURCES: readonly SourceSpec[] = [
     what: "Airflow's metadata database",
     usage: '--airflow-home ~/airflow',
     description:
-      "Reads the connection and variable tables of Airflow 2.7 to 3.3 on PostgreSQL, MySQL, MariaDB or SQLite. Needs only read access. Rows that cannot be decrypted are reported and skipped. The database URL and Fernet keys are taken from Airflow's environment, airflow.cfg and _CMD settings, unless you specify them.",
+      "Reads the connection and variable tables of Airflow 2.7 to 3.3 on PostgreSQL, MySQL, MariaDB or SQLite. Needs only read access. Rows that cannot be decrypted are reported and skipped. By default, the database URL and Fernet keys come from Airflow's environment variables, airflow.cfg and _CMD settings.",
     options: DATABASE,
     examples: [
       'plenum import airflow-db --airflow-home ~/airflow',
@@ -40,7 +40,7 @@ export const SOURCES: readonly SourceSpec[] = [
     what: '.env files',
     usage: '.env',
     description:
-      'Parses .env files as python-dotenv does, without executing anything. AIRFLOW_CONN_* and AIRFLOW_VAR_* become connections and variables. Other names are classified as secret, configuration or unknown, and those in the classes selected with --class are imported as service secrets or variables.',
+      'Parses .env files as python-dotenv does, without executing anything. AIRFLOW_CONN_* and AIRFLOW_VAR_* become connections and variables. Every other name is classified as secret, configuration or unknown. Use --class to choose which classes to import as service secrets or variables.',
     arguments: { '<file...>': '.env files' },
     examples: [
       'plenum import env-file .env',
@@ -53,7 +53,7 @@ export const SOURCES: readonly SourceSpec[] = [
     usage: 'docker-compose.yml',
     description:
       'Reads compose files as docker compose does, merging multiple files in order. Supports environment, env_file, ${X:-default}, secrets, YAML anchors and merges, extends and include. Also reads ENV and ARG in Dockerfiles, and the environment in devcontainer.json. Nothing is executed.',
-    arguments: { '<file...>': 'compose files (ordered as for -f), Dockerfiles or devcontainer.json' },
+    arguments: { '<file...>': 'compose files (later ones override earlier ones), Dockerfiles or devcontainer.json' },
     examples: [
       'plenum import compose docker-compose.yml',
       'plenum import compose docker-compose.yml docker-compose.prod.yml --dry-run',
@@ -64,7 +64,7 @@ export const SOURCES: readonly SourceSpec[] = [
     what: "files exported by Airflow's CLI",
     usage: 'connections.json',
     description:
-      'Reads exports in JSON, YAML or id=URI format, and reports any information that each entry lost in that format. Also reads hand-written files for `airflow connections import`. Plenum detects from the name and contents of a file whether it contains connections or variables. If it cannot, pass --what.',
+      "Reads exports in JSON, YAML or id=URI format, and reports any data that the export format did not preserve. Also reads hand-written files for `airflow connections import`. Plenum uses a file's name and contents to tell connections from variables. If that fails, pass --what.",
     arguments: { '<file...>': 'exported files' },
     options: EXPORT_SOURCE,
     examples: [
@@ -87,7 +87,7 @@ export const SOURCES: readonly SourceSpec[] = [
     usage: 'values.yaml',
     description:
       "Reads values files for Airflow's official chart and the User-Community chart, with later files overriding earlier ones. Also reads Kubernetes manifests: Secrets, and the output of `helm template` and `kubectl get -o yaml`. Files encrypted with SOPS are decrypted in memory using your installed sops. Does not render templates or contact a cluster.",
-    arguments: { '<file...>': 'values files (ordered as for --values) and manifests; - for standard input' },
+    arguments: { '<file...>': 'values files (later ones override earlier ones) and manifests; - for standard input' },
     examples: [
       'plenum import helm values.yaml values-prod.yaml --dry-run',
       'kubectl get secret,deployment,statefulset -o yaml | plenum import helm - --yes',

@@ -75,7 +75,7 @@ function finishCommandFor(source: SourceSpec): CommandSpec {
 }
 
 const CHECK_DESCRIPTION =
-  'Reads each entry from Vault with the role that will use it, and compares every field with the source. Changes nothing. Pass the same selection options as for the import.'
+  "Reads each entry from Vault and compares every field with the source. Logs in with the same role as the entry's client, such as Airflow. Changes nothing. Pass the same selection options that you used for the import."
 
 const CHECK = defineCommand({
   name: 'check',
@@ -108,7 +108,8 @@ const UNDO_LIST = defineCommand({
 const UNDO_FORGET = defineCommand({
   name: 'forget',
   summary: 'Permanently delete an undo record',
-  description: 'Deletes an undo record and the copies of secrets in it. Its clean-up can then no longer be undone.',
+  description:
+    'Deletes an undo record, including its copies of secrets. After that, you cannot undo the `plenum import finish` run that created the record.',
   arguments: { '<id>': 'the undo record, as shown by `plenum import undo list`' },
   options: FORGET_OPTIONS,
   examples: ['plenum import undo forget ID'],
@@ -135,7 +136,7 @@ export const IMPORT_COMMAND = defineCommand({
   name: 'import',
   summary: "Import secrets from files, Airflow's database or another Vault",
   description:
-    'Reads a source without changing it, and shows a plan. After you confirm, writes the values to Vault and the declarations to plenum.yaml. Then reads each entry back with the role that will use it, and compares every field with the source. Run the command again to resume an interrupted import. No secrets are written to disk along the way.',
+    'Reads a source without changing it, and shows a plan. After you confirm, writes the values to Vault and the declarations to plenum.yaml. Then reads each entry back as Airflow or your service would, and compares every field with the source. Run the command again to resume an interrupted import. No secrets are written to disk along the way.',
   examples: [
     'plenum import airflow-db --airflow-home ~/airflow',
     'plenum import check env-file .env',

@@ -52,7 +52,7 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   if (outerHub !== undefined) screen.say(`commands in this folder now use the new hub, not ${shown(outerHub)}`)
   if (earlierStore !== undefined)
     screen.say(
-      `the store of an earlier hub in this folder still exists: to use its values, set \`store: ${earlierStore}\` in plenum.yaml`,
+      `the secrets of an earlier plenum.yaml in this folder still exist: to use them, set \`store: ${earlierStore}\` in plenum.yaml`,
     )
   if (existing !== 'none') screen.say(ADOPT)
   const enter = folder === process.cwd() ? [] : [[`cd ${shown(folder)}`]]
@@ -68,9 +68,9 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
     const changes = {
       unchanged: [],
       declined: [],
-      reset: [`let environment ${options.environment} start with an empty store in place of its missing store`],
+      reset: [`replace the missing store of environment ${options.environment} with an empty one`],
       moved: [`move the store to ${store}`],
-      shared: [`let this folder read and change the secrets in the store in ${store}`],
+      shared: [`let commands in this folder read and change the secrets stored in ${store}`],
     }
     return concludeDryRun(screen, changes[attached.outcome], { file: found.file })
   }
@@ -87,8 +87,8 @@ async function initExisting(found: FoundHub, options: Options, screen: Screen): 
 }
 
 /**
- * Asks whether this folder may use another folder's store. --yes does not count as consent, because an untrusted setup
- * script would pass it.
+ * Asks whether this folder may use the embedded server data of another project folder. --yes does not count as consent,
+ * because an untrusted setup script could pass --yes.
  * @throws {CommandError}
  */
 async function mayShare(problem: string, { trust, dryRun }: Options, screen: Screen): Promise<boolean> {

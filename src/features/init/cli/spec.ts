@@ -6,11 +6,11 @@ export const INIT_COMMAND = defineCommand({
   name: 'init',
   summary: 'Create a new hub in this folder',
   description:
-    'Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. If the hub was moved or is a second clone, asks whether to share the existing embedded store.',
+    "Creates plenum.yaml with the detected Airflow and provider versions, and makes git and Docker ignore .plenum. Never overwrites a file. For a project that already has connections or variables, use `plenum adopt`. In a moved or re-cloned project, asks whether to use the embedded server's existing data.",
   options: {
     '--name <name>': 'name of the hub (default: based on the folder name)',
     '--project <name>': { help: 'name of the first project', default: 'main' },
-    '--new-store': "start with an empty store if an existing hub's store is missing",
+    '--new-store': "start with an empty store if the embedded server's data is missing",
     '-y, --yes': 'create the hub even in an existing Airflow project or inside another hub',
     ...DRY_RUN,
   },

@@ -20,8 +20,8 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       observer: showingPlans(screen, all),
       signal,
       async afterChanges(endpoint, client) {
-        // Skip the check for shared database users if --project is set, because a project's token may not be allowed
-        // to read other projects' entries.
+        // The next check finds connections that share a database user. Skip it with --project, because a project's
+        // token may be unable to read the other projects' entries.
         if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return
         const { warnOfSharedUsers } = await import('../../rotate/index.ts')
         await warnOfSharedUsers({ ...hub, observer: screen, signal, endpoint, client, mount: hub.hub.vault.mount })

@@ -12,8 +12,9 @@ import { VaultError } from '../../../vault/index.ts'
 import type { AirflowConfigFlags } from './options.ts'
 
 /**
- * Checks the auth methods that the roles use. Returns false if `--setup` was passed and a method is still not set up.
- * If `preview` is set, the changes are passed to `preview` instead of being made.
+ * Checks the Vault auth methods that the roles use, and configures them if `--setup` was passed. Returns false if
+ * `--setup` leaves a method unconfigured. If `preview` is set, it receives the planned changes and Vault is left
+ * unchanged.
  */
 export function prepareAuthMethods(
   hub: OpenHub,
@@ -57,7 +58,7 @@ async function setUp(
 ): Promise<boolean> {
   if (method.state === 'ready' && flags.overwrite !== true) {
     screen.say(
-      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --overwrite. If the auth method serves another cluster, ${OTHER_MOUNT}`,
+      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --overwrite to reconfigure the auth method. If another cluster uses it, ${OTHER_MOUNT} instead`,
     )
     return true
   }

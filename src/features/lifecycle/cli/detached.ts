@@ -1,7 +1,6 @@
 /**
- * `up --detach`: runs the same command again as a child process in its own session. The child sends its warnings to the
- * parent over IPC, followed by its report or its error. The parent waits until the report or error arrives, or until
- * the child exits.
+ * Implements `plenum up --detach` by running `plenum up` as a detached child process. Over IPC, the child sends any
+ * warnings, followed by either a report or an error. The parent waits for that last message, or for the child to exit.
  */
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
@@ -67,8 +66,8 @@ export async function startDetached(hub: OpenHub, screen: Screen, options: reado
 }
 
 /**
- * Returns the child's observer, which also forwards warnings to the parent. The child's own output goes only to a log
- * file.
+ * Wraps the child process's observer so that warnings are also sent to the parent. Otherwise they would appear only in
+ * the child's log file.
  */
 export function withWarningsToParent(own: Observer): Observer {
   return {

@@ -12,8 +12,8 @@ import { upProblems } from './up-output.ts'
 import { showPreparation } from './up-preview.ts'
 
 /**
- * Makes the embedded server available until the caller releases it. Returns undefined if the hub has no `store`, uses
- * an external Vault, or is already served by `plenum up`.
+ * Keeps the embedded server running until the caller calls `release`. Returns undefined if plenum.yaml has no `store`
+ * key, the environment uses an external Vault, or `plenum up` is already running the server.
  */
 export async function holdOnDemand(
   options: HubOptions,
@@ -26,10 +26,7 @@ export async function holdOnDemand(
   return holdServer(hub, { observer, signal })
 }
 
-/**
- * Prints the plan that `holdOnDemand` would apply, and returns all the changes that it would make. The list is empty if
- * `holdOnDemand` would do nothing.
- */
+/** The dry run of `holdOnDemand`. Prints the plan and returns the changes that a real run would make, if any. */
 export async function previewOnDemand(options: HubOptions, signal: AbortSignal, screen: Screen): Promise<string[]> {
   const hub = await hubToHold(options)
   if (hub === undefined) return []

@@ -1,4 +1,4 @@
-/** Asks for the user's consent to use kubectl when no flag has granted it. */
+/** Asks for the user's consent to run kubectl if `--kubectl` was not passed. */
 import { CommandError } from '../../../base/findings/failure.ts'
 import { type Kubectl, requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import { missingToken } from '../../../core/reconcile/verify-roles.ts'
@@ -8,8 +8,8 @@ import { askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
 /**
- * Returns a kubectl runner if the user agrees. The prompt appears only when a role needs kubectl to log in. There is no
- * prompt if kubectl has no current context.
+ * Asks whether Plenum may run kubectl, and returns a kubectl runner if the user agrees. Asks only if a role needs
+ * kubectl to log in and kubectl has a current context.
  */
 export async function offerKubectl(hub: OpenHub, screen: Screen, signal: AbortSignal): Promise<Kubectl | undefined> {
   const isUseful = accessOf(hub.hub, hub.target).roles.some(
@@ -22,6 +22,6 @@ export async function offerKubectl(hub: OpenHub, screen: Screen, signal: AbortSi
     throw error
   })
   if (kubectl === undefined) return undefined
-  const question = `Use kubectl with context ${kubectl.context} to get tokens for Airflow's service accounts and inspect its workloads?`
+  const question = `Use kubectl with context ${kubectl.context} to inspect Airflow's workloads and get tokens for their service accounts?`
   return (await askYesNo(question, false, screen.io)) ? kubectl : undefined
 }

@@ -1,5 +1,6 @@
 /**
- * Runs the embedded server for the duration of a command, as `plenum run` does. Applies only to hubs that set `store`.
+ * Runs the embedded server for the duration of a command, as `plenum run` does. Applies only if plenum.yaml has a
+ * `store` key.
  */
 import { findHub } from '../../../core/runtime/find-hub.ts'
 import type { HubOptions } from '../../../core/runtime/open-hub.ts'
@@ -10,8 +11,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 const STORE_KEY = /^["']?store["']?\s*:/m
 
 /**
- * Runs `work` with the embedded server available. `work` receives the server's address only if the server is being kept
- * running for this command.
+ * Runs `work`, starting the embedded server on demand. `work` receives the server's address, or undefined if no
+ * on-demand server is used, for example with an external Vault.
  * @throws {CommandError | VaultError}
  */
 export async function withServerOnDemand<T>(
@@ -37,7 +38,10 @@ export async function previewServerOnDemand(options: HubOptions, screen: Screen)
   return interruptible((signal) => previewOnDemand(options, signal, screen))
 }
 
-/** Looks for the `store` key with a regex, so that `plenum exec` can start services without loading the YAML parser. */
+/**
+ * Checks whether plenum.yaml has a `store` key. Uses a regex, so that `plenum exec` can start without loading the YAML
+ * parser.
+ */
 function setsStore({ hub }: HubOptions): boolean {
   return STORE_KEY.test(decodeLossy({ bytes: readBytes(findHub(hub).file) }))
 }

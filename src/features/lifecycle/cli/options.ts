@@ -23,7 +23,7 @@ const HAND_OVER = {
 } as const
 const SARIF = { '--sarif <file>': 'also write the problems to a SARIF file' } as const
 const PROJECT = {
-  '--project <name>': 'read and change only this project; other projects may have missing values',
+  '--project <name>': 'read and change only this project; missing values in other projects are ignored',
 } as const
 
 export const UP_OPTIONS = {
@@ -66,7 +66,7 @@ export const APPLY_OPTIONS = {
 export type ApplyFlags = Flags<typeof APPLY_OPTIONS>
 
 export const VERIFY_OPTIONS = {
-  '--airflow <python>': 'compare results with the real VaultBackend in this Python interpreter',
+  '--airflow <python>': "compare the results with Airflow's own VaultBackend, run by this Python interpreter",
   '--project <name>': "check only this project's entries and who can read them",
   ...KUBECTL,
   ...RELEASE,
@@ -93,7 +93,7 @@ export const AIRFLOW_CONFIG_OPTIONS = {
   ...DRY_RUN,
   ...KUBECTL,
   '--vault-runs <where>': {
-    help: 'with --setup: whether Vault runs in the cluster (default: inside for a .svc address)',
+    help: 'with --setup: whether Vault runs inside or outside the cluster (default: inside if it has a .svc address)',
     choices: ['inside', 'outside'],
   },
   '--kubernetes-host <url>': 'with --setup: the Kubernetes API URL for Vault to use (default: from the kubeconfig)',

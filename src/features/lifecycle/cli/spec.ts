@@ -14,7 +14,7 @@ export const UP_COMMAND = defineCommand({
   name: 'up',
   summary: 'Start the embedded server and apply plenum.yaml',
   description:
-    "Starts the embedded Vault server if the environment uses it, applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. Runs until you press Ctrl-C. Stopping the server does not delete its data.",
+    "Starts the embedded Vault server, if the environment uses it. Then applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. The server runs until you press Ctrl-C. Stopping it does not delete its data.",
   options: UP_OPTIONS,
   examples: ['plenum up', 'plenum up --detach --port 8201', 'plenum up -e prod'],
   run: async (options, screen) => (await import('./up.ts')).up(options, screen),
@@ -34,7 +34,7 @@ export const RUN_COMMAND = defineCommand({
   name: 'run',
   summary: 'Run Airflow or any command with the secrets backend',
   description:
-    "Runs a command with the settings that make Airflow read connections and variables from Vault. If the environment uses the embedded server, Plenum starts the server if needed and applies plenum.yaml, except for deletions. An external Vault is not changed. The command reads it with Airflow's credentials if they are on this machine, and otherwise with yours. Exits with the command's status. To pass secrets to a service as environment variables, use `plenum exec`.",
+    "Runs a command with the settings that make Airflow read connections and variables from Vault. With the embedded server, Plenum starts the server if needed and applies plenum.yaml, but deletes no entries. With an external Vault, Plenum applies nothing. The command logs in with Airflow's credentials if this machine has them, and otherwise with yours. Exits with the command's status. To pass secrets to a service as environment variables, use `plenum exec`.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
   options: RUN_OPTIONS,
   examples: [
@@ -77,7 +77,7 @@ export const VERIFY_COMMAND = defineCommand({
   name: 'verify',
   summary: 'Check that Airflow can look up every declared entry',
   description:
-    "Logs in with Airflow's role and sends the same requests as VaultBackend for every declared connection and variable. Then checks that each project can read its own secrets and nothing else. With --kubectl, roles log in with short-lived service account tokens, and the release's workloads are also checked. Exits with status 1 if any check fails.",
+    "Logs in with Airflow's role and looks up every declared connection and variable, exactly as VaultBackend does. Then checks that each project can read its own secrets and nothing else. With --kubectl, logs in with short-lived service account tokens, and also checks the workloads of the Helm release. Exits with status 1 if any check fails.",
   options: VERIFY_OPTIONS,
   examples: ['plenum verify', 'plenum verify -e prod --kubectl', 'plenum verify --airflow ~/airflow/venv/bin/python'],
   run: async (options, screen) => (await import('./verify.ts')).verify(options, screen),
@@ -93,7 +93,7 @@ export const AIRFLOW_COMMAND = defineCommand({
       name: 'config',
       summary: "Print Airflow's [secrets] settings",
       description:
-        "Prints the settings that make Airflow read from this hub's Vault. No secret is printed: the settings refer to a file with mode 0600 that contains the secret ID. For astro, mwaa and composer, writes the settings to a private file and prints the commands that load it.",
+        "Prints the settings that make Airflow read from this hub's Vault. No secret is printed: Airflow reads its secret ID from a separate file (mode 0600). For astro, mwaa and composer, writes the settings to a private file and prints the commands that load it.",
       arguments: {
         '[format]': {
           help: 'output format',

@@ -70,8 +70,8 @@ function teamLines({ state, settings }: NonNullable<UpReport['teams']>, { copy }
           "Give each team's settings to its workers, DAG processor and triggerer. Give the airflow-shared settings to the API server and the scheduler.",
         ]
       : [
-          "Teams are not isolated during the migration. To finish it, give these settings to each team's workers, then to the DAG processors and triggerers,",
-          'then to the API server (airflow-shared), and set `teams: apart`. For a hub without isolation, switch all processes to the airflow role and set `teams: together`.',
+          "Teams are not isolated during the migration. To finish the migration, give these settings to each team's workers, then to the DAG processors and triggerers,",
+          'then to the API server (airflow-shared). Finally, set `teams: apart`. To run without team isolation instead, switch all processes to the `airflow` role and set `teams: together`.',
         ]
   const files = table(settings.map(({ role, file }) => [`${MARGIN}${role}`, file]))
   const copying =

@@ -8,7 +8,10 @@ import { hasStore } from '../../../core/runtime/store-location.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { PreparationPreview } from '../prepare-hub.ts'
 
-/** Prints the plan and returns the changes to list. `start` completes the phrase "start the embedded server". */
+/**
+ * Prints the plan and returns the list of changes for a dry run. `start` is appended to "start the embedded server",
+ * for example "until the command exits".
+ */
 export function showPreparation(
   { run, environment }: OpenHub,
   { plan, issued }: PreparationPreview,
@@ -19,7 +22,9 @@ export function showPreparation(
   const settings = run.airflowEnv(environment)
   const credentials = dirname(run.credentials(environment, 'airflow').folder)
   return [
-    start !== undefined && !hasStore(run.home) && `create a store in ${shown(run.vault)}, and its unseal key`,
+    start !== undefined &&
+      !hasStore(run.home) &&
+      `create the embedded server's store in ${shown(run.vault)} and generate an unseal key`,
     start !== undefined && `start the embedded server ${start}`,
     plan.changes.length > 0 && `apply ${plural(plan.changes.length, 'change')} to environment ${environment}`,
     ...issued.map((role) => `issue a secret ID for role ${role}`),

@@ -1,6 +1,6 @@
 /**
- * `plenum up`: makes a hub ready to use. Starts the embedded server if the environment uses it, and keeps it running.
- * With any Vault, it applies plenum.yaml, issues credentials, writes Airflow's settings and verifies the lookups.
+ * Implements `plenum up`: applies plenum.yaml, issues credentials, writes Airflow's settings and verifies Airflow's
+ * lookups. If the environment uses the embedded server, the command starts that server first and keeps it running.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
 import { commandLineFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
@@ -23,7 +23,8 @@ import { addressAt } from '../../../core/runtime/ports.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'by-project')
-  // Resolve references first, so that a broken reference fails before anything is started.
+  // Resolve the value references in plenum.yaml (`env`, `file` and so on) first, so that a broken one fails before the
+  // server starts.
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
   const place = await placeToBringUp(hub, { port: options.port, observer: screen, dryRun: options.dryRun })

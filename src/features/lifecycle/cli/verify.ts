@@ -37,7 +37,8 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
     if (release !== undefined) screen.print(screen.calls(renderRelease(release, screen.paint)))
-    // Do not verify the undeclared entries after a failed login, because another login attempt could lock the role out.
+    // Verifying the undeclared entries takes another login. Skip them if a login has already failed, because Vault
+    // locks a role out after repeated failures.
     const undeclared = report.isolation.some(({ expected }) => expected === 'login')
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))
@@ -65,7 +66,7 @@ function renderReal({ airflow, provider, findings, causes }: RealReport, paint: 
   return [
     ...table(rows, { minWidths: ['connection'.length] }).map((line) => `${paint.bad('x')} ${line}`),
     ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
-    `${findings.length - different.length} of ${findings.length} lookups return the same result in the real VaultBackend (Airflow ${airflow}, provider ${provider})`,
+    `${findings.length - different.length} of ${findings.length} lookups return the same result in Plenum and in Airflow's VaultBackend (Airflow ${airflow}, provider ${provider})`,
   ].join('\n')
 }
 

@@ -1,5 +1,6 @@
 /**
- * Reads Helm chart values, and settings in any other YAML or JSON file, such as manifests, CI jobs and dev containers.
+ * Reads settings from Helm values files and from other YAML or JSON files, such as Kubernetes manifests, CI jobs and
+ * dev container configurations.
  */
 import type { FileFacts, Setting } from '../facts.ts'
 import { settingName } from './settings-files.ts'
@@ -26,7 +27,8 @@ export function readValues(tree: Tree, isChart: boolean, into: FileFacts): void 
 }
 
 function* settingsUnder(tree: Tree, source: Setting['source'], service: string | undefined): Generator<Setting> {
-  // Skip Secrets, whose `data` is base64 and is decoded in `kubernetes.ts`, and SealedSecrets, whose data is encrypted.
+  // Skip Secrets and SealedSecrets. `kubernetes.ts` decodes the base64 data of a Secret, and the data of a SealedSecret
+  // is encrypted.
   if (tree.get('kind').text.endsWith('Secret')) return
   const name = tree.get('name').text || tree.get('envName').text
   if (SETTING.test(name)) {

@@ -9,7 +9,7 @@ import { loginOf } from '../values.ts'
 import { holderOf, readChartValue, readLiteral } from './keys.ts'
 
 const WORD = /(?:\$\{\{[^{}]*\}\}|[^\s"'\\;|&]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;|&]/g
-/** Commands are truncated to this length, which no hand-written command exceeds. */
+/** Longer commands are truncated. Hand-written commands are shorter than this limit. */
 const MAX_LENGTH = 10_000
 
 export function unquoted(word: string): string {
@@ -58,7 +58,8 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
   }
   for (const words of after(/\bairflow +connections +add /)) {
     const { options, plain } = splitArguments(words)
-    // Do not use a stray word after the options as the id. The word may be part of the password, and ids are printed.
+    // A stray word after the options may be part of the password. Never take that word as the id, because ids appear in
+    // the report.
     const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password

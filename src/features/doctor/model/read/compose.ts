@@ -92,9 +92,8 @@ function wordsOf({ items }: Tree): string {
 }
 
 /**
- * Returns the name-value pairs of a compose map or list. A name without a value is treated as a reference, not as an
- * empty value. Compose takes the value of such a variable from the host, and omits the variable if the host does not
- * set it.
+ * Returns the name-value pairs of a compose map or list. A bare `NAME` is treated as a reference to the host's
+ * variable, not as an empty value. Compose copies that variable from the host, or omits it if it is unset.
  */
 function pairsOf({ entries, items }: Tree): { name: string; value: string; at: FilePosition }[] {
   const passedOn = (name: string): string => `\${${name}?}`

@@ -44,7 +44,7 @@ export function readDockerfile(file: string, text: string, into: FileFacts): voi
 }
 
 /**
- * Limits the length of an expanded variable, which could otherwise double with each line. The limit is safe because
- * doctor expands variables only to find images, versions and users, which are all short.
+ * The maximum length of an expanded variable. Without a limit, each line such as `ARG A=$A$A` would double the length.
+ * Doctor only needs image names, versions and user names, which are all shorter than this.
  */
 const MAX_NAME_LENGTH = 1000

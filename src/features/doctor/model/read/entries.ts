@@ -1,7 +1,6 @@
 /**
- * Reads the files that list connections and variables: Airflow exports, airflow_settings.yaml and plenum.yaml. From
- * plenum.yaml, it reads names and locations but no values, so a hub can be checked even when its values are
- * unavailable.
+ * Reads the files that list connections and variables: Airflow exports, airflow_settings.yaml and plenum.yaml. Only
+ * names and locations are read from plenum.yaml, so doctor works even if the secret values are unavailable.
  */
 import { posix } from 'node:path'
 import { isSecretName } from '../../../../airflow/detect/index.ts'

@@ -1,5 +1,5 @@
 /**
- * Determines a file's kind from its name and passes it to the matching reader. Files of unknown kinds are never opened.
+ * Determines a file's kind from its name, and calls the parser for that kind. Files of unknown kinds are never opened.
  */
 import { posix } from 'node:path'
 import { kindOf } from '../../../../sources/read/compose/file-kind.ts'

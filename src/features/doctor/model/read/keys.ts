@@ -12,7 +12,9 @@ import { CHART_KEYS, SETTING } from './chart.ts'
 import { cfgSettings, settingName } from './settings-files.ts'
 import type { Tree } from './tree.ts'
 
-/** Matches the names of settings that have their own doctor rule, which knows which part of the value is the secret. */
+/**
+ * Matches the names of settings that a dedicated doctor rule checks. That rule knows which part of the value is secret.
+ */
 const HAS_RULE =
   /^AIRFLOW_CONN_|^VAULT_(?:TOKEN|SECRET_ID)$|^AIRFLOW_.*(?:FERNET_KEY|SECRET_KEY|JWT_SECRET|SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND|BACKEND_KWARG\w*)$/
 
@@ -34,7 +36,7 @@ export function secretIn(name: string, text: string): { readonly text: string; r
 /** Reads one key of a Secret or ConfigMap. `holder` names that object, for example `Secret db`. */
 export function readKey(key: string, value: string, at: FilePosition, holder: string, into: FileFacts): void {
   if (key.endsWith('.cfg')) {
-    // The embedded file starts on the line after its key.
+    // The value is a whole airflow.cfg file, which starts on the line after the YAML key.
     for (const one of cfgSettings(at.file, value))
       into.nestedSettings.push({ ...one, source: 'yaml', at: { ...one.at, line: at.line + one.at.line } })
     return
@@ -78,8 +80,8 @@ export function holderOf(kind: 'Secret' | 'ConfigMap', name: string): string {
 }
 
 /**
- * Reads one `path=value` argument of `helm --set`. The word `secret` in the path does not mean that the value is
- * confidential. Most such values are the name of a Kubernetes Secret.
+ * Reads one `path=value` argument of `helm --set`. A path that contains the word `secret` usually sets the name of a
+ * Kubernetes Secret, so the word alone does not make the value confidential.
  */
 export function readChartValue(path: string, value: string, at: FilePosition, into: FileFacts): void {
   const keys = path.split('.')

@@ -25,7 +25,7 @@ import { firstError, Tree } from './tree.ts'
 /** Adds the facts from these YAML documents to `into`. If `only` is `secrets`, reads only Secrets and ConfigMaps. */
 export function readKubernetes(file: string, documents: readonly YamlNode[], into: FileFacts, only?: 'secrets'): void {
   const findings: Finding[] = []
-  // `shown` is empty because this module adds the file name to each location itself.
+  // Leave the display name (`shown`) empty, because this module adds the file name to each location.
   const yaml = { shown: '', path: file, bytes: Buffer.alloc(0), documents, badLines: [] }
   const { values, manifests } = sortDocuments(yaml, findings)
   const first = into.settings.length
@@ -166,8 +166,8 @@ function readVariables(
 }
 
 /**
- * Yields every `password` or `pass` value in any chart. Values under a key such as `existingSecret` are skipped,
- * because they are not passwords: they name a key in a Kubernetes Secret.
+ * Yields every `password` or `pass` value in any chart. Skips values under a key such as `existingSecret`, which only
+ * name a key in a Kubernetes Secret.
  */
 function* passwordsUnder(tree: Tree, path: string): Generator<Password> {
   for (const [key, child] of tree.entries) {

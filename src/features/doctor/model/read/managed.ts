@@ -1,6 +1,6 @@
 /**
- * Detects the managed Airflow services that a project runs on, and the settings that the project's files pass to those
- * services. Terraform, CloudFormation and CDK code is searched as text, so computed values are unknown.
+ * Detects which managed Airflow services a project runs on, and which settings it passes to them. Terraform,
+ * CloudFormation and CDK code is searched as plain text, so computed values are unknown.
  */
 import { environmentName, type ManagedService } from '../../../../airflow/index.ts'
 import type { FilePosition } from '../../../../base/findings/index.ts'

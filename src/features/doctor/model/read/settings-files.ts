@@ -25,7 +25,7 @@ export function readCfg(file: string, text: string, into: FileFacts): void {
 export function* cfgSettings(file: string, text: string): Generator<Setting> {
   for (const [section, options] of readSections(text)) {
     for (const [option, { value, line, isCutOff }] of options) {
-      // A line with an invalid option name is not an option. It is an unindented continuation of the previous value.
+      // If the option name is invalid, the line is really a continuation of the previous value that was not indented.
       if (!/^\w+$/.test(option)) continue
       const percent = value.replaceAll(/%%|%\(\w+\)s/g, '').includes('%') ? 'a % is not escaped as %%' : undefined
       yield {

@@ -1,4 +1,7 @@
-/** Reads Vault setup files: listener configuration, and the secrets written by Terraform or by hvac scripts. */
+/**
+ * Reads the files that set up Vault. Finds the listener configuration, and the secrets that Terraform or hvac scripts
+ * write.
+ */
 import { pythonParser } from '../../../../sources/dags/index.ts'
 import type { FileFacts } from '../facts.ts'
 
@@ -14,8 +17,8 @@ export function readListeners(file: string, text: string, into: FileFacts): void
 }
 
 /**
- * Finds the Vault secrets that Terraform writes. Only literal paths are read, because Plenum's HCL parser, like
- * Vault's, does not support Terraform expressions.
+ * Finds the Vault secrets that Terraform writes. Only literal paths are found, because Plenum's HCL parser does not
+ * support Terraform expressions.
  */
 export function readTerraform(file: string, text: string, into: FileFacts): void {
   let line = 1
@@ -31,7 +34,10 @@ export function readTerraform(file: string, text: string, into: FileFacts): void
 
 export const VAULT_SETUP_CODE: RegExp = /create_or_update_secret|backend_kwargs/i
 
-/** Finds secrets written with hvac, and dicts of secrets backend settings that are never used. */
+/**
+ * Finds the secrets that a Python file writes with hvac. Also finds dicts that contain secrets backend settings but are
+ * never passed to Airflow.
+ */
 export async function readPythonSetUp(file: string, text: string, into: FileFacts): Promise<void> {
   const parse = await pythonParser()
   parse(text, (root) => {

@@ -1,4 +1,7 @@
-/** Reports a hub whose Airflow has no secrets backend configured, and therefore cannot read from Vault. */
+/**
+ * Reports a project that has a plenum.yaml but configures no secrets backend. Without a backend, Airflow cannot read
+ * from Vault.
+ */
 import { BACKEND, SERVICE_TITLES } from '../../../../airflow/index.ts'
 import { configHint, soleService } from '../managed.ts'
 import { isSample } from '../places.ts'
@@ -19,7 +22,7 @@ export const airflowDoesNotReadVault: Rule = {
         yield {
           at: { file: hubFile, line: 1, column: 1 },
           level: 'note',
-          text: `Plenum cannot check whether the secrets backend is configured in ${SERVICE_TITLES[service]}. Without it, Airflow does not read Vault`,
+          text: `check that the secrets backend is configured in ${SERVICE_TITLES[service]}: Airflow needs it to read Vault, and Plenum cannot see the service's settings`,
           hint: `${configHint(service)}. After you load the settings into the service, suppress this finding: add \`# plenum: ignore airflow-does-not-read-vault -- set in the service\` as the first line of plenum.yaml`,
         }
       return

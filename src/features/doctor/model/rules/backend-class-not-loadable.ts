@@ -43,8 +43,8 @@ export const backendClassNotLoadable: Rule = {
 }
 
 /**
- * Checks whether the HashiCorp provider is known to be missing. The full official image includes it, and an unknown
- * image is assumed to include it.
+ * Checks whether the HashiCorp provider is known to be missing. Airflow's official image includes the provider, except
+ * in the slim variant. Unknown images are assumed to include it too.
  */
 function lacksProvider({ packages, images }: Facts): boolean {
   const installed = packages.filter(({ at }) => !/constraints[^/]*$/.test(at.file))

@@ -13,8 +13,8 @@ export const backendSettingWithoutEffect: Rule = {
       const hit = (why: string) => ({ at, id: name, text: `${name} ${why}`, level: noteInSample(at) })
       if (value === '' || !/^AIRFLOW_+(?:SECRETS?(?:[.:]|__|_BACKEND)|\w+__SECRETS_BACKEND)/.test(name)) continue
       if (!OPTIONS.test(name)) {
-        // Skip the name if another setting refers to it, because it is then probably one of the project's own
-        // variables.
+        // If another setting refers to this variable, it is probably a helper variable and not a misspelled Airflow
+        // option.
         if (!settings.some((other) => other.value.includes(name))) yield hit('is not an Airflow option')
       } else if (/__WORKERS__|_KWARG__/.test(name) && airflow?.startsWith('2.') === true)
         yield hit('does not exist in Airflow 2')

@@ -30,8 +30,8 @@ export const connectionKeptAsLooseValues: Rule = {
       const isJson = !PART.test(at.id)
       yield {
         at,
-        // For environment variables this finding is a note, because `secret-read-from-environment` already reports the
-        // password.
+        // Report environment variables only as a note, because the rule `secret-read-from-environment` already reports
+        // the password.
         level: at.kind === 'environment' ? 'note' : undefined,
         id: isJson ? at.id : password,
         text: `${parts.join(', ')}${isJson ? ` in ${at.id}` : ''} appear to be fields of a single connection`,

@@ -18,7 +18,8 @@ export const connectionPasswordInRepository: Rule = {
       if (!isOwn && !/^AIRFLOW_(?:CONN|VAR)_/.test(name)) continue
       const { password, host } =
         name.startsWith('AIRFLOW_VAR_') && isSecretName(name) ? { password: value, host: '' } : loginOf(value)
-      // A default password for a local service is not a secret. A separate rule reports the database if it is exposed.
+      // A default password for a local service is not a secret. If such a database is open to the network, the rule
+      // `database-open-with-default-password` reports it.
       const isDefault = host !== '' && isLocalOrClusterHost(host) && /^(?:airflow|postgres|guest)$/.test(password)
       const repeatsLogin =
         host !== '' && isLocalOrClusterHost(host) && withDefaults(value).includes(`//${password}:${password}@`)
@@ -50,7 +51,7 @@ export const connectionPasswordInRepository: Rule = {
   },
 }
 
-/** Returns the committed passwords that the file readers found, plus those in Airflow options. */
+/** Returns the committed passwords, both from `facts.passwords` and from the values of Airflow options. */
 function passwordsOf(facts: Facts): Password[] {
   const found = inRepository(facts, 'passwords')
   const known = new Set(found.map(({ id, at }) => `${id} ${at.file}:${at.line}`))
@@ -82,11 +83,11 @@ function secretsUnder(value: unknown): string[] {
 }
 
 const HINTS = {
-  code: 'change the secret, store it as a connection or variable with `plenum add`, and read it through Airflow',
-  option: 'change the secret, and set the option from an environment variable or a file that is not committed',
+  code: 'rotate the secret, store it as a connection or variable with `plenum add`, and read it through Airflow',
+  option: 'rotate the secret, then set the option from an environment variable or an uncommitted file',
   cluster:
-    'change the secret, then store it in a Kubernetes Secret that is not committed, or encrypt the file with SOPS',
-  vault: 'move the password to Vault with `plenum adopt`, and rotate it in the target system',
+    'rotate the secret; then either store it in a Kubernetes Secret outside the repository, or encrypt the file with SOPS',
+  vault: 'move the password to Vault with `plenum adopt`, then change it in the system that the connection logs in to',
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Finds containers that mount the container engine's socket. Read-only mounts are reported too, because they still
- * allow requests.
+ * Finds containers that mount the container engine's socket. Read-only mounts are reported too, because a container can
+ * still send commands through a read-only socket.
  */
 import { noteOutsideAirflow } from '../places.ts'
 import type { Rule } from '../rule.ts'

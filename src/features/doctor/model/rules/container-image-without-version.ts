@@ -1,6 +1,6 @@
 /**
- * Finds images without a pinned version, except the images that the project builds. Airflow and Vault images matter
- * most, because a new version of either program migrates its stored data.
+ * Finds images without a pinned version. Images that the project builds itself are skipped. Pinning matters most for
+ * Airflow and Vault, because an unplanned upgrade migrates their stored data.
  */
 import { noteInDevelopment } from '../places.ts'
 import type { Rule } from '../rule.ts'

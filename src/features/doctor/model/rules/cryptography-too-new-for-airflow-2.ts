@@ -1,6 +1,6 @@
 /**
- * Airflow 2 cannot use its Fernet key with version 51 of the `cryptography` package. However, Airflow 2 sets no upper
- * limit on that package's version.
+ * Finds Airflow 2 installations that may get version 51 of the `cryptography` package. That version breaks Fernet
+ * encryption in Airflow 2, but Airflow's requirements still allow it.
  */
 import { imageVersion } from '../../../../sources/read/detected-version.ts'
 import { noteInSample } from '../places.ts'

@@ -1,6 +1,6 @@
 /**
- * Finds connections and variables that are read when a DAG file is parsed. Each read costs a Vault request, unless the
- * backend has that kind of lookup disabled.
+ * Finds connections and variables that are read when a DAG file is parsed. Each read sends a request to Vault, unless
+ * the secrets backend is configured to skip connections or variables.
  */
 import type { Rule } from '../rule.ts'
 import type { Use } from '../../../../sources/dags/index.ts'
@@ -15,8 +15,8 @@ export function dagReadsAtParseTime({ code, kind }: Pick<Rule, 'code'> & Pick<Us
       const reads = dags.uses.filter(
         (use) => use.kind === kind && use.atParseTime && (use.how === 'read' || use.isWrapped),
       )
-      // If a wrapper function does the read, report the calls to the wrapper, because they contain the actual ids. Skip
-      // the read inside the wrapper.
+      // If the lookup is inside a wrapper function, report the calls to that function instead. Only the calls contain
+      // the actual ids.
       for (const at of reads.some(({ isWrapped }) => isWrapped) ? reads.filter(({ isOpen }) => !isOpen) : reads) {
         const what = at.id === '*' ? `a ${kind}` : `the ${kind} ${at.id}`
         yield { at, id: at.id, level, text: `${at.by} reads ${what} every time the file is parsed` }

@@ -17,7 +17,7 @@ export const dagReplacesConnectionInEnvironment: Rule = {
         yield {
           at,
           id: at.id,
-          text: `the file sets ${at.id}, which Airflow ignores if the ${object.kind} ${object.id} exists in Vault`,
+          text: `the file sets the environment variable ${at.id}, but Airflow ignores it if the ${object.kind} ${object.id} exists in Vault`,
         }
     }
     for (const at of dags.leaks) {

@@ -1,6 +1,6 @@
 /**
- * Finds committed keys that Airflow uses to encrypt database rows and sign sessions, including keys written as a
- * variable's default value.
+ * Finds committed Airflow keys: those that encrypt database rows and those that sign sessions. Also finds a key that is
+ * a default value, as in `${FERNET_KEY:-…}`.
  */
 import { inRepository, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'

@@ -22,7 +22,7 @@ export const fernetKeyEmpty: Rule = {
         text:
           value === ''
             ? 'the Fernet key is empty'
-            : 'the Fernet key is empty if the environment variable that provides it is not set',
+            : 'the Fernet key comes from an environment variable, and is empty if that variable is not set',
         level: isSet ? 'note' : noteInSample(at),
       }
     }

@@ -14,11 +14,11 @@ export const optionHiddenByChart: Rule = {
     const [first] = used
     if (first === undefined) return
     for (const { text: option, at } of hubOptions) {
-      // Skip the option if any values file disables the chart's environment variable for it. Another values file may
-      // enable the variable again, but doctor does not know which file takes precedence.
+      // The chart sets an environment variable that overrides this option. Report nothing if any values file disables
+      // that variable. Another values file may enable it again, but doctor does not know which file takes precedence.
       if (used.some(({ switches }) => hiddenOptions([option], { [BUILT_IN_VARIABLES_KEY]: switches }).length === 0))
         continue
-      const text = `${option} in Vault is overridden by ${variableOfOption(option)}, which the Helm chart sets (${placeName(first.at)})`
+      const text = `the option ${option} in Vault is ignored, because the Helm chart sets ${variableOfOption(option)} (${placeName(first.at)})`
       yield { at, id: option, text }
     }
   },

@@ -1,6 +1,6 @@
 /**
- * Finds code that creates its own client for a secret store. The finding is normally a note. It is a warning if the
- * client is created at parse time, because that can break every DAG in the file.
+ * Finds code that creates its own client for a secret store. This is normally reported as a note. A client created at
+ * parse time gets a warning, because a failure in the client can break every DAG in the file.
  */
 import type { Rule } from '../rule.ts'
 

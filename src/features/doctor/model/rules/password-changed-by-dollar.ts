@@ -21,7 +21,7 @@ export const passwordChangedByDollar: Rule = {
         yield {
           at,
           id,
-          text: `the password in ${id} contains a $, so the text after it is expanded as a variable and lost`,
+          text: `the password in ${id} contains an unescaped $, so part of the password is expanded as a variable and lost`,
           level: noteInSample(at),
         }
     }

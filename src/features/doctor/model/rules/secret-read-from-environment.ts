@@ -17,7 +17,7 @@ export const secretReadFromEnvironment: Rule = {
           at,
           id,
           level: 'error',
-          text: `${at.by} reads ${id} from the environment, which stops working once the ${object.kind} moves to Vault`,
+          text: `${at.by} reads ${id} directly from the environment; this will stop working when the ${object.kind} moves to Vault`,
           hint: `read the ${object.kind} ${object.id} through Airflow instead`,
         }
       else if (suggestsSecret(id) && !isKeyId(id, ids))

@@ -1,4 +1,7 @@
-/** Finds secrets that are written to the log. Airflow masks only exact matches of the secrets that it knows about. */
+/**
+ * Finds secrets that are written to the log. Airflow's log masking is not enough: it hides only exact matches of known
+ * secrets.
+ */
 import type { Rule } from '../rule.ts'
 import { describeLeakedSecret } from '../leak-description.ts'
 

@@ -49,8 +49,8 @@ export const serviceCannotStart: Rule = {
 }
 
 function missingPaths({ name, at, needs, extendsAnother }: Service, { services, exists }: Facts): RequiredPath[] {
-  // Compose merges `build` keys across files, but doctor reads each file separately. Doctor therefore cannot check a
-  // build that is defined in several files.
+  // Doctor cannot check a `build` section that is split across compose files. Compose merges the parts, but doctor
+  // reads each file separately.
   const isMerged =
     extendsAnother ||
     services.some(

@@ -26,7 +26,7 @@ export const serviceLosesCommonEnvironment: Rule = {
       const { name: id, at, envFiles } = service
       if (envFiles.some((file) => !settings.some((setting) => setting.at.file === file))) continue
       const own = namesOf(service)
-      // The Airflow image may also be used to run an unrelated Python program.
+      // Skip a service that only uses the Airflow image to run an unrelated Python program.
       if (own.length === 0 && /^\s*python/.test(service.command)) continue
       const lost = [...new Set(whole.filter((other) => other.at.file === at.file).flatMap(namesOf))].filter(
         (name) => !own.includes(name),
@@ -48,7 +48,7 @@ export const serviceLosesCommonEnvironment: Rule = {
         yield {
           at,
           id: service,
-          text: `the secrets backend is configured only for ${service}`,
+          text: `the secrets backend is configured only for the service ${service}`,
           level: service === 'apiServer' ? 'note' : undefined,
         }
   },

@@ -45,12 +45,12 @@ function faultOf({ service, name, written, text }: ManagedSetting): Omit<Hit, 'a
     }
   if (!isBackend || indirect === undefined) return undefined
   if (service === 'mwaa')
-    return { text: `${written} is ignored: ${title} sets ${option} directly, which takes precedence`, hint }
+    return { text: `${written} is ignored because ${title} sets the option ${option} itself`, hint }
   if (indirect.from !== 'command') return undefined
   if (/\.plenum\/|\/run\/plenum\//.test(text))
     return { text: `${written} reads a file that does not exist on ${title}`, hint }
   return {
-    text: `${written} runs a command to load the settings, but ${title} provides no private file to load them from`,
+    text: `${written} loads the backend settings with a command, but ${title} has no private location for a settings file`,
     hint,
     level: 'warning',
   }

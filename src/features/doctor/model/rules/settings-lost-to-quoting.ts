@@ -1,4 +1,7 @@
-/** Checks that the secrets backend settings are still valid JSON after the file format's own quoting is removed. */
+/**
+ * Checks that the secrets backend settings reach Airflow as valid JSON. The quoting rules of a shell, YAML or
+ * environment file can corrupt them.
+ */
 import { findStandIn } from '../../../../airflow/detect/index.ts'
 import { KWARGS_SETTING } from '../backends.ts'
 import { noteInSample } from '../places.ts'

@@ -1,4 +1,4 @@
-/** Finds secrets that a task returns or pushes to XCom, where Airflow stores them for every run. */
+/** Finds secrets that a task returns or pushes to XCom. Airflow stores the XCom values of every run. */
 import type { Rule } from '../rule.ts'
 import { describeLeakedSecret } from '../leak-description.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Finds health checks that run `vault status` against a server without TLS. The command connects to
- * https://127.0.0.1:8200 by default.
+ * Finds health checks that run `vault status` against a server without TLS. Such a check always fails, because the
+ * command connects with HTTPS by default (https://127.0.0.1:8200).
  */
 import { isVault } from '../backends.ts'
 import type { Rule } from '../rule.ts'

@@ -46,7 +46,7 @@ export const vaultLoginSettingsRefused: Rule = {
           at,
           id,
           level: 'note',
-          text: 'neither token nor token_path is set, so VAULT_TOKEN must be set outside the project files',
+          text: 'the backend settings have no token or token_path: make sure that VAULT_TOKEN is set where Airflow runs',
         }
     }
   },

@@ -23,7 +23,7 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
           yield { at, id: path, text: `the secret is at ${path}, but Airflow looks for it at ${prefixOf(meant)}${id}` }
       } else if (fields !== undefined && home.path !== '') {
         if (home.kind === 'variable' && !fields.includes('value'))
-          yield { at, id: path, text: `${path} must have a field named "value"` }
+          yield { at, id: path, text: `the secret at ${path} must have a field named "value"` }
         if (
           home.kind === 'connection' &&
           !fields.includes('conn_uri') &&
@@ -32,7 +32,7 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
           yield {
             at,
             id: path,
-            text: `${path} must have a conn_uri field, or only these fields: ${CONNECTION_FIELDS.join(', ')}`,
+            text: `the secret at ${path} must either have a conn_uri field or use only these fields: ${CONNECTION_FIELDS.join(', ')}`,
           }
       }
     }
@@ -42,7 +42,7 @@ export const vaultSecretNotWhereAirflowReads: Rule = {
         yield {
           at: folder.at,
           id: folder.kind,
-          text: `the hub stores ${folder.kind}s in ${prefixOf(folder)}, but Airflow reads them from ${read[0]}`,
+          text: `Plenum stores ${folder.kind}s in ${prefixOf(folder)}, but Airflow reads them from ${read[0]}`,
         }
     }
   },
