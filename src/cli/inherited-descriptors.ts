@@ -2,10 +2,11 @@
  * Finds the file descriptors above 2 that this process inherited, so that `plenum exec` can pass them to its child.
  * Linux only.
  *
- * Node marks every descriptor close-on-exec, so that flag does not identify the inherited ones. Instead, this file
- * lists all open descriptors and excludes those that Node opened. `main.ts` imports this file first, when Node has
- * opened only its event loops. An event loop consists of anonymous inodes and of pipes that have both ends in this
- * process.
+ * Node sets close-on-exec on every descriptor, so the flag cannot identify inherited descriptors. Instead, this file
+ * lists all open descriptors and excludes Node's own.
+ *
+ * `main.ts` imports this file first. At that point, Node has opened descriptors only for its event loops. These are
+ * anonymous inodes, and pipes with both ends in this process.
  */
 import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 
@@ -14,12 +15,13 @@ const FOLDER = '/proc/self/fd'
 export const INHERITED_DESCRIPTORS: readonly number[] = existsSync(FOLDER) ? findInherited() : []
 
 function findInherited(): number[] {
-  // The listing also includes the descriptor that was opened to read this folder. That descriptor is already closed.
+  // `readdirSync` also lists the descriptor that it used to read the folder. That descriptor is closed by now, so
+  // filter it out.
   const open = readdirSync(FOLDER)
     .filter((name) => existsSync(`${FOLDER}/${name}`))
     .map((name) => ({ fd: Number(name), target: readlinkSync(`${FOLDER}/${name}`) }))
-  // A new descriptor always gets the lowest free number. Any descriptor with a lower number than Node's first event
-  // loop was therefore inherited.
+  // A new descriptor always gets the lowest free number. `first` is the first descriptor that Node opened for an event
+  // loop, so all lower numbers were inherited.
   const first = Math.min(...open.filter(({ target }) => target.startsWith('anon_inode:')).map(({ fd }) => fd))
   const isOwn = (target: string): boolean => {
     const same = open.filter((one) => one.target === target)

@@ -4,7 +4,8 @@ import { INHERITED_DESCRIPTORS } from './inherited-descriptors.ts'
 import type { Io } from '../terminal/io.ts'
 import { watchOutput } from '../terminal/output-failures.ts'
 
-// Imported late, because these modules open streams whose descriptors would be mistaken for inherited ones.
+// Import these modules only after listing the inherited descriptors. The modules open streams, which would otherwise
+// appear in that list.
 const { run } = await import('./run.ts')
 const io: Io = {
   env: process.env,

@@ -43,8 +43,8 @@ export function unusedOptions(command: Command): string[] {
 }
 
 /**
- * Some options can be used only together with another option. Returns an error message for the first such option that
- * was passed without the option it requires.
+ * Checks dependencies between options. If `--a` requires `--b` and the user passed only `--a`, returns an error
+ * message. Only the first such problem is reported.
  */
 export function missingRequiredOption(
   table: ParameterTable = {},

@@ -92,8 +92,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
   for (const option of optionsOf(spec.options)) command.addOption(option)
   addGlobalOptions(command)
   const only = spec.arguments === undefined ? spec.commands : undefined
-  // Allow excess arguments. Otherwise an unknown subcommand would get commander's misleading message that `server`
-  // takes no arguments.
+  // Let an unknown subcommand reach the action below, which reports it. Otherwise commander would reject `plenum server
+  // typo` with a misleading "too many arguments" error.
   if (only !== undefined) command.allowExcessArguments()
   command.action(async () => {
     if (only !== undefined && command.args.length > 0) throw unknownCommand(command, command.args)
@@ -114,8 +114,8 @@ function addCommand(parent: Command, spec: CommandSpec, above: string, invocatio
 }
 
 /**
- * Adds the global options to a command. They are filtered out of the command's help text. They are not marked as
- * hidden, because shell completion skips hidden options.
+ * Adds the global options to a command, but filters them out of its help text. Marking the options as hidden would also
+ * remove them from shell completion.
  */
 function addGlobalOptions(command: Command): void {
   const options = optionsOf(GLOBAL_OPTIONS)
@@ -140,8 +140,8 @@ interface ParsedCommand {
 }
 
 /**
- * Runs a command and reports any failure on the command's own `Screen`, which tracks `--json` and what has already been
- * printed.
+ * Runs a command and prints any error through the same `Screen` that the command used. That `Screen` knows whether
+ * `--json` is set and what has already been printed.
  */
 async function runReported(
   run: NonNullable<CommandSpec['run']>,

@@ -44,7 +44,9 @@ function section(spec: CommandSpec, parents: readonly string[], listed: readonly
     `${'#'.repeat(words.length)} ${words.join(' ')}`,
     escapeText(spec.description),
     `Usage: \`${usage.join(' ').replace('<command>', repeatsSources ? '<source>' : '$&')}\``,
-    ...(repeatsSources ? [`Accepts the sources of \`${parents.join(' ')}\`, with their arguments and options.`] : []),
+    ...(repeatsSources
+      ? [`Supports the same sources as \`${parents.join(' ')}\`, with the same arguments and options.`]
+      : []),
     ...table('Argument', args),
     ...table(
       'Option',

@@ -1,6 +1,6 @@
 /**
- * Suggests replacements for an unknown command or option, mostly from the names used by Airflow, Vault, Terraform,
- * Doppler and Infisical. Pure.
+ * Suggests replacements for an unknown command or option. Most suggestions translate a name from Airflow, Vault,
+ * Terraform, Doppler or Infisical to Plenum's equivalent. Pure.
  */
 import { nearestWord } from '../airflow/index.ts'
 
@@ -11,7 +11,8 @@ export interface CommandTree {
 }
 
 /**
- * Pairs a Plenum name with the space-separated names that other tools use for it. A name may appear in several rows.
+ * Each row has the name of a Plenum command or option, followed by its synonyms in other tools, separated by spaces. A
+ * name may appear in several rows.
  */
 type Synonyms = readonly (readonly [ours: string, theirs: string])[]
 

@@ -7,12 +7,12 @@ export const HUB = {
   },
   'hub-agent': {
     happened:
-      'the `agent` setting has an invalid duration, uses the same port twice, or assigns a port to a name that is not a read-only role',
+      'the `agent` setting is invalid. Durations must be valid, each port can be used only once, and only read-only roles can have a port',
     fix: 'see [credentials.md](credentials.md#the-agent) for the format of `agent`',
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an item in `team_auth` is invalid. It must set exactly one of `kubernetes` and `jwt`, and the declared provider version must support that method. It is also rejected if it would let everyone, no one or another team log in',
+      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method, `kubernetes` or `jwt`, which the declared provider version must support. Plenum also rejects settings that match every identity, no identity, or the identity of another team',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {
@@ -26,7 +26,7 @@ export const HUB = {
   },
   'hub-clear-secret': {
     happened:
-      'a secret is written in plaintext in the file: a password, a value with a name that suggests a secret, a URL with a password, or a private key. This is a warning instead of an error if the value merely looks like a secret, such as a GitHub token',
+      'the file contains a secret in plaintext. Passwords, private keys, URLs with a password, and values whose name suggests a secret are errors. A value that only looks like a secret, for example like a GitHub token, gets a warning',
     fix: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
   },
   'hub-conn-type': {
@@ -49,7 +49,7 @@ export const HUB = {
   },
   'hub-env-file': {
     happened:
-      'an env file cannot be read, and a required environment variable is not set anywhere else. Also reported, as a warning, for a line that is ignored because it is not an assignment',
+      'an env file cannot be read, and a required environment variable is not set anywhere else. Plenum also uses this code to warn that it skipped a line that is not an assignment',
     fix: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
   },
   'hub-external': {
@@ -63,7 +63,7 @@ export const HUB = {
   },
   'hub-id': {
     happened:
-      "an id would not work everywhere in Airflow because of its characters, length or format. A `/` in a variable's key is only a warning",
+      "some parts of Airflow cannot handle an id because of its characters, length or format. A `/` in a variable's key causes only a warning",
     fix: 'use at most 200 characters, and only letters, digits, `_`, `.` and `-`',
   },
   'hub-missing-key': {
@@ -95,7 +95,7 @@ export const HUB = {
   },
   'hub-option': {
     happened:
-      'an item under `airflow.options` is invalid. Each item must be an Airflow option that is not needed before Airflow can reach Vault, and must refer to an existing secret with a `value` field. An option that Airflow might not read from Vault gets a warning. This code is also used if `airflow.ui_url` is invalid or includes a path',
+      'an item under `airflow.options` is invalid. Each item must map an Airflow option to an existing secret that has a `value` field. Options that Airflow needs before it connects to Vault are not allowed. Plenum warns if Airflow might not read an option from Vault. This code is also used if `airflow.ui_url` is invalid or includes a path',
     fix: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {
@@ -114,13 +114,13 @@ export const HUB = {
   },
   'hub-pipeline': {
     happened:
-      'a pipeline does not specify exactly one repository, branch and JWT auth method, or belongs to a team that is unknown or not isolated',
+      'a `pipeline` setting is invalid. It must specify exactly one repository, one branch and one JWT auth method. If the pipeline belongs to a team, that team must exist and be isolated',
     fix: 'see [pipelines.md](pipelines.md#pipeline-roles) for the format of `pipeline`',
   },
   'hub-reference-credential': {
     happened:
-      "a project's own file refers to an environment variable, file or Vault path that contains credentials for Plenum, Vault or the CI runner",
-    fix: 'store a separate value for the project under a different name, and refer to that instead',
+      'a project file refers to the credentials of Plenum, Vault or the CI runner through an environment variable, a file or a Vault path',
+    fix: 'give the project a separate value under a different name, and point the reference at the new name',
   },
   'hub-reference-not-allowed': {
     happened:
@@ -129,7 +129,7 @@ export const HUB = {
   },
   'hub-rotate': {
     happened:
-      'a `rotate` rule is incomplete, or applies to a value that is managed elsewhere. Also reported if a rule in a project file sets `command` or `admin`, which are allowed only in `plenum.yaml`',
+      'a `rotate` rule is incomplete, or applies to a value that is managed elsewhere. Also reported if a project file uses `command` or `admin` in a rule. Those two keys are allowed only in `plenum.yaml`',
     fix: 'fix the `rotate` rule as described in the hint',
   },
   'hub-port': {
@@ -138,7 +138,7 @@ export const HUB = {
   },
   'hub-override': {
     happened:
-      "an environment's overrides refer to an unknown project, use a key other than `connections`, `variables` and `secrets`, or are in a file that cannot be read. This is a warning instead of an error if `null` removes something that is not declared",
+      "an environment's overrides are invalid, or their file cannot be read. Overrides must refer to declared projects, and can contain only `connections`, `variables` and `secrets`. Using `null` to remove an undeclared item causes only a warning",
     fix: 'see [pipelines.md](pipelines.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
@@ -148,7 +148,7 @@ export const HUB = {
   },
   'hub-reference': {
     happened:
-      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Two cases are warnings: a value contains `${NAME}`, which Plenum does not expand, or a value looks like `{ file: …, encoding: … }` but is not treated as a reference',
+      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Plenum also warns about `${NAME}` in a value, because it does not expand that syntax. It also warns if it treats a value such as `{ file: …, encoding: … }` as plain data instead of a reference',
     fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
@@ -157,7 +157,7 @@ export const HUB = {
   },
   'hub-share': {
     happened:
-      '`shared` or `share_with` is malformed or refers to an unknown project, or a `vault` reference points to a value that is not shared with its project. This is a warning instead of an error if sharing has no effect because the hub does not set `teams`',
+      '`shared` or `share_with` is malformed or refers to an unknown project. Also reported if a project has a `vault` reference to a value that has not been shared with that project. If `plenum.yaml` does not set `teams`, sharing has no effect and causes a warning',
     fix: 'see [access.md](access.md#shared-entries) for how to share entries',
   },
   'hub-teams': {
@@ -180,7 +180,7 @@ export const HUB = {
   },
   'hub-unresolved': {
     happened:
-      "an environment variable that `plenum.yaml` refers to is not set, or a reference in an environment's credentials has no value",
+      '`plenum.yaml` refers to an environment variable that is not set, or the Vault credentials of an environment refer to a missing value',
     fix: 'set the environment variable, or add it to one of the files in `env_files`',
   },
   'hub-uri': {
@@ -190,12 +190,12 @@ export const HUB = {
   },
   'hub-vault-path': {
     happened:
-      'a Vault mount or path is invalid. This is a warning instead of an error if a path starts with the mount name or `data/`, which should be omitted',
+      'a Vault mount or path is invalid. Plenum also warns if a path starts with the mount name or `data/`. Omit those prefixes',
     fix: 'use names that consist of letters, digits, `_`, `.` and `-`, separated by single slashes',
   },
   'hub-version': {
     happened:
-      'a version is malformed or too old. This is a warning instead of an error if Plenum does not recognise the version of Airflow or its provider, and treats it as the closest known version',
+      'a version is malformed or too old. An unknown version of Airflow or its provider causes only a warning, and Plenum assumes the closest known version',
     fix: 'set `version: 1` for the file format. For Airflow and its provider, specify 2.0 or later in quotes, such as `"3.3"`',
   },
   'hub-yaml': {

@@ -45,12 +45,12 @@ export const IMPORTING = {
   'import-setting-backend': {
     happened:
       'warning: a `…_SECRET` setting makes Airflow read one of its options from the secrets backend, but the import does not write that option to Vault',
-    fix: 'declare a secret with the value, and map the option to it under [`airflow.options`](plenum-yaml.md#airflow-options)',
+    fix: 'declare a secret that contains the value of the option. Then map the option to that secret under [`airflow.options`](plenum-yaml.md#airflow-options)',
   },
   'import-setting-secret': {
     happened:
       "an Airflow setting contains a secret, or an environment variable such as `FERNET_KEY` contains Airflow's Fernet key. The import does not write this value to Vault",
-    fix: 'store the value where only the deployment can read it, or use the matching `…_CMD` setting with a command that prints it',
+    fix: 'store the value where only the deployment can read it. Alternatively, set the `…_CMD` variant of the setting to a command that prints the value',
   },
   'import-hub-changed': {
     happened:
@@ -88,12 +88,12 @@ export const IMPORTING = {
   },
   'import-sops': {
     happened:
-      'nothing was imported, because a file is encrypted with SOPS and `sops` is not on PATH or could not decrypt it. Also reported, as a warning, if `sops exec-env` and the decrypted .env file give different values for the same line',
+      'a file is encrypted with SOPS, but `sops` is not on PATH or failed to decrypt the file. Nothing was imported. Plenum also uses this code to warn that a variable has one value in the decrypted .env file and another with `sops exec-env`',
     fix: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
   },
   'import-not-a-value': {
     happened:
-      'a value was not imported, because it is encrypted (SOPS, dotenvx, Ansible Vault) or is a placeholder that another tool resolves (Argo CD, vals, Bank-Vaults, 1Password, envsubst, a template)',
+      'a value was not imported, because it is encrypted or is a placeholder. Plenum recognises encryption by SOPS, dotenvx and Ansible Vault, and placeholders for Argo CD, vals, Bank-Vaults, 1Password, envsubst and templates',
     fix: 'import a decrypted or resolved copy of the file, or store the real value with `plenum add`',
   },
   'import-bad-variable': {

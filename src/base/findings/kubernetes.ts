@@ -12,7 +12,7 @@ export const KUBERNETES = {
   },
   'verify-release': {
     happened:
-      "a workload or service account in the cluster does not match the hub's roles and settings. Reported as a warning if the check could not run, or if the mismatch only weakens team isolation",
+      "a Kubernetes workload or service account does not match the hub's Vault roles and settings. A mismatch that only weakens team isolation causes a warning. So does a check that could not run",
     hint: 'merge the output of `plenum airflow config helm` into your Helm values, then upgrade the release',
   },
   'auth-setup-refused': {
@@ -22,11 +22,12 @@ export const KUBERNETES = {
   },
   'job-role-in-use': {
     happened:
-      "the CronJob's Vault role is bound to a different namespace or audience, and changing the role would lock out the job that is already installed",
+      "the CronJob's Vault role is bound to a different namespace or audience. If the role were changed, the installed job could no longer log in",
     hint: 'check --namespace; to move the job, pass --overwrite-role, apply the new manifests, and delete any CronJob in the old namespace',
   },
   'job-outdated': {
-    happened: "a CronJob's copy of the hub's files differs from the current files or from what was applied to Vault",
+    happened:
+      "a CronJob runs with a copy of the hub's configuration files. That copy differs from the current files, or from the configuration that was applied to Vault",
     hint: "regenerate the job's manifests with `--schedule kubernetes` and apply them; if the job's rules are newer than those in Vault, run `plenum apply`",
   },
 } as const

@@ -2,11 +2,12 @@
 export const NODES = {
   'cluster-unworkable': {
     happened:
-      'the options describe a cluster that cannot work, or conflict with the cluster that is already configured in the folder. Nothing was written',
+      'the options would produce a broken cluster, or they conflict with the existing configuration in the cluster folder. Nothing was written',
     fix: 'check the options against [servers.md](servers.md#cluster-configuration). To use a different seal or server type, use a new folder',
   },
   'cluster-config-broken': {
-    happened: 'with this configuration, a node cannot start or take over as leader, or credentials expire too early',
+    happened:
+      'the configuration would prevent a node from starting or becoming the leader, or would make credentials expire too early',
     fix: 'fix the line shown in the message (see [the rules](servers.md#validate-the-configuration))',
   },
   'cluster-config-unsafe': {

@@ -34,7 +34,7 @@ export const OTHER_VAULT = {
   },
   'import-vault-shape': {
     happened: 'the response for a secret is not a valid Vault response, or is too large to read',
-    fix: 'check that the address points to Vault and that a proxy is not responding instead. If the secret is too large, split it',
+    fix: 'check that the response comes from Vault rather than from a proxy. If the secret is too large, split it',
   },
   'import-vault-path': {
     happened: 'a secret was not imported, because its path cannot be used in a request',

@@ -1,7 +1,8 @@
 /** Error codes for serving the web UI and managing user access. */
 export const PEOPLE = {
   'ui-needs-tls': {
-    happened: 'the web UI would be served to other machines over plain HTTP, or a link to it would use plain HTTP',
+    happened:
+      'without TLS, the web UI would be served to other machines over plain HTTP, or a link to the web UI would use plain HTTP',
     fix: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [team.md](../guides/team.md))',
   },
   'ui-hub-changed': {
@@ -23,15 +24,16 @@ export const PEOPLE = {
   'people-name-taken': {
     happened:
       'Plenum needs to create a policy, auth method, role or group, but one with the same name already exists and belongs to someone else. Nothing was changed',
-    fix: 'ask its owner to rename or remove it, then run `plenum apply`',
+    fix: 'ask the owner of the conflicting object to rename or remove it, then run `plenum apply`',
   },
   'people-project-too-large': {
     happened:
-      "warning: the project's policies would need to list more than 500 individual paths, so those paths are omitted",
+      "warning: the project has more than 500 paths that need individual policy rules. These paths were left out of the project's policies",
     fix: 'grant the role with `--all-projects`, or [isolate the teams](../guides/team-isolation.md)',
   },
   'people-changed-meanwhile': {
-    happened: 'another user changed this person or group after Plenum showed the planned steps. Their change was kept',
+    happened:
+      "another user changed the access of this person or group after Plenum showed its plan. The other user's change was kept",
     fix: 'check the current state with `plenum people`, then run the command again',
   },
   'people-sessions-left': {

@@ -7,7 +7,7 @@ export const PIPELINES = {
   'pipeline-file': {
     happened:
       'a `file` reference points to a file that git ignores or does not track, so the file would be missing in the `apply` job',
-    fix: 'commit the file, or use an `env` reference. If a step or the runner provides the file, mention its path in the pipeline file',
+    fix: "commit the file, or use an `env` reference. If a CI step or the runner provides the file, mention the file's path in the pipeline definition",
   },
   'pipeline-fork': {
     happened: 'a job for a pull request from a fork tried to log in to Vault',
@@ -28,12 +28,12 @@ export const PIPELINES = {
   },
   'pipeline-refused': {
     happened:
-      "Vault rejected the job's login, because its token is for a different repository, branch or event, or the role does not exist in Vault yet",
+      "Vault rejected the job's login. Either the job's token is for a different repository, branch or event, or the role does not exist in Vault yet",
     fix: "compare `pipeline` in plenum.yaml with the claims in the message (they are case-sensitive), then ask the hub's operator to run `plenum apply`",
   },
   'pipeline-setup': {
     happened:
-      'the hub or its repository is missing something that the pipeline needs, or an existing pipeline file would be overwritten',
+      'the hub or its repository does not meet a requirement of the pipeline, or the command would overwrite an existing pipeline file',
     fix: 'follow the hint. See [environments-and-ci.md](../guides/environments-and-ci.md#set-up-a-pipeline) for all setup steps',
   },
   'pipeline-variable': {

@@ -69,7 +69,7 @@ export const RECORDS = {
   },
   'marked-entry': {
     happened:
-      'a KV version 1 or cubbyhole secret cannot be read. The server stores it as two records, and one of them was lost or replaced with an older version',
+      'a KV version 1 or cubbyhole secret cannot be read. The server stores each of these secrets as two records. One record is missing or was replaced with an older version',
     fix: 'restore the store from a backup, write the secret again, or delete the secret',
   },
 }

@@ -2,7 +2,7 @@
 export const REVOKING = {
   'revocation-unknown': {
     happened:
-      'nothing with this name was found to revoke in this Vault. With `--lift`, nothing with this name is currently revoked',
+      'the name does not match anything that can be revoked in this Vault. With `--lift`, the name does not match an active revocation',
     fix: 'find the name with `plenum list`, `plenum people` or `plenum credentials`. Run `plenum revoke` without arguments to see what is revoked',
   },
   'administrator-last': {
@@ -15,23 +15,22 @@ export const REVOKING = {
     fix: 'log in as another administrator (see [backups.md](backups.md#revoke-the-operator-role))',
   },
   'revocation-denied': {
-    happened:
-      'revoking access requires changing Vault policies, which the token is not allowed to do. Nothing was changed',
+    happened: 'your token is not allowed to change Vault policies, so it cannot revoke access. Nothing was changed',
     fix: 'run the command with the `operator` role',
   },
   'revocation-in-force': {
     happened:
-      'Plenum does not update policies or issue new credentials for this name, because its access is blocked by `plenum revoke`',
+      '`plenum revoke` has blocked access for the name shown in the message. Until the revocation is lifted, Plenum does not update policies or issue credentials for that name',
     fix: 'when the emergency is over, run `plenum revoke NAME --lift`',
   },
   'revocation-pending': {
     happened:
-      'a revocation is unfinished, or your token is not allowed to check for unfinished revocations. With `confined: true`, the Vault administrator has to complete each revocation',
+      'a revocation is unfinished, or your token is not allowed to check for unfinished revocations. If `plenum.yaml` sets `confined: true`, Plenum cannot change policies, so the Vault administrator must complete each revocation',
     fix: 'ask the Vault administrator to run the script from `plenum revoke`, then run `plenum revoke NAME` again. To cancel the revocation, pass `--lift` (see [existing-vault.md](existing-vault.md#revoke-access))',
   },
   'revocation-too-early': {
     happened:
-      'lifting the revocation would restore access for credentials or tokens that may have been stolen. Nothing was changed',
+      'credentials or tokens that may have been stolen would work again if the revocation were lifted now. Nothing was changed',
     fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [incidents.md](../operate/incidents.md#lift-a-revocation))',
   },
   'revocation-format': {

@@ -1,4 +1,4 @@
-/** Error codes for rotating a secret, both in Vault and in the database or service that the secret is for. */
+/** Error codes for rotation, which changes a secret both in Vault and in the target database or service. */
 export const ROTATION = {
   'rotation-no-rule': {
     happened: 'the entry has no `rotate` rule',
@@ -6,11 +6,11 @@ export const ROTATION = {
   },
   'rotation-provider': {
     happened:
-      'the database or rotation command rejected a step of the rotation, did not respond, or does not match the `rotate` rule',
+      'a rotation step failed. The database or the rotation command returned an error, did not respond, or does not match the `rotate` rule',
     fix: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
   },
   'rotation-stale': {
-    happened: 'a restored secret is no longer accepted by the database or service that it is for',
+    happened: 'a secret was restored to a value that the target database or service no longer accepts',
     fix: 'restore a version that works, or rotate the entry',
   },
   'rotation-busy': {

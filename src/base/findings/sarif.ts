@@ -6,8 +6,8 @@ import { explain } from './catalogue.ts'
 import type { Finding } from './finding.ts'
 
 /**
- * A finding to include in the SARIF log. The type is broader than `Finding`, because `plenum doctor` also reports
- * notes, and codes from other tools.
+ * A finding to include in the SARIF log. Unlike `Finding`, this type also allows notes and other tools' error codes.
+ * `plenum doctor` reports both.
  */
 type Result = Pick<Finding, 'text' | 'hint' | 'at'> & {
   readonly code: string

@@ -10,7 +10,7 @@ export const SERVICES = {
   },
   'variable-unfit': {
     happened:
-      'a value is too large for an environment variable, contains a character that the output format does not support, or is declared as base64 but is not valid base64',
+      'a value cannot be passed in an environment variable. It is too large, contains a character that the output format does not support, or is wrongly declared as base64',
     fix: 'use `plenum exec` to pass the value as a file, or fix the value',
   },
   'exec-files': {

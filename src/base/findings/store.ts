@@ -20,7 +20,7 @@ export const STORE = {
   },
   'store-vanished': {
     happened:
-      "the embedded server's data for this environment has disappeared from this machine. This is an error if `plenum.yaml` sets `store` and some of the lost values cannot be recreated from files. Otherwise it is a warning",
+      "the embedded server's data for this environment is missing from this machine. This is usually a warning. It is an error if `plenum.yaml` sets `store` and some lost values cannot be recreated from files",
     fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
@@ -30,12 +30,12 @@ export const STORE = {
   },
   'store-untrusted': {
     happened:
-      'the `store` setting in `plenum.yaml` refers to a store that was created from a different folder, so Plenum did not open it',
+      'Plenum did not open the store named by `store` in `plenum.yaml`, because that store was created for a `plenum.yaml` in another folder',
     fix: 'if both folders contain the same hub, run `plenum init` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name',
   },
   'store-unmoved': {
     happened:
-      'warning: `plenum.yaml` sets `store`, but the data has not been moved to that store yet. Plenum still uses the data in `.plenum`',
+      'warning: the `store` setting in `plenum.yaml` names a new location for the data, but the data has not been moved yet. Plenum still uses the `.plenum` folder',
     fix: 'stop the server, then run `plenum init` to move the data',
   },
   'store-foreign': {
@@ -56,7 +56,7 @@ export const STORE = {
   },
   'store-unreadable': {
     happened: 'the server cannot read or write its store because of an operating system error',
-    fix: 'check that the folder exists and is owned by the user that the server runs as, and that the disk is working',
+    fix: "check that the store's folder exists and belongs to the server's user. Also check the disk for errors",
   },
   'store-full': {
     happened: 'the disk is full, so nothing was written',
@@ -73,7 +73,7 @@ export const STORE = {
   },
   'snapshot-foreign': {
     happened:
-      'the snapshot comes from a Vault or OpenBao cluster, or from a store without a seal, so the embedded server cannot restore it. Nothing was changed',
+      'the embedded server cannot restore this kind of snapshot. It comes from a Vault or OpenBao cluster, or from a store without a seal. Nothing was changed',
     fix: 'to copy secrets from a cluster, use `plenum import vault`',
   },
   'snapshot-version': {
@@ -99,8 +99,8 @@ export const STORE = {
   'key-file-missing': {
     happened:
       "the store's unseal key is missing from the configuration folder, and the store cannot be opened without it",
-    fix: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
-    hint: 'if `.plenum` was copied from another machine, copy the key from that machine too, or delete `.plenum` to start over and lose its secrets',
+    fix: 'for `plenum backup restore`, pass your copy of the key with `--seal`. If you copied `.plenum` from another machine, copy the key too. To start over, delete `.plenum` (all secrets in it will be lost)',
+    hint: 'if you copied `.plenum` from another machine, copy the key too; to start over, delete `.plenum` (all secrets in it will be lost)',
   },
   'key-file-wrong-store': {
     happened: 'the key file belongs to another store',
@@ -124,7 +124,7 @@ export const STORE = {
   },
   'unseal-shares': {
     happened:
-      'there are too few unseal shares, some shares are invalid or do not belong to this store, or the key file predates the last rekey',
+      'the unseal key shares were rejected. They may be too few, invalid, from another store, or from a key file that predates the last rekey',
     fix: 'provide the shares from the most recent rekey, one per line',
   },
   'seal-version': {

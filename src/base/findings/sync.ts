@@ -7,22 +7,22 @@ export const SYNCING = {
   },
   'sync-no-team': {
     happened:
-      'warning: teams are isolated and a row does not belong to any declared project, so no task reads it from Vault',
+      "warning: a connection or variable in Airflow's database does not belong to any declared project. Teams are isolated, so no task reads it from Vault",
     fix: 'declare the entry in a project with `external: true`, then run `plenum apply`',
   },
   'sync-other-team': {
     happened:
-      'a database row was not synced, because teams are isolated. One team owns or declares its id, but the row may belong to another team',
+      "a row in Airflow's database was not synced, to keep teams isolated. The row may belong to one team, while another team owns or declares an entry with the same id",
     fix: 'assign the row with `--project ID=PROJECT`, and remove the incorrect entry or declaration (see [sync.md](sync.md#team-isolation))',
   },
   'sync-copy-changed': {
-    happened: 'sync did not update a copy of an entry, because the copy was changed by someone else',
+    happened: '`plenum sync` skipped a copy of an entry in Vault, because someone else had changed that copy',
     fix: 'run `plenum plan` to see the difference, or `plenum apply --overwrite` to overwrite the copy with the value of its source entry',
   },
   'sync-pass-unknown': {
     happened:
-      '`plenum sync undelete` has nothing to restore: the specified sync run deleted no entries, or all of them have already been restored',
-    fix: 'list the sync runs that deleted entries with `plenum sync undelete --dry-run`',
+      '`plenum sync undelete` has nothing to restore. Either the specified sync run deleted no entries, or the deleted entries have already been restored',
+    fix: 'run `plenum sync undelete --dry-run` to see which sync runs deleted entries',
   },
   'sync-not-running': {
     happened: '`plenum sync status` did not find a running `plenum sync` at the `--listen` address',

@@ -2,8 +2,8 @@
 import { type Explanation, GROUPS } from './catalogue.ts'
 
 /**
- * Regenerates the tables in the text of `docs/reference/errors.md`. Each group's table goes at the end of the section
- * whose heading matches the group's title. Headings and notes are unchanged.
+ * Regenerates the tables in the text of `docs/reference/errors.md`. Each group of error codes has a section with the
+ * same title, and its table goes at the end of that section. Headings and notes are unchanged.
  */
 export function withTables(page: string): string {
   const sections = page.split(/^(?=## )/m)

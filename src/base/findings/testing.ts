@@ -16,7 +16,7 @@ export const TESTING = {
   },
   'testing-clock': {
     happened: "a test moved the test server's clock by an invalid duration, or set it to an invalid time",
-    fix: "use a duration such as `'90s'`, `'1h30m'`, `'7d'` or a number of milliseconds to move the clock, and a `Date` to set it",
+    fix: "to move the clock, pass a number of milliseconds or a duration such as `'90s'`, `'1h30m'` or `'7d'`. To set the clock, pass a `Date`",
   },
   'testing-failure': {
     happened:

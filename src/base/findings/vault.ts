@@ -11,7 +11,7 @@ export const VAULT = {
   },
   'vault-tls': {
     happened: 'the TLS handshake failed, or one side uses HTTPS and the other uses plain HTTP',
-    fix: "specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`. If the cause is a host name, validity period or client certificate instead, the message says so",
+    fix: "check the message for a problem with the host name, the certificate's validity period or the client certificate. Otherwise, specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`",
     hint: "check the environment's `address`, `ca_cert`, `client_cert` and `client_key` in plenum.yaml; VAULT_ADDR, VAULT_CACERT and similar variables take precedence",
   },
   'vault-sealed': {
@@ -39,11 +39,11 @@ export const VAULT = {
   },
   'vault-no-field': {
     happened:
-      'a program requested a secret that does not exist or was deleted, or a field that is missing or is not a string',
+      'a program requested a secret or field that is not available. The secret does not exist or was deleted, or the field is missing or is not a string',
     fix: 'write the secret or field shown in the message, or fix the name in the program',
   },
   'vault-cas-mismatch': {
-    happened: 'someone else changed the entry after Plenum read it, so it was not overwritten',
+    happened: 'Plenum did not write the entry, because someone else changed it after Plenum read it',
     fix: 'run the command again to use the latest version of the entry',
   },
   'vault-unsupported': {
@@ -62,7 +62,7 @@ export const VAULT = {
   'vault-versions-expire': {
     happened:
       '`delete_version_after` is set on the mount or on an entry, so Vault will delete entries or has already deleted them',
-    fix: "set `delete_version_after` to `0s`, then undelete the latest version of each entry, which also clears the version's deletion time",
+    fix: 'set `delete_version_after` to `0s`, then undelete the latest version of each entry. Undeleting a version also cancels its scheduled deletion',
   },
   'vault-too-large': {
     happened: 'the request or response exceeds a size limit. The message shows the size and the limit',
@@ -74,7 +74,7 @@ export const VAULT = {
   },
   'vault-server': {
     happened:
-      'Vault kept responding with a 5xx status after retries, its cluster had no active node for 30 s, or a node is lagging behind the cluster',
+      'Vault could not serve the request. It returned a 5xx status on every attempt, the cluster had no active node for 30 s, or a node is lagging behind',
     fix: "check the server's log for the cause. In a cluster, a majority of the nodes must be running",
     hint: 'for the embedded server, check .plenum/server.log or the terminal where `plenum up` is running; for a cluster, run `plenum cluster status` and check for a full disk',
   },
@@ -91,11 +91,11 @@ export const VAULT = {
   'vault-credentials': {
     happened:
       'a program created a `VaultClient` with no credentials, with only one of `roleId` and `secretId`, or with two kinds of credentials',
-    fix: 'pass exactly one of `token`, `tokens`, or both `roleId` and `secretId`. Check that the variables that provide these values are set',
+    fix: 'pass one kind of credentials: `token`, `tokens`, or `roleId` with `secretId`. If the values come from variables, check that the variables are set',
   },
   'vault-path': {
     happened:
-      'a path or name cannot be used in a request, because it is empty, starts or ends with `/`, or contains `//` or a `.` or `..` segment',
+      'a path or name cannot be used in a request. It must not be empty, start or end with `/`, contain `//`, or have a `.` or `..` segment',
     fix: 'use names separated by single slashes',
   },
 }

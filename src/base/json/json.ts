@@ -20,16 +20,15 @@ export class ExactNumber {
   }
 }
 
-/** Parsed objects have no prototype, so `__proto__` and `constructor` are ordinary keys (S55). */
+/** Parsed objects have no prototype, so `__proto__` and `constructor` are ordinary keys (security statement S55). */
 export interface JsonObject {
   [key: string]: JsonValue
 }
 export type JsonValue = null | boolean | string | number | ExactNumber | RawJson | JsonValue[] | JsonObject
 
 /**
- * An unparsed JSON value. It lets a stored document go from disk into a response unchanged, because `stringifyJson`
- * outputs the text verbatim. Code that needs the contents, such as the audit log, calls the `value` method, which
- * parses the text once and caches the result.
+ * Unparsed JSON text. `stringifyJson` outputs it verbatim, so a stored document reaches the client unchanged. To
+ * inspect the contents, as the audit log does, call `value()`. That method parses the text once and caches the result.
  */
 export class RawJson {
   readonly text: string
@@ -72,7 +71,10 @@ export const DEFAULT_JSON_LIMITS: JsonLimits = {
   values: 100_000,
 }
 
-/** Thrown for invalid JSON. The message includes the offset and what was expected, but never quotes the input (S10). */
+/**
+ * Thrown for invalid JSON. The message includes the offset and what was expected, but never quotes the input (security
+ * statement S10).
+ */
 export class JsonSyntaxError extends Error {
   readonly code = 'json-syntax'
   readonly offset: number

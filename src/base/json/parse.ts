@@ -1,11 +1,11 @@
 /**
- * A strict, single-pass JSON parser (RFC 8259) that enforces limits while it reads (S9).
+ * A strict, single-pass JSON parser (RFC 8259) that enforces limits while it reads (security statement S9).
  *
  * Invariant: no input can make the parser allocate more than the limits allow, and nesting uses the heap instead of the
- * call stack. Errors include the offset and what was expected, but never quote the input (S10).
+ * call stack. Errors include the offset and what was expected, but never quote the input (security statement S10).
  *
- * A number is returned as a JavaScript number if JavaScript would format it the same way, and as an `ExactNumber`
- * otherwise.
+ * A number is returned as a JavaScript number if that preserves its text. Other numbers, such as `1.10`, are returned
+ * as `ExactNumber`.
  */
 import { byteLength } from './byte-length.ts'
 import {
@@ -53,7 +53,7 @@ const ESCAPES: ReadonlyMap<number, string> = new Map([
 ])
 
 /**
- * A string with escapes is passed to `JSON.parse` once it reaches this length. Shorter strings are faster to decode
+ * Strings with escapes are decoded by `JSON.parse` if they are at least this long. Shorter strings are faster to decode
  * character by character.
  */
 const LONG_STRING = 256
@@ -85,8 +85,8 @@ class JsonParser {
   }
 
   /**
-   * Starts reading a value. A scalar or an empty container is read completely and returned. A non-empty container is
-   * only opened, and the result is `undefined`.
+   * Starts reading a value. Returns the value if it is a scalar, `[]` or `{}`. For any other array or object, starts a
+   * new `Frame` and returns `undefined`.
    */
   #start(): JsonValue | undefined {
     this.#values += 1
@@ -224,8 +224,8 @@ class JsonParser {
   }
 
   /**
-   * Decodes a long string with `JSON.parse`, because decoding many escapes one by one would block other requests (S9).
-   * Returns undefined if the string is short or invalid.
+   * Decodes a long string with `JSON.parse`. Decoding many escapes one by one is slow enough to block the server's
+   * other requests (security statement S9). Returns undefined if the string is short or invalid.
    */
   #escapedAtOnce(start: number, firstEscape: number): string | undefined {
     const text = this.#text

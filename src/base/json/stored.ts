@@ -5,11 +5,14 @@
 import { z } from 'zod'
 
 /**
- * Files that Plenum writes have at most one object, array or comma per eight characters. Denser input is rejected,
+ * Plenum's files average at least eight characters for each `{`, `[` or `,`. Input with a lower average is rejected,
  * because parsing JSON such as `[{},{},…]` takes 20 times its size in memory.
  */
 const MIN_CHARACTERS_PER_VALUE = 8
-/** The number of values allowed on top of the size-based limit, so that small files can be denser. */
+/**
+ * Every file may contain this many JSON values in addition to those that `MIN_CHARACTERS_PER_VALUE` allows. This keeps
+ * small files from being rejected.
+ */
 const SPARE_VALUES = 100_000
 
 /**

@@ -7,7 +7,7 @@ import { ExactNumber, type JsonObject, type JsonValue, RawJson } from './json.ts
 
 /** `JSON.stringify` is faster for strings longer than this. */
 const MAX_SCANNED_LENGTH = 40
-/** `JSON.stringify` is faster for arrays of strings with more elements than this. */
+/** Arrays of strings above this length are serialised with `JSON.stringify`, which is faster for long arrays. */
 const LONG_ARRAY_LENGTH = 64
 
 /** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. A request can never produce these values. */

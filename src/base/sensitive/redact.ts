@@ -10,8 +10,8 @@ const MASK = '[sensitive]'
 const MIN_REDACTED_LENGTH = 4
 
 /**
- * A text is assumed to contain part of a secret if the two share this many consecutive characters. This catches secrets
- * that were truncated or encoded differently.
+ * If a text contains this many consecutive characters of a secret, it counts as leaking the secret. This catches
+ * secrets that were truncated or encoded differently.
  */
 const FRAGMENT_LENGTH = 12
 
@@ -31,7 +31,8 @@ export function redactor(values: Iterable<Sensitive<string>>): (text: string, lo
     needles.add(encodeURIComponent(plaintext))
     needles.add(JSON.stringify(plaintext).slice(1, -1))
   }
-  // Replace the longest values first, so that a value that contains another value is removed completely.
+  // Replace the longest secrets first. If one secret contains a shorter one, replacing the shorter one first would
+  // leave the rest visible.
   const ordered = [...needles].sort((a, b) => b.length - a.length)
   return (text, longest) => {
     const left = ordered.reduce((rest, needle) => rest.split(needle).join(MASK), text).slice(0, longest)

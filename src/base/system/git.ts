@@ -44,9 +44,9 @@ export interface GitResult {
 const SAFE_SETTINGS = ['core.fsmonitor=false', 'core.hooksPath=/dev/null', 'log.showSignature=false']
 
 /**
- * Runs a git subcommand in an untrusted repository. `git status` would implicitly run the repository's filter programs,
- * so they are disabled for it. No other allowed subcommand runs filters unless the caller asks for them, as with
- * `cat-file --filters`.
+ * Runs a git subcommand in an untrusted repository. For `git status`, this function disables the repository's filter
+ * programs, which git would otherwise run. The other allowed subcommands run filters only on request, as with `cat-file
+ * --filters`.
  */
 export function git(command: GitCommand, args: readonly string[], options: GitOptions): GitResult {
   if (command !== 'status') return runGit([command, ...args], options)

@@ -51,8 +51,9 @@ export interface CertificateRequestOptions extends DevPairOptions {
 export type CertificateAuthority = Pick<DevPair, 'certificate' | 'key'>
 
 /**
- * Issues a server certificate from a single-use CA. The CA's private key is discarded, so it cannot sign anything else.
- * The server gets a new certificate on every start, long before the previous one expires.
+ * Issues a server certificate from a single-use CA. The CA's private key is discarded, so the CA cannot sign anything
+ * else. There is no renewal: the server gets a new certificate on every start, long before the previous certificate
+ * expires.
  */
 export async function issueDevPair(options: DevPairOptions): Promise<DevPair> {
   const order = { ...options, days: 365, key: newKey() }

@@ -18,8 +18,8 @@ export async function listProcesses(): Promise<RunningProcess[]> {
   if (!existsSync('/proc/self/stat')) return listWithPs()
   return readdirSync('/proc').flatMap((name) => {
     const stat = /^\d+$/.test(name) ? readProcFile(Number(name), 'stat') : ''
-    // Split from the third field on (see proc(5)), because the second field is the program name and can contain any
-    // character.
+    // The second field is the program name in parentheses, and may contain spaces (see proc(5)). Split only the text
+    // after it, so `fields[0]` is the third field.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const field = (number: number): string => fields[number - 3] ?? ''
     const hasEnded = stat === '' || (['Z', 'X'].includes(field(3)) && Number(field(20)) <= 1)

@@ -1,18 +1,19 @@
 /**
  * Stops a program and all processes that it started.
  *
- * Signalling a process group is not enough, because the program usually does not have its own group. Node can create a
- * group only together with a new session, which would detach the program from the terminal (/dev/tty, Ctrl-Z).
- * Descendants are therefore found by their parent PIDs, and orphans by the PLENUM_EXEC_ID variable that they inherited.
- * Orphans that have left the session, as daemons deliberately do, are not matched.
+ * The program usually shares Plenum's process group, so Plenum cannot just signal the group. Node can create a group
+ * only together with a new session, which would detach the program from the terminal (/dev/tty, Ctrl-Z).
+ *
+ * Instead, this module follows parent PIDs to find the descendants. It recognises orphans by the PLENUM_EXEC_ID
+ * variable that they inherited. Orphans in another session, such as daemons, are left running.
  */
 import { CommandError } from '../findings/failure.ts'
 import { waitUntil } from './wait-until.ts'
 import { hasVariable, isChangingProgram, listProcesses, type RunningProcess } from './process-table.ts'
 
 /**
- * The environment variable that identifies a program's processes, which all inherit it. Its value is unique for each
- * run.
+ * Every process that a program starts inherits this environment variable, so Plenum can find those processes later. The
+ * value is unique for each run.
  */
 export const RUN_VARIABLE = 'PLENUM_EXEC_ID'
 
@@ -41,8 +42,8 @@ export class ProcessTree {
   }
 
   /**
-   * Returns the PIDs of the tree's running processes, and remembers them so that they are still found after their
-   * parents exit.
+   * Returns the PIDs of the running processes in the tree. Also remembers each process, so that later scans find it
+   * even if its parent has exited.
    */
   async scan(): Promise<number[]> {
     const all = await waitUntil({ waitMs: EXEC_MS, intervalMs: 5 }, listProcesses, (found) =>
@@ -62,7 +63,10 @@ export class ProcessTree {
     return [...tree].map(({ pid }) => pid)
   }
 
-  /** Returns the processes in the program's session that started no earlier than the current process. */
+  /**
+   * Returns the processes that could be orphans of the program. They are in the program's session, and started at or
+   * after the time that Plenum started.
+   */
   #candidates(all: readonly RunningProcess[]): RunningProcess[] {
     const self = all.find(({ pid }) => pid === process.pid)
     const own = this.#session ?? self?.session

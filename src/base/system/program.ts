@@ -62,7 +62,7 @@ export function startProgram(command: readonly string[], env: NodeJS.ProcessEnv,
   })
   return {
     ended,
-    // Signal only the main process, so that the program can shut down its workers in its own order.
+    // Signal only the main process, so that the program controls the order in which its workers stop.
     pass(signal) {
       if (!ownSession && direct.includes(signal)) return
       tree

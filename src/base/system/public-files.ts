@@ -11,8 +11,8 @@ export function writePublicFile(path: string, content: string | Uint8Array, newM
   const target = existsSync(path) ? realpathSync(path) : path
   const write = (temporary: string): void => {
     const before = existsSync(target) ? statSync(target) : undefined
-    // Create the temporary file with the original file's mode. It must never be readable by more users than the
-    // original, even briefly.
+    // Give the temporary file the mode of the file that it replaces. Otherwise, additional users might briefly be able
+    // to read the content.
     writeFileSync(temporary, content, { mode: (before?.mode ?? newMode) & 0o777 })
     if (before !== undefined) {
       chmodSync(temporary, before.mode & 0o7777)

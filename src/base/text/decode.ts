@@ -18,8 +18,8 @@ interface Encoded {
 }
 
 /**
- * Decodes a file. If the file starts with a byte order mark, the mark overrides `encoding`, because those bytes never
- * occur by accident.
+ * Decodes a file. A byte order mark takes precedence over `encoding`, because a file never starts with those bytes by
+ * accident.
  */
 export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   const { bytes } = file
@@ -36,7 +36,7 @@ export function decodeText(file: Encoded, encoding?: Encoding): DecodedText {
   return { text: lines.join('\n'), badLines }
 }
 
-/** Decodes the whole file and replaces invalid bytes with U+FFFD, for callers that can still use the rest. */
+/** Decodes the whole file and replaces invalid bytes with U+FFFD. Use this if partly damaged text is still useful. */
 export function decodeLossy({ bytes }: Encoded): string {
   const [name] = UTF16.find(([, mark]) => hasBom(bytes, mark)) ?? ['utf-8']
   return new TextDecoder(name).decode(bytes)

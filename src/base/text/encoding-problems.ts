@@ -1,6 +1,6 @@
 /**
- * Detects problems caused by how a file was saved or copied. Without this check, a parser would report them as syntax
- * errors, or would treat the whole file as one comment and find nothing. Pure.
+ * Detects problems caused by how a file was saved or copied, such as CR-only line endings. A parser would only report a
+ * syntax error, or silently treat the whole file as one comment. Pure.
  */
 
 export function findEncodingProblem(text: string): { readonly text: string; readonly hint: string } | undefined {

@@ -1,4 +1,7 @@
-/** The control characters that C writes as a backslash and a letter. Python, Go and HCL use the same letters. */
+/**
+ * Maps the letters of C escape sequences, such as `\n` and `\t`, to control characters. Python, Go and HCL use the same
+ * letters.
+ */
 export const CONTROL_ESCAPES: ReadonlyMap<string, string> = new Map([
   ['a', '\u0007'],
   ['b', '\b'],

@@ -32,7 +32,7 @@ export function readStoredFile(path: string, maxBytes: number = MAX_FILE_SIZE): 
   // Without O_NONBLOCK, opening a pipe waits for a writer.
   return withFile(path, constants.O_RDONLY | constants.O_NONBLOCK, (file) => {
     const found = fstatSync(file)
-    // Folders are let through so that the read fails with the usual system error.
+    // Do not reject a folder here. Reading it fails later with the usual system error (EISDIR).
     if (found.isFile() || found.isDirectory()) return readAll(file, path, maxBytes)
     throw new FileLimitError('file-not-regular', `${path} is not a regular file`)
   })

@@ -1,4 +1,7 @@
-/** Strips the trailing newline of file, piped or pasted input, because it is not part of the value. Pure. */
+/**
+ * Strips the trailing newline from a value that was read from a file, piped or pasted. That newline is not part of the
+ * value. Pure.
+ */
 
 const PEM_END = /-----END [^\r\n]+-----\r?\n$/
 

@@ -9,7 +9,10 @@ interface HubSelection {
   readonly environment: string
 }
 
-/** Matches a command in backticks. The excluded commands need no hub, or take their environments as arguments. */
+/**
+ * Matches a `plenum` command in backticks. The lookahead skips commands that need no plenum.yaml or that take
+ * environment names as arguments.
+ */
 const COMMAND_PATTERN = /`(plenum (?!(?:server|doctor|promote|compare|completion|complete|help)\b)[a-z][^`]*)`/g
 
 export function createHubFlagInserter({ hub, environment }: HubSelection): (text: string) => string {

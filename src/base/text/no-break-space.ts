@@ -1,7 +1,6 @@
 /**
- * Returns the offset of a no-break space after a colon, or undefined if there is none. Use it to diagnose invalid YAML:
- * text copied from a web page often contains no-break spaces, which are invisible and which YAML does not treat as
- * whitespace.
+ * Returns the offset of a no-break space after a colon, or undefined if there is none. Use this to diagnose invalid
+ * YAML that was copied from a web page. A no-break space looks like a space, but YAML does not treat it as whitespace.
  */
 export function noBreakSpace(text: string): number | undefined {
   const found = /^[^#\n]*?:\u00A0/m.exec(text)

@@ -7,8 +7,8 @@ export interface TableOptions {
   /** The maximum width of each column (default 56). A longer cell shifts only its own row. */
   readonly maxWidths?: readonly number[]
   /**
-   * Set if cells may contain colour codes. The caller must then escape untrusted text, because `table` no longer
-   * escapes control characters.
+   * Set this if cells may contain colour codes. `table` then leaves control characters unescaped, so the caller must
+   * escape untrusted text.
    */
   readonly colored?: boolean
 }

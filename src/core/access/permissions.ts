@@ -44,8 +44,8 @@ export function permissionOn(
 }
 
 /**
- * Returns the API paths for listing everything that can have policies attached: users, groups and roles. Covers the
- * specified auth methods.
+ * Returns the API paths that list the users, groups and roles of the given auth methods. These are the objects that can
+ * have policies attached.
  */
 export function holderFolders(
   methods: Iterable<readonly [string, { readonly type: string }]>,

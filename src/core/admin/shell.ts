@@ -11,8 +11,8 @@ import { REVOCATION_HEAD, type RoleLocation } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * Returns a comment line that identifies the target Vault. Hub and environment names cannot contain anything that would
- * end the comment.
+ * Returns a shell comment that identifies the target Vault. The hub and environment names need no escaping, because
+ * they cannot contain line breaks.
  */
 export function heading({ hub, environment }: Pick<OpenHub, 'hub' | 'environment'>): string {
   return `# Commands for the Vault administrator of hub ${hub.name}, environment ${environment}. Printed by Plenum.`

@@ -1,6 +1,6 @@
 /**
- * Supports `confined: true`, where only Vault's administrator may change a hub's mounts, policies and roles. Compares
- * those objects with Vault, and defines the hub's optional policies and roles.
+ * Supports `confined: true`. With this setting, only Vault's administrator may change the hub's mounts, policies and
+ * roles. This module finds the changes that the administrator must make, and defines the optional policies and roles.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -41,8 +41,8 @@ import { type OperationOptions, silent, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 /**
- * A set of policies and roles that a hub gets only on request. Once the set exists in Vault, every plan of the whole
- * hub includes it.
+ * An optional feature with its own policies and roles: user access or a scheduled job. Once the feature is set up in
+ * Vault, every plan that covers all projects includes those policies and roles.
  */
 export type OptionalPart = 'people' | typeof TIMER.rotate | typeof TIMER.monitor | typeof TIMER.backup
 const OPTIONAL_PARTS: readonly OptionalPart[] = ['people', TIMER.rotate, TIMER.monitor, TIMER.backup]
@@ -87,14 +87,15 @@ interface Compared {
 export interface ConfinedOptions extends OperationOptions {
   readonly client: VaultClient
   readonly overwrite: boolean
-  /** The optional parts to compare even if Vault does not have them yet. Default: none. */
+  /** The optional features to include in the plan, even if they are not set up in Vault yet. Default: none. */
   readonly adding?: readonly OptionalPart[] | undefined
 }
 
 /**
- * Treats a declared policy or role as missing if the token may not read it, so that the plan creates it. This happens
- * when a project is added to a hub with `confined: true`. The token may read the new project's policies and roles only
- * after Vault's administrator has created them. Pure.
+ * Treats unreadable policies and roles as missing if they are declared, so that the plan creates them. Pure.
+ *
+ * This is needed for a new project under `confined: true`. Plenum's token gets read access to the project's policies
+ * and roles only when Vault's administrator creates them.
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -105,11 +106,11 @@ function isPolicyOrRole(address: string): address is Address {
 }
 
 /**
- * Blocks every change to a mount, auth method, policy or role, so that Vault's administrator has to make the change.
- * This applies regardless of the token's permissions, and includes objects that the token cannot read.
+ * Marks every change to a mount, auth method, policy or role as blocked, even if the token has permission to make it.
+ * Vault's administrator must make these changes. Objects that the token cannot read are blocked too.
  *
- * A change that is needed only for the `read` role or the web UI's index produces a warning instead, so that upgrading
- * Plenum does not break pipelines.
+ * There is one exception, so that upgrading Plenum does not break pipelines. If only the `read` role or the web UI's
+ * index needs a change, Plenum warns instead of blocking.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -127,9 +128,11 @@ export async function leaveToAdministrator(
   const hidden = new Set<string>(actual.flatMap(({ kind, address }) => (kind === 'hidden' ? address : [])))
   const unseen = wanted.filter(({ address }) => plan.hidden.includes(address))
   /**
-   * Checks whether the stored policy equals the desired policy. The stored policy's read rules for policies and roles
-   * that await deletion are ignored. Before the comparison, `edit` transforms the desired policy, and `both` transforms
-   * both policies.
+   * Checks whether the policy in Vault equals the desired policy. Before the comparison, `edit` transforms the desired
+   * policy, and `both` transforms both policies.
+   *
+   * The policy in Vault may have extra rules for reading obsolete policies and roles until those are deleted. The
+   * comparison ignores these rules.
    */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
     const [one, there] = [wanted, stored].map(
@@ -161,8 +164,8 @@ export async function leaveToAdministrator(
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })
-  // A token with fewer permissions than the `operator` role cannot read these policies and roles, so it is unknown
-  // whether they have been deleted.
+  // These policies and roles are no longer declared, but may still exist in Vault. The token cannot check, because
+  // reading them requires the permissions of the `operator` role.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
     return { kind, address, text: 'is no longer declared, and this token may not read it', hint: ASK_ADMINISTRATOR }
@@ -195,8 +198,8 @@ export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
 }
 
 /**
- * Reads the desired and actual state of an optional part. Both states are empty for a part that is not in use. A part
- * is in use if its first policy exists in Vault, or if the part is being added.
+ * Reads the desired and actual policies and roles of an optional feature. Both lists are empty if the feature is
+ * unused. A feature is in use if it is listed in `adding`, or if its first policy exists in Vault.
  */
 async function readPart(
   open: Declaring,
@@ -223,8 +226,8 @@ async function readPart(
     }
     const rules = await unlessDenied(() => readPolicy(client, idOf(address), signal))
     if (rules === undefined || rules === 'hidden') return []
-    // The policy of a scheduled job does not have the hub's usual ownership comment, but its first line still names the
-    // hub.
+    // Most of Plenum's policies start with a standard comment that identifies their hub. A scheduled job's policy has a
+    // different first line, but that line also names the hub.
     const wanted = desired[0]?.settings['rules']
     const managed = typeof wanted === 'string' && wanted.startsWith(`${rules.split('\n', 1)[0]}\n`)
     return [{ kind: 'policy', address, settings: { rules }, managed }]

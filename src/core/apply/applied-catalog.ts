@@ -1,9 +1,9 @@
 /**
- * Reads catalogs. A catalog is a list, stored in Vault, of the entries that a project declared at an earlier apply.
+ * Reads catalogs. A catalog lists the entries that a project declares, and `plenum apply` stores it in Vault.
  *
- * A team's pipeline writes that team's catalog, so the catalog cannot be trusted for decisions that affect other teams.
- * If teams have their own folders, an apply of the whole hub therefore stores a second copy of each catalog at a path
- * that no team may write. This copy is called the applied catalog.
+ * Each team's pipeline can write the team's catalog, so a catalog cannot be trusted for decisions about other teams. If
+ * teams have their own folders, applying all projects also stores a trusted copy of each catalog, which no team may
+ * write. This copy is called the applied catalog.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -13,7 +13,7 @@ import { listAllSecrets, readSecret, type VaultClient } from '../../vault/index.
 import { z } from 'zod'
 import { unlessDenied } from './unreadable.ts'
 
-/** The maximum number of parts in a catalog, enough for 100,000 entries. */
+/** A long list of entries is split across several Vault secrets. This many parts are enough for 100,000 entries. */
 export const MAX_PARTS = 200
 
 /** The number of versions that Vault keeps by default. */
@@ -33,8 +33,8 @@ const PART = z.object({
 })
 
 /**
- * Returns a project's entries as of the last apply of the whole hub. `team` is the project's name in Vault. Returns
- * undefined if the project has no applied catalog yet, or if the token may not read that catalog.
+ * Returns the entries that a project declared when `plenum apply` last ran for all projects. `team` is the project's
+ * name in Vault. Returns undefined if Vault has no such list yet, or if the token may not read it.
  * @throws {VaultError}
  */
 export function readAppliedCatalog(
@@ -71,9 +71,9 @@ export interface DeclaredPaths {
 }
 
 /**
- * Returns every path at which a project has declared an entry, including the paths in older versions of its catalog. An
- * entry may still be at an old path, because an apply writes the new path to the catalog even if moving the entry
- * fails.
+ * Returns the current and former paths of the projects' declared entries. Former paths come from older versions of each
+ * catalog (a project's entry list in Vault). They matter after a failed move: the catalog then has the new path, but
+ * the entry is still at the old path.
  * @throws {VaultError}
  */
 export async function readDeclaredPaths(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<DeclaredPaths> {

@@ -1,4 +1,7 @@
-/** Reads which variables, files and Vault paths a project referred to at earlier applies. */
+/**
+ * Reads the environment variables, files and Vault paths that a project used as value sources in earlier runs of
+ * `plenum apply`.
+ */
 import { resolve } from 'node:path'
 import { z } from 'zod'
 import { catalogPath, type Hub, type SourceReference, vaultNameOf } from '../../hub/index.ts'
@@ -16,7 +19,8 @@ const REFERENCE = z.discriminatedUnion('kind', [
 const MAX_VERSIONS = 10
 
 /**
- * Returns a project's references as of the last apply of the whole hub, or undefined if no such apply is recorded.
+ * Returns the references that a project declared when `plenum apply` last ran for all projects. Returns undefined if no
+ * such run is recorded.
  * @throws {VaultError}
  */
 export async function readAppliedReferences(
@@ -30,8 +34,8 @@ export async function readAppliedReferences(
 }
 
 /**
- * Returns the references in each version of a project's own catalog, with the time at which Vault stored that version.
- * The team can write the references, but cannot forge the time.
+ * Returns the references in each version of a project's catalog (its entry list in Vault), with the version's creation
+ * time. The project's team can edit the catalog, but cannot forge the times, because Vault sets them.
  * @throws {VaultError}
  */
 export async function readClaimTimes(

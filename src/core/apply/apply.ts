@@ -27,7 +27,10 @@ export interface ApplyOptions extends PromptOptions {
   readonly access: HubAccess
   /** The hub's resolved entries. They must come from the same hub as the plan. */
   readonly resolved: readonly ResolvedEntry[]
-  /** Identifies who is applying, for the change records. By default, no change records are written. */
+  /**
+   * Identifies who runs the apply, so that each change can be recorded with its author. By default, changes are not
+   * recorded.
+   */
   readonly recording?: Recording
   /** The maximum number of concurrent changes. */
   readonly concurrency: ConcurrencyLimit
@@ -66,7 +69,10 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
 
 const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['mount', 'auth'], ['policy'], ['role']]
 const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
-/** A role is deleted before its policies, because Plenum recognizes its own roles by their policies. */
+/**
+ * Roles are deleted before policies. Plenum recognizes its roles by their policies, so it could not recognize a role
+ * whose policies were already gone.
+ */
 const LAST_STAGES: readonly (readonly ResourceKind[])[] = [ENTRIES, ['role'], ['policy']]
 
 function stagesOf(hub: Hub, changes: readonly Change[], sources: Sources): Change[][] {
@@ -106,8 +112,8 @@ function executor(
     if (planned.action === 'delete') return deleteObject(planned, { client, hub, kv })
     const { kind, address, place, cas } = planned
     if (place?.kind === 'move' || place?.kind === 'copy') {
-      // With `teams: moving`, the first item of `copies` is the copy in the owner's folder. An undeclared entry has no
-      // other copies.
+      // With `teams: moving`, the copy in the owning team's folder also gets the version history. That copy is the
+      // first item of `copies`. For an undeclared entry, it is the only copy.
       const [first = place.path] = resolved.get(address)?.entry.copies ?? []
       const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
       try {

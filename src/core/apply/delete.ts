@@ -1,8 +1,8 @@
 /**
- * Deletes what the hub no longer declares.
+ * Deletes entries, policies and roles that plenum.yaml no longer declares.
  *
- * For an entry, the version that the plan saw is soft-deleted. The metadata and older versions remain, and `undelete`
- * restores the entry. A team's copy of a shared entry is the exception: all of its versions are removed.
+ * For an entry, Plenum soft-deletes the version that it read while planning. The metadata and older versions remain,
+ * and `undelete` restores the entry. A team's copy of a shared entry is the exception: all of its versions are removed.
  *
  * Policies and roles have no versions. Before deleting a policy or role, Plenum checks again that it manages that
  * object.
@@ -57,8 +57,8 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  // Remove all versions of a copy that is no longer needed. Older versions often contain the current password, and
-  // anyone who can read the folder can request them.
+  // When a team's copy of a shared entry is no longer needed, remove all of its versions. Older versions often contain
+  // the current password, and anyone with access to the folder could still read them.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }

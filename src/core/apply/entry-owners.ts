@@ -1,16 +1,16 @@
 /**
- * Decides who owns an entry when one team declares its ID, but the entry is stored in another team's folder.
+ * Decides who owns an entry that team B declares, but that is stored in team A's folder.
  *
- * A team gives up an entry by removing its declaration. The operator can also order the move.
+ * The entry moves to team B if team A removes its declaration, or if a user with the `operator` role requests the move.
  *
- * A team can write its own catalog (its published list of entries) and the custom metadata in its folder. By forging
- * these, team A could plant an entry on team B just as B declares the same ID. Team A would then know B's secret. The
- * metadata and the team's catalog are therefore trusted in only two cases: the operator runs and confirms the plan, or
- * the hub has no applied catalog yet (see applied-catalog.ts).
+ * Team A could abuse this to choose team B's secret. It could store an entry under the id that B is about to declare,
+ * and pretend to have declared it earlier. To do so, it would forge the entry's custom metadata or its own catalog (its
+ * entry list in Vault). Plenum therefore trusts those two sources in only two cases: the `operator` role runs and
+ * confirms the plan, or no trusted copy of the catalog exists yet (see applied-catalog.ts).
  *
- * On a shared Vault, the common folder also contains entries of users outside the hub. An entry is assumed to be theirs
- * if it lacks this hub's metadata and the hub never declared it at that path. Such an entry moves only when the
- * operator orders it.
+ * On a shared Vault, unrelated users may also store entries outside the team folders. Plenum assumes this if an entry
+ * lacks this hub's metadata and was never declared at its path. Such an entry moves only if the `operator` role
+ * requests the move.
  */
 import {
   type CatalogEntry,
@@ -57,8 +57,8 @@ export class EntryOwners {
   }
 
   /**
-   * Checks whether the last apply of the whole hub found another team's entry at this path. If so, a single-project run
-   * must not write a copy there.
+   * Checks whether a single-project run must avoid copying a shared entry to `path`. This is the case if another team's
+   * entry was at `path` when `plenum apply` last ran for all projects.
    */
   isClosed({ team }: DesiredEntry, path: string): boolean {
     if (team === undefined || typeof this.#options.undeclared !== 'object') return false
@@ -67,8 +67,8 @@ export class EntryOwners {
   }
 
   /**
-   * Returns the other team that still owns `found`, if any. `folder` is the name of the team folder that contains
-   * `found`.
+   * Checks whether `found` belongs to a different team than the one that declares `entry`, and returns the owning team
+   * if so. `folder` is the name of the team folder that contains `found`.
    * @throws {VaultError}
    */
   async of(entry: DesiredEntry, found: ActualEntry, folder: string | undefined): Promise<ActualEntry['keptBy']> {
@@ -103,16 +103,16 @@ export class EntryOwners {
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
     this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
     const { paths, hasAppliedCatalog } = await this.#declaredPaths
-    // The catalogs can be trusted until `teams: apart` is applied, because until then no team has a role that could
-    // forge its catalog.
+    // Before `teams: apart` is applied, teams have no Vault roles of their own. They cannot have forged the lists that
+    // `paths` comes from, so those lists can be trusted.
     if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
     return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
   }
 
   /**
-   * Returns the team that owns an entry in the common folder, if any. With `teams: apart`, such an entry belongs to a
-   * team in only two cases: its custom metadata names a project, or it is in the subfolder of a removed team. The
-   * variables in such a subfolder appear to have keys of the form `team/key`.
+   * Returns the owning team, if any, of an entry that is stored outside the team folders. With `teams: apart`, such an
+   * entry has an owner in only two cases. Either its custom metadata names a project, or it is in a folder left behind
+   * by a removed team. In the second case, a variable's key looks like `team/key`.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options
@@ -125,8 +125,8 @@ export class EntryOwners {
   }
 
   /**
-   * Checks whether a team's pipeline may already write this path. Until `teams: apart` is applied, the pipeline has no
-   * role of its own.
+   * Checks whether the current policies let a team's pipeline write `path`. A team's pipeline gets a dedicated role
+   * only when `teams: apart` is applied.
    */
   #mayWrite(team: string, path: string): boolean {
     const { hub } = this.#options

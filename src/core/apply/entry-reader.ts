@@ -1,5 +1,6 @@
 /**
- * Reads one Vault path into the form that the plan compares. Values are converted to fingerprints and then discarded.
+ * Reads the entry at one Vault path, so that the plan can compare it with plenum.yaml. Only fingerprints (keyed hashes)
+ * of the values are kept.
  */
 import {
   flattenData,
@@ -91,14 +92,14 @@ export class EntryReader {
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
     const isElsewhere = path !== entry.path && entry.copies?.includes(path) !== true
     if (keptBy === undefined) return { ...found, isHandedOver: isElsewhere && this.#options.handOver?.has(address) }
-    // The entry belongs to another team, which no longer declares it. Only a plan of the whole hub may delete such an
-    // entry.
+    // The entry belongs to another team, which no longer declares it. It may be deleted only by a plan that covers all
+    // projects.
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }
   }
 
   /**
-   * Reads a path that no declared entry uses. `isStranger` is true for an undeclared entry in one of the hub's folders.
-   * If it is false, the path is being read as the source of a `vault` reference.
+   * Reads a path that plenum.yaml does not declare as an entry. `isStranger` is true for an entry that was found in
+   * one of the hub's folders. It is false for a path that a `vault` reference points to.
    */
   async undeclared(path: string, isStranger: boolean): Promise<ActualEntry | undefined> {
     const entry = isStranger ? await this.#stranger(path) : undefined
@@ -111,9 +112,8 @@ export class EntryReader {
   }
 
   /**
-   * Reads an entry that the hub does not declare. The entry's metadata identifies its owner. Plenum may need to delete
-   * an undeclared entry that it manages. In that case the newest version is read too, to check whether it is already
-   * deleted.
+   * Reads the metadata of an undeclared entry to find its owner. If Plenum manages the entry, the plan may have to
+   * delete it. In that case, this method also checks whether the newest version is already deleted.
    */
   async #stranger(path: string): Promise<ActualEntry | undefined> {
     const { hub, signal } = this.#options
@@ -171,9 +171,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 }
 
 /**
- * Checks whether an entry belongs to the project. If the entry is in one of the project's own folders, its path
- * determines the owner. Otherwise its custom metadata does. A copy of a shared entry belongs to the project that shared
- * it.
+ * Checks whether an entry belongs to the project. Inside the project's own folders, the path decides. Elsewhere, the
+ * entry's custom metadata decides. A copy of a shared entry belongs to the project that shared the entry.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]

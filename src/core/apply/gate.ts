@@ -36,13 +36,13 @@ export class Gate {
   /** The objects whose state in Vault does not match their declaration. */
   readonly #undone: Set<Address>
   /**
-   * The first policy, role or auth method that does not match its declaration. While this is set, no entry is moved or
-   * removed from its old path, because clients could lose access.
+   * The first policy, role or auth method that differs from its declaration. While this is set, all entries stay at
+   * their old paths, because clients may not have access to the new paths.
    */
   #lackingAccess: Address | undefined
   /**
-   * The first entry that is missing from one of the paths where it should be stored. While this is set, the roles that
-   * read the old paths are not deleted.
+   * The first entry that could not be moved or copied to a new path. While this is set, Plenum keeps the roles that can
+   * read the old paths.
    */
   #unplaced: Address | undefined
   #outages = 0
@@ -54,8 +54,8 @@ export class Gate {
     // current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
-    // Pending deletions must not block moves. The administrator deletes a client's role only after the client's entries
-    // have moved.
+    // A role or policy that is waiting to be deleted must not block entries from moving. Vault's administrator deletes
+    // the old role only after the move, so each step would wait for the other.
     const leaving = new Set(
       administrator?.changes.flatMap(({ action, address }) => (action === 'delete' ? address : [])),
     )
@@ -85,8 +85,8 @@ export class Gate {
   }
 
   /**
-   * A change must not remove the old access to a secret before the new access is in place. Returns the object that this
-   * change must wait for, or undefined if the change does not have to wait.
+   * Returns the object that this change must wait for, if any. Clients must be able to read a secret at its new path
+   * before they lose access to the old path.
    */
   #holdingBack({ action, kind, address, place }: Change): Address | undefined {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess

@@ -1,6 +1,5 @@
 /**
- * Lists the folders under the KV mount that contain connections, variables and secrets, and maps a path back to its
- * entry.
+ * Lists the folders of the KV mount in which entries are stored. Also converts a Vault path to the entry's kind and id.
  */
 import { type Hub, OBJECT_KINDS, objectFolder } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -20,8 +19,8 @@ export interface Located extends Pick<EntryFolder, 'team'> {
 }
 
 /**
- * Returns the hub's entry folders. `teams` lists the team folder names, which are not part of the ids of the entries in
- * them.
+ * Returns the Vault folders that contain the hub's entries. `teams` lists the names of the team subfolders. A
+ * subfolder's name is not part of an entry's id: `connections/trading/db` has the id `db`.
  */
 export function entryFoldersOf({ vault }: Hub, teams: readonly string[] = []): readonly EntryFolder[] {
   return [

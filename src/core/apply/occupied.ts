@@ -1,9 +1,9 @@
 /**
- * Finds occupied paths. Sharing an entry with a team copies the entry into that team's folder. The copy's path is
+ * Finds occupied paths. Sharing an entry with a team copies the entry into that team's folder. The destination path is
  * occupied if the team already stores an unrelated entry there.
  *
- * A plan of the whole hub excludes occupied paths from the policies. Code that writes a team's policies without making
- * such a plan must exclude them too.
+ * The sharing team's policies must not grant access to occupied paths. A plan that covers all projects excludes them
+ * automatically. Any other code that writes a team's policies must exclude them too.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -20,8 +20,8 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
 /**
- * Returns the paths where a shared entry should be copied, but where another team already stores its own entry.
- * Unreadable paths are included. A path is not checked if the sharing team's pipeline already has access to it.
+ * Checks the paths that shared entries will be copied to. Returns those that contain the receiving team's own entry,
+ * and those that cannot be read. Skips paths that the sharing team's pipeline can already access.
  * @throws {VaultError}
  */
 export async function readOccupied(
@@ -51,8 +51,8 @@ export async function readOccupied(
 }
 
 /**
- * Returns, for each project, the paths of the copies that the project's pipeline may access. The paths are taken from
- * the pipeline's current policy.
+ * Shared entries are copied into other teams' folders. For each project, returns the copy paths that the current policy
+ * of its pipeline allows.
  * @throws {VaultError}
  */
 export async function readGrantedCopies(

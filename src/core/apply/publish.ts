@@ -1,7 +1,9 @@
 /**
- * Writes each project's catalog (its list of declared entries) and the user policies to Vault. A user who has no
- * plenum.yaml needs both. They are not part of a plan, because they are derived from plenum.yaml alone and grant no
- * access by themselves.
+ * Writes each project's catalog (its list of declared entries) and the policies for users to Vault. With these, users
+ * can work without a copy of plenum.yaml.
+ *
+ * Plans do not list the catalogs or these policies. Both are derived from plenum.yaml alone, and a policy grants no
+ * access until it is attached to a user.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -39,13 +41,13 @@ interface CatalogOptions {
   /** If set, only this project's catalog is written. */
   readonly project?: string | undefined
   /**
-   * True if the entries were just applied. A run for the whole hub then also stores a trusted copy of each catalog, at
-   * a path that no team may write.
+   * True if the entries were just applied. If the run covers all projects, it then also stores a trusted copy of each
+   * project's entry list. No team may write these copies.
    */
   readonly isApplied?: boolean | undefined
   /**
-   * The teams that have stopped declaring an entry that has not been moved yet. The trusted copies of their catalogs
-   * (see applied-catalog.ts) are left unchanged.
+   * The teams that have given up an entry that is still waiting to move to its new owner. For these teams, the trusted
+   * copy of the entry list is left unchanged (see applied-catalog.ts).
    */
   readonly handingOver?: readonly string[] | undefined
   readonly signal: AbortSignal
@@ -73,7 +75,8 @@ export async function publishCatalogs(
   )
   await mapBounded([...wanted], client.pace, async ([path, json]) => {
     const there = await readSecret(client, mount, path, { signal })
-    // Rewrite an unchanged catalog if its version has a deletion date, to postpone or clear that date.
+    // Skip the write if nothing changed, unless Vault has scheduled the current version for deletion. A new version
+    // gets a later deletion date, or none.
     if (there.kind === 'found' && there.expiresAt === undefined && there.data.reveal()['json'] === json) return
     try {
       await writeSecret(client, mount, path, sensitive({ json }), there.kind === 'absent' ? 0 : there.version, signal)
@@ -98,9 +101,9 @@ export async function publishCatalogs(
 }
 
 /**
- * Writes the policies for users, and returns the names of any that were skipped. A policy is skipped if its name is
- * taken by a policy that Plenum does not manage. If the token may not write one of the policies, the others are still
- * written and the result is `hidden`.
+ * Writes the policies for users, but never overwrites a policy that Plenum does not manage. Returns the names that were
+ * skipped for this reason. If Vault denies a write, this function still writes the other policies, and returns
+ * `hidden`.
  * @throws {VaultError}
  */
 export async function publishPolicies(

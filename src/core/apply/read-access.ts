@@ -1,7 +1,7 @@
 /**
- * Reads the policies and roles whose names have this hub's prefix. Plenum manages a policy if its first line is the
- * hub's ownership comment. A role has no field for such a comment, so a role counts as managed if all of its policies
- * are managed.
+ * Reads the policies and roles whose names have this hub's prefix. A policy counts as managed by Plenum if it starts
+ * with the comment that Plenum writes for this hub. Roles cannot have comments, so a role counts as managed if all of
+ * its policies are managed.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -34,8 +34,8 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
 }
 
 /**
- * Checks whether a policy or role belongs in the hub's plan. The policies and roles of users and scheduled jobs do not,
- * because `publish.ts`, `plenum people` and `cluster harden` write them.
+ * Checks whether the plan should cover a policy or role. Returns false for the policies and roles of users and
+ * scheduled jobs. Those are written by `publish.ts`, `plenum people` and `plenum cluster harden`.
  */
 function isOfHub(hub: Hub, name: string): boolean {
   if (isTimerRole(hub, name)) return false
@@ -43,8 +43,8 @@ function isOfHub(hub: Hub, name: string): boolean {
 }
 
 /**
- * Returns the policy or role names to read. With `confined: true`, the listed names are inferred from the `operator`
- * policy and may be out of date, so the declared names are always included.
+ * Returns the names of the policies or roles to read. With `confined: true`, the result always includes the declared
+ * names. In that mode, the list of existing names is inferred from the `operator` policy and may be out of date.
  */
 function namesToRead(
   hub: Hub,
@@ -90,7 +90,7 @@ export async function readPolicies(
   { hub, access, undeclared, concurrency, signal }: ReadActualOptions,
 ): Promise<ActualSettings[]> {
   const listed = typeof undeclared === 'object' ? 'unlisted' : await listHubPolicies(client, hub, signal)
-  // A token that may not list policies may still be allowed to read this hub's policies.
+  // Even if listing policies is denied, the token may be able to read this hub's policies by name.
   const names = namesToRead(hub, access, [...access.policies.keys()], listed)
   const read = await mapBounded(names, concurrency, async (name): Promise<ActualSettings[]> => {
     const text = await hidden.look(addressOf('policy', name), () => readPolicy(client, name, signal))

@@ -1,12 +1,12 @@
 /**
- * Reads Vault's current state in the form that the plan compares. Sends one request per entry, with limited
- * concurrency.
+ * Reads Vault's current state, so that the plan can compare it with plenum.yaml. Sends one request per entry, with
+ * limited concurrency.
  *
  * Invariant: values are converted to fingerprints as they arrive and then discarded. For undeclared entries only the
  * metadata is read, unless Plenum created them.
  *
- * This module is read-only. It reads only the declared mount and auth methods, policies and roles with this hub's
- * prefix, entries under the hub's three folders, and the targets of `vault` references.
+ * This module never writes. It reads only the following: the declared mount and auth methods; policies and roles with
+ * this hub's prefix; the hub's connections, variables and service secrets; and the targets of `vault` references.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { folderOfPolicy, type Hub, type HubAccess, mountOfBranchPolicy, teamFolders } from '../../hub/index.ts'

@@ -2,11 +2,11 @@
  * Reads the entries in the hub's folders for connections, variables and service secrets. Also reads the targets of
  * `vault` references anywhere in the mount.
  *
- * The folders are listed first, so an entry that does not exist needs no request. A first apply of 10,000 entries
- * therefore reads almost nothing.
+ * The folders are listed first, and only existing entries are requested. A first apply of 10,000 entries therefore
+ * reads almost nothing.
  *
- * A single-project run reads that project's entries, plus the metadata of undeclared entries to find their owners. The
- * run never reads other projects' entries. Their names appear in the listing of the common folder, unless the hub uses
+ * A single-project run reads that project's entries. It also reads the metadata of undeclared entries to find their
+ * owners. It never reads other projects' entries, although it sees their names in folder listings unless the hub uses
  * `teams: apart`.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -74,7 +74,7 @@ async function listPaths(
   for (const folder of folders) {
     const list = () => listAllSecrets(client, hub.vault.mount, folder, { concurrency, signal })
     const below = await hidden.look(`folder:${folder}`, list)
-    // A token that may not list the folder may still be allowed to read the declared entries.
+    // Even if listing the folder is denied, the token may be able to read the declared entries by path.
     const found =
       below === 'hidden'
         ? declared.filter((path) => path.startsWith(`${folder}/`))

@@ -29,7 +29,7 @@ export async function readForeignMethods(
     // The `oidc` and `jwt` types use the same plugin and have the same roles.
     const type = method.type === 'oidc' ? 'jwt' : method.type
     const isRight = type === kind
-    // A token that may not read the configuration may still read the roles.
+    // Continue if reading the auth method's configuration is denied. The token may still be able to read the roles.
     const configured = isRight && (await unlessDenied(() => isAuthConfigured(client, mount, signal))) !== false
     const found: ActualSettings = { kind: 'auth', address, settings: { type, configured }, managed: false }
     return { found: [found], mounts: isRight ? [mount] : [] }

@@ -1,6 +1,6 @@
 /**
- * Detects which value of `teams` was last applied to a Vault, from the policies of Airflow's roles or from the
- * catalogs.
+ * Detects which value of the `teams` setting was last applied to Vault. The value is inferred from the policies of
+ * Airflow's roles, or read from a team's catalog (its entry list in Vault).
  */
 import { parseRecord } from '../../base/json/record.ts'
 import { catalogPath, type Hub, layoutPolicies } from '../../hub/index.ts'
@@ -12,8 +12,8 @@ const LAYOUTS = ['together', 'moving', 'apart'] as const
 type Layout = (typeof LAYOUTS)[number]
 
 /**
- * Detects the layout from the policies. Returns undefined if nothing has been applied yet, or the token may not read
- * them.
+ * Infers the applied `teams` setting from the policies in Vault. Returns undefined if nothing has been applied yet, or
+ * if the token may not read the policies.
  */
 export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSignal): Promise<Layout | undefined> {
   const read = await unlessDenied(() =>
@@ -26,8 +26,8 @@ export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSi
 }
 
 /**
- * Reads the applied value of `teams` from a team's catalog. The team's pipeline could forge the catalog, so use the
- * result only for that team's own users.
+ * Reads the applied `teams` setting from a team's catalog (its entry list in Vault). The team's pipeline could forge
+ * this value, so the result must affect only that team's users.
  */
 export async function readPublishedLayout(
   client: VaultClient,

@@ -20,8 +20,8 @@ export interface ReadActualOptions {
    */
   readonly undeclared?: 'read' | 'ignored' | { readonly project: string } | undefined
   /**
-   * Whether to preserve the exact text of numbers in secrets. Set this for secrets that come from another Vault,
-   * because their desired values also contain exact numbers. Default false.
+   * Whether to keep numbers exactly as written, such as `1.0`. Set this when importing from another Vault. The imported
+   * values keep their exact numbers, so the values that they are compared with must too. Default false.
    */
   readonly exactNumbers?: boolean | undefined
   /**

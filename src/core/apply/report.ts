@@ -32,9 +32,9 @@ export interface ChangeResult {
   readonly status: Outcome['status']
   /** The entry version that was written. */
   readonly version?: number | undefined
-  /** Describes the older versions and settings that a moved entry lost. */
+  /** Describes any older versions or settings that were lost when the entry was moved. */
   readonly loss?: string | undefined
-  /** Why lockout could not be turned off on a new auth method. */
+  /** Plenum disables Vault's user lockout on a new auth method. If that failed, this is the reason. */
   readonly lockoutStaysOn?: string | undefined
   readonly error?: Error | undefined
   readonly reason?: string | undefined

@@ -8,7 +8,7 @@ export interface Done {
   readonly action: Action
   /** The object's kind and ID, such as `connection:project_trading_ibkr`. */
   readonly address: string
-  /** Describes the older versions and settings that a moved entry lost. */
+  /** Describes any older versions or settings that were lost when the entry was moved. */
   readonly loss?: string
 }
 

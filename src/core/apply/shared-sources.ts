@@ -1,6 +1,6 @@
 /**
- * Lets a team's token follow a `vault` reference to an entry that another team shares. The token may read the copy in
- * its own team's folder. It may not read the owner's entry, whose history includes versions from before the entry was
+ * Resolves `vault` references to entries that another team has shared. The receiving team reads a copy in its own
+ * folder. It has no access to the owner's entry, because that would expose the versions from before the entry was
  * shared.
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
@@ -8,8 +8,8 @@ import type { VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn } from './unreadable.ts'
 
 /**
- * Redirects each reference to a shared entry to the team's copy of that entry. A reference is left unchanged if the
- * token may read its target directly.
+ * Rewrites references to shared entries so that they point at the copies in the team's own folder. A reference is left
+ * unchanged if the token may read its target directly.
  * @throws {VaultError}
  */
 export async function withReadableSources(

@@ -1,10 +1,10 @@
 /**
- * Resolves `vault` references: finds the value in the source entry, and computes the form that the value will have in
- * the target field.
+ * Resolves `vault` references: finds the value in the source entry, and converts it to the stored format of the target
+ * field.
  *
- * A value copied into a connection's `extra` may be a mapping. It is declared as one field, such as `extra.tls`, but is
- * read back from Vault as `extra.tls.cert` and `extra.tls.key`. Before the desired and actual values are compared, such
- * nested fields are therefore merged into the declared field.
+ * A reference may copy a mapping into a connection's `extra`. The declaration then has one field, such as `extra.tls`,
+ * but reading the entry back yields `extra.tls.cert` and `extra.tls.key`. To compare the two, this module merges the
+ * nested fields back into `extra.tls`.
  */
 import { assembleData, flattenData } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -29,14 +29,17 @@ export function sourceField(
 }
 
 /**
- * Returns the value that `flattenData` would produce for the field after `value` is stored in it. Returns undefined if
- * the field would be omitted.
+ * Predicts how `value` would read back through `flattenData` after being stored in this field. Returns undefined if the
+ * field would be omitted.
  */
 export function storedField(kind: EntryKind, name: string, value: Sensitive<Json>): Sensitive<Json> | undefined {
   return foldFields(flattenData(kind, assembleData(kind, new Map([[name, value]]))), [name]).get(name)
 }
 
-/** Folds the fields nested under each of `names` into a single field with that name. */
+/**
+ * Merges nested fields into their parent. If `names` has `extra.tls`, then `extra.tls.cert` and `extra.tls.key` become
+ * a single `extra.tls` field.
+ */
 export function foldFields(
   fields: ReadonlyMap<string, Sensitive<Json>>,
   names: readonly string[],

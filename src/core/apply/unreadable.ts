@@ -1,9 +1,9 @@
 /**
- * Records what the token may not read. Many companies issue tokens that cannot list mounts, auth methods or policies.
- * The plan then covers what the token can read, and lists the rest without comparing or writing it.
+ * Tracks the objects that the token may not read. Many companies issue tokens that cannot list mounts, auth methods or
+ * policies. The plan reports such objects as unreadable, and neither compares nor changes them.
  *
- * This does not apply to declared entries: without permission to read them there is nothing to plan, so Vault's error
- * is reported.
+ * Declared entries must be readable, because no plan is possible otherwise. If reading one is denied, Vault's error is
+ * reported.
  */
 import type { Hub } from '../../hub/index.ts'
 import type { ActualHidden } from '../plan/index.ts'
@@ -35,8 +35,8 @@ export async function unlessDenied<T>(look: () => Promise<T>): Promise<T | 'hidd
 }
 
 /**
- * Returns the paths under the mount whose data the token may not read. Returns an empty set if the token may not query
- * its capabilities.
+ * Checks the token's capabilities on KV paths, and returns the paths that it may not read. Returns an empty set if
+ * Vault denies the check itself.
  * @throws {VaultError}
  */
 export async function unreadablePaths(

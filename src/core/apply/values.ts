@@ -1,6 +1,6 @@
 /**
- * Builds an entry's data just before it is written, from literal values, existing values to keep, generated or prompted
- * values, and values from other entries. The result is discarded after the write.
+ * Builds an entry's data just before the write, and discards it afterwards. Each value is a literal, is kept from the
+ * current version, is generated, is entered at a prompt, or is copied from another entry.
  */
 import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'

@@ -1,9 +1,9 @@
 /**
- * Sorts entries into waves. If an entry copies a value from another entry, it goes into a later wave than its source.
- * Order within a wave does not matter.
+ * Sorts entries into batches ("waves") that are written one after another. An entry that copies a value is written in a
+ * later wave than the source of that value. Order within a wave does not matter.
  *
- * The plan rejects cycles. If a cycle did reach this code, it would be broken at its last edge, and reading the missing
- * source would fail.
+ * Planning rejects circular references. If a cycle did reach this code, its last reference would be ignored for
+ * sorting. Resolving that reference would then fail, because its source would not exist yet.
  */
 import type { ResolvedEntry } from '../../hub/index.ts'
 import type { Address, Change } from '../plan/index.ts'

@@ -2,7 +2,7 @@
  * Writes one entry of a plan: first its data, then Plenum's custom metadata. After a crash between the two writes, the
  * next plan recognises the entry by its value and adds the metadata.
  *
- * Invariant: a version that the plan did not see is never overwritten.
+ * Invariant: a write replaces only the version that was read during planning.
  */
 import {
   copyLoginMark,
@@ -96,8 +96,8 @@ interface Before {
 }
 
 /**
- * Reads the version that the plan saw, to get the data and metadata that the write must keep. If the plan saw no
- * version, nothing is read. If a version has been created since the plan was made, the write's check-and-set fails.
+ * Reads the entry's existing data and metadata, so that the write can preserve them. Reads nothing if the entry had no
+ * version at planning time. If someone has written a version since then, the write fails its check-and-set.
  */
 async function readBefore(
   { cas, action }: Change,
@@ -107,8 +107,8 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  // The stored entry may be a copy of a shared entry that no longer exists. The copy then becomes a regular entry: it
-  // keeps its generated values, but loses the metadata that identified it as a copy.
+  // The path may hold a leftover copy of an entry that another team shared and later removed. The write turns that copy
+  // into a regular entry. Generated values are kept, and the metadata that identifies a copy is removed.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const data = read.kind === 'found' ? read.data : undefined

@@ -1,7 +1,9 @@
 /**
  * Writes the mount, the auth method, policies and roles. These objects do not support check-and-set, so Plenum checks
- * that an object is still missing just before creating it. The writes are idempotent. An object is read again if the
- * response to the write was lost, or if another hub created the object first.
+ * that an object is still missing just before creating it. The writes are idempotent.
+ *
+ * The response to a write may be lost, or another hub may create the object first. In both cases, Plenum reads the
+ * object again to determine the outcome.
  */
 import { hasDenial, type Hub, type HubAccess, locationOfRole } from '../../hub/index.ts'
 import { type Change, idOf, type Settings, type SettingsKind, sameSettings } from '../plan/index.ts'
@@ -115,8 +117,8 @@ function mountTarget({ client, hub }: SettingsWriter): Target {
     },
     write: async () => {
       await enableKvMount(client, path)
-      // A new mount takes a moment to become ready, and the client waits for it during this request. List one of the
-      // hub's folders, because the operator may not have permission to list anything else.
+      // Wait until the new mount is ready by sending a request, which the client retries. The request lists one of the
+      // hub's folders, because the token may not be allowed to list anything else.
       await listSecrets(client, path, hub.vault.connections)
     },
   }
@@ -145,8 +147,8 @@ function authTarget({ client, access }: SettingsWriter): Target {
  */
 async function turnLockoutOff({ client, access }: SettingsWriter): Promise<Outcome> {
   try {
-    // Use the description to confirm that Plenum enabled this auth method. Someone else may have enabled it a moment
-    // earlier.
+    // Someone else may have enabled this auth method a moment before Plenum tried to. Check that it has the description
+    // that Plenum sets.
     const isOurs = (await readAuthMounts(client)).get(`${access.authMount}/`)?.description === AUTH_DESCRIPTION
     if (isOurs && !(await isPlenumServer(client))) await disableLockout(client, access.authMount)
     return { status: 'applied' }

@@ -16,8 +16,8 @@ const ROTATED = /(?:\.(\d{1,4})|[-.]\d{4}[-\d_T]{4,})?(?:\.(?:gz|bz2|xz|zst))?$/
 
 /**
  * Finds the logs at a path. If the path is a file, returns the log that the file belongs to, including its rotated
- * files. If the path is a folder, returns every log with "audit" in its name. Hidden files in the folder are skipped,
- * such as the embedded server's reserve file and rsync's partial copies.
+ * files. If the path is a folder, returns every log with "audit" in its name. Hidden files are skipped, because rsync
+ * uses them for partial copies and the embedded server uses one to reserve disk space.
  */
 export function findLogs(given: string): AuditLog[] {
   const path = resolve(given)

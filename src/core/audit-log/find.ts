@@ -40,8 +40,8 @@ export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubL
   const empty = given.filter((path) => namesIn(path)?.every((name) => name === 'server.log'))
   const named = empty.length === given.length ? given : given.filter((path) => !empty.includes(path))
   const logs = given.length > 0 ? named.flatMap(requireLogs) : own.flatMap(findLogs)
-  // `cluster config` creates empty folders for all nodes, including nodes on other machines. A missing log therefore
-  // shows that a node is idle only if the node runs on this machine.
+  // A node without a log counts as idle only if it runs on this machine. `plenum cluster config` also creates local
+  // folders for remote nodes, and those folders stay empty even if the nodes are busy.
   const idleHere = folders.filter((one) => namesIn(join(one, 'data'))?.length && findLogs(logOf(one)).length === 0)
   return {
     logs: [...new Map(logs.map((log) => [log.name, log])).values()],
@@ -50,7 +50,10 @@ export function findAuditLogs(hub: OpenHub, given: readonly string[] = []): HubL
   }
 }
 
-/** Lists a folder. Returns undefined if `path` is not a folder, or only the node's user may read it. */
+/**
+ * Lists a folder. Returns undefined if `path` is not a folder or is unreadable, for example because it belongs to the
+ * user that runs Vault.
+ */
 function namesIn(path: string): string[] | undefined {
   try {
     return statSync(path).isDirectory() ? readdirSync(path) : undefined
@@ -77,7 +80,10 @@ export async function openAuditLogs(
   return { logs, writers: { isActiveOnly, activeSince, nodes, missing } }
 }
 
-/** A log whose last record is older than this is an old copy or is no longer being written. */
+/**
+ * A log is stale if it has had no new records for this long. Either the file is an old copy, or the server has stopped
+ * writing to it.
+ */
 export const STALE_LOG_MS = 3_600_000
 
 interface LogsRead {
@@ -92,11 +98,12 @@ interface LogsRead {
 }
 
 /**
- * Reads the hub's audit logs. An unreadable file is reported as a gap instead of an error, so that the calling command
- * can still show its other results.
+ * Reads the hub's audit logs. An unreadable file is reported in `gaps` instead of being thrown, so that the command can
+ * still show its other results.
  *
- * The cluster may have failed over to a node whose log is missing. If `options.since` is set, that period is reported
- * as a gap too. Otherwise the result covers only the time after that period.
+ * A period is missing from the logs if the cluster failed over to a node whose log is unavailable. With
+ * `options.since`, the missing period is also reported in `gaps`. Without `options.since`, the result starts after the
+ * missing period.
  * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(

@@ -29,8 +29,8 @@ export interface AuditReading {
   readonly first: number | undefined
   readonly last: number | undefined
   /**
-   * The files with unreadable lines. In the file that is still being written, an incomplete last line is not counted as
-   * unreadable.
+   * The files with unreadable lines. An incomplete last line in the active log file is ignored, because the server may
+   * still be writing it.
    */
   readonly damaged: readonly { readonly file: string; readonly lines: number }[]
   readonly position: AuditPosition
@@ -78,7 +78,8 @@ export async function readAuditLogs(
         lines.push(chunk)
         position[key] = { offset: known.offset + lines.done, size }
       }
-      // Record the size even if no text was read: a file that has only been compressed has a new size but no new text.
+      // Record the size even if no new lines were read. Compressing a rotated file changes its size without adding
+      // lines.
       position[key] = { offset: known.offset + lines.done, size }
       if (lines.waiting > 0 && file !== log.name) damage()
     } catch (error) {
@@ -183,10 +184,12 @@ class Lines {
   }
 }
 
-/** Describes each missing or unreadable part of these logs, because any such part may have contained requests. */
+/**
+ * Returns a message for each missing or unreadable part of the logs, to warn that some requests may be unaccounted for.
+ */
 export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
   return [
-    ...logs.filter(({ hasGap }) => hasGap).map(({ name }) => `a rotated file of ${name} is missing`),
+    ...logs.filter(({ hasGap }) => hasGap).map(({ name }) => `audit log ${name} is missing one of its rotated files`),
     ...damaged.map(({ file, lines }) => `${file} has unreadable lines: ${lines}`),
   ]
 }

@@ -5,7 +5,10 @@
  */
 import { parseRecord } from '../../base/json/record.ts'
 export interface AuditCaller {
-  /** `token` means a token that did not come from a login, or a caller that the server did not recognize. */
+  /**
+   * The kind of caller. It is `token` if the token was created without a login, or if the server did not recognize the
+   * caller.
+   */
   readonly kind: 'role' | 'person' | 'token'
   /** The name of the role or user, or else the token's display name. Empty for an unknown caller. */
   readonly name: string
@@ -36,8 +39,8 @@ export interface AuditRecord {
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
   /**
-   * Set if a login is logged as failed, but may only have been forwarded to the active node. An OpenBao standby logs
-   * the same error in both cases.
+   * Set if a login that is logged as failed may actually have succeeded. An OpenBao standby logs the same error whether
+   * a login fails or is forwarded to the active node.
    */
   readonly mayBeForwarded?: true
   /**
@@ -51,7 +54,10 @@ export interface AuditRecord {
   readonly version: number | undefined
 }
 
-/** The request parameter that identifies the monitor's requests when the monitor uses a client's credentials. */
+/**
+ * `plenum monitor` sometimes uses another client's credentials. It then adds this request parameter, so that the audit
+ * log can distinguish the monitor from that client.
+ */
 export const PROBE = 'plenum_monitor'
 
 /**

@@ -1,11 +1,11 @@
 /**
- * Finds gaps in the audit logs of a cluster in which only the active node writes a log. The logs must cover a period
- * together, but no single log has to cover all of it. Pure.
+ * Finds gaps in the audit logs of a cluster in which only the active node writes a log. Each node's log then covers
+ * only the time when that node was active. Pure.
  *
- * A failover leaves no record, so a missing or stale log looks like a period without requests. The server reports when
- * the current active node took over, but nothing about earlier failovers. The time before the last failover therefore
- * counts as covered only if every node has a log, even an empty one. A period without records must also be short, or be
- * followed by records in every log.
+ * Failovers are not logged, so a missing or stale log looks like a period without requests. The server reports only the
+ * time of the last failover. Two rules follow. First, the time before the last failover is a gap unless every node's
+ * log is available (an empty log is enough). Second, a long period without records is a gap unless every log has
+ * records both before and after that period.
  */
 import { isoSecond } from '../../base/text/time.ts'
 import type { AuditRecord } from './record.ts'
@@ -21,7 +21,7 @@ export interface LogWriters {
   readonly activeSince?: number | undefined
   /** The number of nodes that the server is known to have. */
   readonly nodes: number
-  /** The number of nodes whose log was not found. A node is not counted if it is known to have written no log. */
+  /** The number of nodes that may have written a log, but whose log was not found. */
   readonly missing: number
 }
 
@@ -36,15 +36,18 @@ interface Span {
   last: number
 }
 
-/** A period without records can count as a gap only if it is longer than this: twice the monitor's interval. */
+/**
+ * Periods without log records are normal up to this length, and are never reported as gaps. The value is twice the
+ * polling interval of `plenum monitor`.
+ */
 const MAX_SILENCE_MS = 600_000
 
 export class Timeline {
   readonly #maxSilence: number
   readonly #logs = new Map<string, Span>()
   /**
-   * The first and last record time in each time slot. A slot is `#maxSilence` long, so a longer period without records
-   * can never fit inside a single slot.
+   * The times of the first and last record in each time slot. Each slot is `#maxSilence` long. Any longer pause between
+   * records crosses a slot boundary, so these two times are enough to find it.
    */
   readonly #slots = new Map<number, Span>()
   #enabledAt = Infinity
@@ -60,10 +63,7 @@ export class Timeline {
     if (operation === 'update' && path.startsWith('sys/audit/')) this.#enabledAt = Math.min(this.#enabledAt, time)
   }
 
-  /**
-   * Returns the gaps after `since`. A gap is a period in which the active node may have been a node whose log is
-   * missing or stale.
-   */
+  /** Returns the gaps after `since`. During a gap, requests may have gone to a node whose log is missing or stale. */
   gaps({ activeSince, nodes, missing }: LogWriters, since: number): TimelineGap[] {
     const slots = [...this.#slots.values()].sort((a, b) => a.first - b.first)
     const [oldest, newest] = [slots[0], slots.at(-1)]
@@ -83,7 +83,7 @@ export class Timeline {
       const isLong = Math.min(first, takeover) - Math.max(end, start) > this.#maxSilence
       const isInEveryLog = logs.length >= nodes && logs.every((log) => log.first <= end && log.last >= first)
       if (isLong && !isInEveryLog) {
-        const text = `no requests were logged from ${isoSecond(end)} to ${isoSecond(first)}, so a node whose log is missing or stale may have been active then`
+        const text = `no requests were logged from ${isoSecond(end)} to ${isoSecond(first)}, so the log of the node that was active then may be missing or out of date`
         gaps.push({ until: first, text })
       }
       end = last

@@ -10,8 +10,10 @@ import { type AuditRecord, PROBE } from './record.ts'
 const TIMEOUT_MS = 5000
 
 /**
- * Returns the cluster role, such as active or standby, of each node that responds. Also sends one audited request to
- * each standby that serves reads, because the log of an idle standby would otherwise look like a stale copy.
+ * Returns the cluster role, such as active or standby, of each node that responds.
+ *
+ * Also sends a request to each standby that serves reads, to add a fresh line to its audit log. Otherwise, an idle
+ * standby's log would be mistaken for an outdated copy.
  */
 export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<NodeRole[]> {
   if (hub.target.kind === 'embedded') return []
@@ -27,8 +29,8 @@ export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<Nod
         if (role.isStandby && !role.standbysForward) await sendHeartbeat(client, signal)
         return [role]
       } catch (error) {
-        // Skip a node that does not respond. If none responds, the logs are checked with the stricter rule that every
-        // node must have a log.
+        // Skip a node that does not respond. If no node responds, Plenum assumes that all nodes write audit logs, and
+        // expects a log from each.
         if (error instanceof VaultError) return []
         throw error
       }

@@ -1,4 +1,7 @@
-/** Inspects a snapshot without a key. Every server writes a gzipped tar archive that ends with its sealed checksums. */
+/**
+ * Inspects a snapshot without decrypting it. On every supported server, a snapshot is a gzipped tar archive. Its last
+ * file contains checksums that are encrypted with the server's seal.
+ */
 import { createHash } from 'node:crypto'
 import { createGunzip } from 'node:zlib'
 import { VarintReader } from './varints.ts'
@@ -11,8 +14,9 @@ export function sha256(bytes: Uint8Array): string {
 }
 
 /**
- * Checks that a snapshot is complete. The gzip checksum detects truncation. The archive must also end with the file of
- * sealed checksums, because a server whose seal fails writes a valid archive without that file.
+ * Checks that a snapshot is complete. The gzip checksum detects truncation, but that is not enough. If Vault fails to
+ * seal the snapshot's checksums, it omits that last file and still writes a valid archive. This function therefore also
+ * looks for the file.
  */
 export async function isCompleteSnapshot(snapshot: Buffer): Promise<boolean> {
   return (await tailOf(snapshot))?.includes(SEALED_SUMS) === true

@@ -1,5 +1,6 @@
 /**
- * Remembers where this machine has stored an environment's backups, for commands that are run without a destination.
+ * Remembers the backup destinations that this machine has used for an environment. Commands fall back to them if the
+ * user specifies no destination.
  */
 import { accessSync, constants, existsSync } from 'node:fs'
 import { z } from 'zod'

@@ -1,7 +1,8 @@
 /**
- * Adds an event to every reachable copy of the revocation log.
+ * Adds an event to every reachable copy of the revocation log. Plenum uses this log to repeat revocations after a
+ * restore.
  *
- * Invariant: logging never fails or blocks the command that revokes. Failures are reported as warnings.
+ * Invariant: a logging failure is only a warning. It never stops the revocation itself.
  */
 import { randomBytes } from 'node:crypto'
 import type { VaultClient } from '../../vault/index.ts'
@@ -26,8 +27,8 @@ type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly v
 
 const DESTINATION_TIMEOUT_MS = 5000
 /**
- * The timeout for writing the revocation log to Vault. It is longer than the timeout for backup destinations, because
- * Vault has just responded and the next backup depends on Vault's copy of the log.
+ * The timeout for writing the revocation log to Vault. Vault gets more time than the backup destinations for two
+ * reasons. It is known to be reachable, and the next backup depends on its copy of the log.
  */
 const TIMEOUT_MS = 15_000
 
@@ -45,8 +46,8 @@ export async function logRevocation(
   const state = await attempt((signal) => stateWrittenAt(client, hub, signal))
   const destinations = known.value ?? []
   const hasBackups = destinations.length > 0 || (state.value ?? 0) > 0
-  // A team member may remove entries but may not read the backup state. If all events are about entries, a failure to
-  // read that state is therefore expected.
+  // Team members have permission to remove entries, but not to read the backup state. If all events concern entries,
+  // the caller may be a team member, so a failed read is expected.
   const mayBeBlind = revocations.every(({ kind }) => kind.endsWith('-entry'))
   if (!hasBackups && (state.why === undefined || mayBeBlind)) return
 
@@ -72,7 +73,7 @@ export async function logRevocation(
   const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined
-      ? 'run `plenum backup` to copy the change from Vault to the revocation log stored with the backups'
+      ? 'the change is recorded in Vault: run `plenum backup` to add it to the revocation log at the backup destination'
       : local.why === undefined
         ? `the change was not recorded in Vault either (${inVault.why}): run \`plenum backup\` on this machine`
         : `the change was not recorded anywhere (${inVault.why}; ${local.why}): repeat this command after any restore`

@@ -17,8 +17,8 @@ export function isInFuture({ takenAt }: Dated, now: number): boolean {
 }
 
 /**
- * Returns a comparator that sorts by sequence number, then by time, newest first. Among equal numbers, a backup dated
- * in the future sorts as the oldest.
+ * Returns a comparator that sorts backups by sequence number and then by time, newest first. If backups share a
+ * sequence number, one with a timestamp in the future counts as the oldest.
  */
 export function newestFirst(now: number): (a: Dated, b: Dated) => number {
   return (a, b) =>
@@ -32,9 +32,10 @@ export function nextSequence(known: readonly (Dated | undefined)[]): number {
 }
 
 /**
- * Returns the backups with a wrong timestamp. A timestamp is wrong if it is in the future or contradicts the order of
- * the sequence numbers. When two backups contradict each other, the one that contradicts more backups is considered
- * wrong. In a tie, both are considered wrong. `backups` must be sorted newest first.
+ * Returns the backups with a wrong timestamp. `backups` must be sorted newest first.
+ *
+ * A timestamp in the future is always wrong. In addition, two backups conflict if their timestamps and sequence numbers
+ * are in opposite order. The backup with more conflicts overall is considered wrong. In a tie, both are.
  */
 export function misdated<One extends Dated>(backups: readonly One[], now: number): Set<One> {
   const past = backups.filter((one) => !isInFuture(one, now))

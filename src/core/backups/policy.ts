@@ -9,8 +9,8 @@ import { statePath } from './vault-record.ts'
 export const SCRATCH_CIDR = '127.0.0.1/32'
 
 /**
- * Returns the name of the backup AppRole and of its policy. Its credential files are stored under the hub's `backup`
- * role.
+ * Returns the Vault name of the AppRole and policy for backups. The local credential files for this role use the short
+ * name `backup`.
  */
 export function backupRole(hub: Hub): string {
   return timerRoleName(hub, TIMER.backup)

@@ -78,7 +78,10 @@ export function mergeEvents(...lists: readonly (readonly RevocationEvent[])[]): 
   return [...new Map(lists.flat().map((event) => [event.id, event])).values()]
 }
 
-/** Returns the events that are missing from a store's own log. These events have not been applied to that store. */
+/**
+ * Returns the events that have not been applied to a Vault. `inStore` is the revocation log inside that Vault, and
+ * `all` is the complete log.
+ */
 export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly RevocationEvent[]): RevocationEvent[] {
   const known = new Set(inStore.map(({ id }) => id))
   return all.filter(({ id }) => !known.has(id))

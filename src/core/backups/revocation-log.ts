@@ -1,12 +1,12 @@
 /**
  * Manages the three copies of the revocation log. `vault-log.ts` reads and writes the copy in Vault.
  *
- * - `plenum/HUB/revocation-log` in Vault: the events applied to this store. A snapshot contains the events before it.
+ * - `plenum/HUB/revocation-log` in Vault: the events that were applied to this Vault. Every snapshot includes it.
  * - `HUB.ENV.revocations.json` next to the backups: all events. This copy survives the loss of Vault and the machine.
  * - `.plenum/revocations.ENV.json`: this machine's events, for users who cannot write the other two copies.
  *
- * Invariant: an event is added to Vault's copy only together with the change that it describes. The events that a
- * restored store lacks are therefore exactly those after its backup, regardless of clocks.
+ * Invariant: an event is added to Vault's copy only together with the change that it describes. After a restore,
+ * Vault's copy therefore lacks exactly the events that happened after the backup. No timestamps need to be compared.
  */
 import { z } from 'zod'
 import { MAX_FILE_SIZE, sizeText, decodeLossy } from '../../base/text/index.ts'
@@ -60,8 +60,8 @@ export async function readStoredLog(place: Destination, owner: Owner): Promise<S
 }
 
 /**
- * Reads the log file. Throws if the file is too large. A damaged file is copied to another name and then replaced, but
- * an oversized file cannot be read to make that copy.
+ * Reads the revocation log from a backup destination. Throws if the file is too large, instead of treating it as
+ * damaged. Plenum saves a copy before replacing a damaged file, and it cannot copy an oversized one.
  */
 async function readLogFile(place: Destination, file: string): Promise<Buffer | undefined> {
   const bytes = await place.read(file, MAX_FILE_SIZE)
@@ -73,8 +73,9 @@ async function readLogFile(place: Destination, file: string): Promise<Buffer | u
 }
 
 /**
- * Adds events to the log next to the backups, and returns the file's previous state. A damaged file is saved under
- * another name. Concurrent writers can lose an event, but the next write restores it from the other copies.
+ * Adds events to the revocation log at a backup destination, and returns the file's previous state. A damaged file is
+ * saved under another name. Concurrent writes can lose an event, but the next write restores it from the log in Vault
+ * or the local log.
  */
 export async function addToStoredLog(
   place: Destination,
@@ -102,8 +103,8 @@ function decode(bytes: Buffer | undefined): StoredLog {
 }
 
 /**
- * Returns a checksum that detects corruption. It does not authenticate the file, because anyone who can write the file
- * can also delete it.
+ * Returns a checksum that detects accidental corruption. A signature would add no protection, because an attacker who
+ * can edit the file could simply delete it.
  */
 function sumOf(events: unknown): string {
   return sha256(Buffer.from(JSON.stringify(events)))

@@ -157,8 +157,8 @@ async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Bo
 }
 
 /**
- * Returns the bucket's base URL. For Amazon S3 the bucket goes in the hostname, unless it contains a dot, which would
- * not match the TLS certificate. For other servers it goes in the path.
+ * Returns the bucket's base URL. Amazon S3 takes the bucket name in the hostname, and other servers take it in the
+ * path. A name with a dot always goes in the path, because the hostname would not match Amazon's TLS certificate.
  */
 export function bucketUrl(bucket: string, region: string, endpoint: string | undefined): string {
   if (!REGION.test(region)) throw refusal('AWS_REGION is not a valid region name')

@@ -1,7 +1,7 @@
 /**
- * The backup state that a hub stores in its Vault: the last backup, the newest backup that passed a restore test, and
- * any restore test that has failed since. It contains no secrets, and lets monitoring see the state without access to
- * the backup destination.
+ * The backup state, which is stored in Vault so that monitoring does not need access to the backup destination. It
+ * records the last backup, the newest backup that passed a restore test, and any later failed test. It contains no
+ * secrets.
  */
 import { z } from 'zod'
 import type { Hub } from '../../hub/index.ts'
@@ -20,11 +20,14 @@ interface Recorded {
 export interface BackupState {
   readonly last?: Recorded | undefined
   readonly proven?: (Recorded & { readonly provenAt: number }) | undefined
-  /** A backup newer than `proven` whose restore test failed, with the error code. */
+  /**
+   * A backup that failed its restore test, with the error code. Set only if this backup is newer than the last one that
+   * passed (`proven`).
+   */
   readonly failed?: (Recorded & { readonly code: string }) | undefined
   /**
-   * Set while a restore is unfinished. A restore is unfinished until it has blocked everything that was revoked,
-   * removed or retired after the backup was taken.
+   * Set while a restore is unfinished. Restoring a backup undoes all later revocations, removals and secret ID
+   * retirements. The restore is finished once Plenum has blocked that access again.
    */
   readonly restoreUnfinished?: true | undefined
 }

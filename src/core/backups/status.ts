@@ -1,6 +1,6 @@
 /**
- * The backup status that `monitor` and `cluster status` report: the state in Vault, adjusted for backup files that this
- * machine finds missing or damaged.
+ * Computes the backup status for `plenum monitor` and `plenum cluster status`. It reads the backup state from Vault,
+ * then checks this machine for missing or damaged backup files.
  */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -32,8 +32,8 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
 }
 
 /**
- * Returns the problem with a backup's files, if any. The check covers only the presence and size of the files. A folder
- * is skipped unless this machine has written backups to it, because the folder may be on a different machine.
+ * Checks that a backup's files exist and have the right size, and describes the problem if not. Only folders that this
+ * machine has written backups to are checked. Any other folder may be on a different machine.
  */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined
@@ -46,7 +46,8 @@ async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<stri
     return checked?.file === 'ok' ? undefined : `${name} in ${place} is ${checked?.file ?? 'missing'}`
   } catch (error) {
     if (!(error instanceof BackupError)) throw error
-    // The monitor's user may not have access to the folder, which is not a problem with the backup.
+    // `plenum monitor` may run as a user who cannot read the folder. A permission error therefore does not mean that
+    // the backup is lost.
     if (error.cause instanceof Error && 'code' in error.cause && error.cause.code === 'EACCES') return undefined
     return error.message
   }

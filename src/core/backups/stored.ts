@@ -24,13 +24,12 @@ export interface Backup {
   /** Orders the backups of an environment (see order.ts). Absent in backups from older releases. */
   readonly sequence?: number | undefined
   /**
-   * The time at which the backup state was written to Vault, by the server's clock. This happens just before the
-   * snapshot is taken.
+   * The server's time just before the snapshot was taken. Plenum gets this time by writing the backup state to Vault.
    */
   readonly markedAt?: number | undefined
   /**
-   * Set on the safety backup that a restore takes before it replaces any data. Such a backup can only be selected by
-   * name. If it were picked as the latest backup, repeating the restore would undo the restore.
+   * Set on the safety backup that Plenum takes just before a restore. A safety backup can be selected only by name,
+   * never as the latest backup. Otherwise, running the restore command twice would bring back the replaced data.
    */
   readonly replaced?: true | undefined
   readonly server: 'plenum' | 'raft'
@@ -59,11 +58,14 @@ export interface Backup {
 
 export interface CheckedBackup extends Backup {
   /**
-   * The state of the encrypted snapshot. `ok` means that the file passed the check named in `checked`, and nothing
-   * more.
+   * The state of the encrypted snapshot. `ok` means only that the size or checksum matches (see `checked`), not that
+   * the snapshot can be restored.
    */
   readonly file: 'ok' | 'missing' | 'cut off' | 'altered' | 'unreadable'
-  /** `size` compares presence and size with the description. `checksum` also reads the file and compares its SHA-256. */
+  /**
+   * How the snapshot file was checked. `size`: the file must exist and have the size recorded in `NAME.json`.
+   * `checksum`: its SHA-256 must also match.
+   */
   readonly checked: 'size' | 'checksum'
 }
 
@@ -109,9 +111,9 @@ export function backupName(owner: Owner, takenAt: number): string {
 }
 
 /**
- * Lists an environment's backups, newest first. If a backup's `NAME.json` is damaged ('backup-format') or cannot be
- * fetched ('backup-place'), the backup is reported to `skipped` instead of being listed. Retention never removes an
- * unlisted backup.
+ * Lists an environment's backups, newest first. Omits a backup if its `NAME.json` is damaged ('backup-format') or
+ * cannot be fetched ('backup-place'), and reports it to `skipped`. Omitted backups are never deleted by the retention
+ * policy.
  */
 export async function listStored(
   place: Destination,
@@ -210,8 +212,8 @@ export async function readEncrypted(place: Destination, backup: Backup): Promise
 }
 
 /**
- * Removes a backup. The description is removed last, so that if the removal is interrupted, the next run still finds
- * the backup.
+ * Removes a backup. Its `NAME.json` file is removed last, so that the next run can find the backup and finish an
+ * interrupted removal.
  */
 export async function removeStored(place: Destination, backup: Backup): Promise<'deleted' | 'hidden'> {
   const snapshot = await place.remove(fileOf(backup))

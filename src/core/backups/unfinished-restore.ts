@@ -1,7 +1,9 @@
 /**
- * The marker file for an unfinished restore. A restore is unfinished until it has blocked everything that was revoked
- * after the backup was taken. The marker is written before any data is replaced, and preserves the revocations of the
- * store that is being replaced. While the marker exists, `verify` fails and the monitor raises an alert.
+ * The marker file for an unfinished restore. Restoring a backup undoes all later revocations, so a restore is finished
+ * only when Plenum has reapplied them.
+ *
+ * Plenum writes the marker before it replaces any data, and saves the current revocations in it. While the marker
+ * exists, `plenum verify` fails and `plenum monitor` raises an alert.
  */
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
@@ -20,13 +22,13 @@ export interface UnfinishedRestore {
   readonly isInstalled: boolean
   readonly events: readonly RevocationEvent[]
   /**
-   * The names that must end up revoked, regardless of what the store's revocation log says. Names that are already
-   * revoked are skipped.
+   * The names to revoke after the restore, even if the restored revocation log already lists them. A name is skipped
+   * only if its revocation is actually in effect.
    */
   readonly revoked: readonly string[]
   /**
-   * When the restore read the revocation log of the store that it replaces, in Unix ms. Undefined if there was no log
-   * to read.
+   * Before replacing any data, a restore reads the current revocation log. This is the time of that read, in Unix ms,
+   * or undefined if there was no log.
    */
   readonly replacedAt?: number | undefined
 }

@@ -6,8 +6,8 @@ import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '.
 type Events = readonly RevocationEvent[]
 
 /**
- * Limits the number of `retired-secret-id` events, to keep the log far below Vault's entry size limit. If an event is
- * dropped, the worst outcome is that its secret ID is looked up again.
+ * The maximum number of `retired-secret-id` events, which keeps the log far below Vault's entry size limit. Dropping
+ * such an event is harmless: at worst, Plenum looks up the retired secret ID again.
  */
 const MAX_RETIREMENTS = 1000
 

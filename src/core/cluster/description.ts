@@ -1,7 +1,7 @@
 /**
- * The description of a cluster, as stored in `cluster.json`. Except for the keys, all other files in the cluster's
- * folder are generated from the description, so validating the description also validates those files. File paths are
- * relative to the cluster's folder.
+ * The format of `cluster.json`, which describes a cluster. Plenum generates the cluster's configuration files from this
+ * description, so it is enough to validate the description. Key files are created separately. File paths are relative
+ * to the cluster's folder.
  */
 import { z } from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
@@ -118,12 +118,13 @@ export function descriptionProblem({
   const places = nodes.flatMap((node) => [0, 1].map((up) => `${hostOf(node.address)}:${portOf(node.address) + up}`))
   if (balancer !== undefined) places.push(`${hostOf(balancer)}:${portOf(balancer)}`)
   const twice = places.find((place, index) => places.indexOf(place) < index)
-  if (twice !== undefined) return `port conflict at ${twice}: each node uses its own port and the next higher port`
+  if (twice !== undefined)
+    return `port conflict at ${twice}: each node needs two consecutive ports, such as 8200 and 8201`
   if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback))
     return 'cannot mix loopback and non-loopback node addresses: other machines cannot reach a node on loopback'
   if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault does not support the static seal'
   if (seal.kind === 'transit' && places.includes(`${hostOf(seal.address)}:${portOf(seal.address)}`))
-    return 'a cluster cannot be its own transit seal'
+    return 'the transit seal must use a server outside this cluster'
   if (platform === 'compose' && (nodes.length > 1 || seal.kind !== 'static'))
     return 'a compose cluster must be a single OpenBao node with the static seal'
   return undefined

@@ -70,7 +70,7 @@ export function readDescription(folder: string): ClusterDescription | undefined 
   if (!existsSync(file)) return undefined
   const refuse = (why: string) =>
     new CommandError('cluster-description-unreadable', `${shown(file)}: ${why}`, {
-      hint: 'restore the file from version control, or upgrade Plenum if its "version" is greater than 1',
+      hint: 'restore the file from version control; if the "version" field in the file is greater than 1, upgrade Plenum instead',
     })
   try {
     return validateDescription(JSON.parse(readStoredText(file)), refuse)

@@ -29,8 +29,8 @@ export function servedCertificate(
 }
 
 /**
- * Returns the certificate served at `address`. Returns undefined unless a client with these connection settings accepts
- * the certificate.
+ * Returns the certificate served at `address` if it passes verification with these connection settings. Otherwise
+ * returns undefined.
  */
 export async function acceptedCertificate(
   connection: Endpoint['connection'],

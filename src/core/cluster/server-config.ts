@@ -1,11 +1,11 @@
 /**
  * Generates a node's `server.hcl`. Paths in the file are relative to the node's folder, which is the server's working
- * directory. As a result, the same file works under systemd and in a local test cluster. Relative paths also make the
- * audit blocks identical on all nodes, as they are required to be.
+ * directory. As a result, the same file works under systemd and in a local test cluster. The `audit` blocks must be
+ * identical on all nodes, which relative paths also ensure.
  */
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
 
-/** The longest TTL that a hub needs: 90 days, for its pipeline's secret ID. */
+/** 90 days, the lifetime of the CI pipeline's secret ID. No other credential needs a longer TTL. */
 export const MAX_HOURS = 2160
 
 /**
@@ -71,8 +71,8 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
 }
 
 /**
- * Returns the configuration of a single loopback node that is used to open a backup. The node generates a root token
- * from key shares without further authentication. If `seal` is a string, it is a complete `seal` block.
+ * Returns the configuration of a temporary node on loopback, into which a backup is restored. On this node, key shares
+ * alone are enough to generate a root token. If `seal` is a string, it is a complete `seal` block.
  */
 export function scratchConfig(
   server: ClusterDescription['server'],

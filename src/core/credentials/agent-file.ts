@@ -1,6 +1,6 @@
 /**
- * The format of `agent.json` in a role's credential folder. The file has the settings from plenum.yaml that the agent
- * needs, and no secrets.
+ * The format of `agent.json` in a role's credential folder. The file configures `plenum agent` with settings copied
+ * from plenum.yaml. It contains no secrets.
  */
 import { z } from 'zod'
 import type { FolderVault } from '../../vault/service-folder.ts'

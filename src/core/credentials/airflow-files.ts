@@ -74,8 +74,8 @@ export function filesOnAirflow(hub: OpenHub, role: HubRole): CredentialFiles {
 }
 
 /**
- * Checks whether the role's settings refer to files that exist only on Airflow's machines. Settings that use the agent
- * refer to no files.
+ * Checks whether the role's Airflow settings refer to files that exist only on Airflow's machines. Returns false if
+ * Airflow reads through `plenum agent`, because the settings then need no files.
  */
 export function needsOtherMachine(hub: OpenHub, role: HubRole): boolean {
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
@@ -87,8 +87,9 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 }
 
 /**
- * Returns the path of a role's settings file, which is normally in the role's credential folder. For the `airflow`
- * role, returns the path of the environment's main settings file, which is a copy outside that folder.
+ * Returns the path of a role's settings file, which is normally in the role's credential folder. The `airflow` role is
+ * the exception. Its settings are also copied to the environment's main settings file, and this function returns that
+ * path.
  */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
@@ -145,7 +146,8 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
   const options = settingsOptions(hub, login === undefined ? role : { ...role, login }, endpoint)
   const here = settingsOptions(hub, role, endpoint, airflowCredentialFiles(hub, role))
   const accounts = login && serviceAccountsOf(login).map(({ name }) => name)
-  // If the JWT's subject is not a service account, the token is not issued by the Kubernetes cluster.
+  // Kubernetes can project the token into the pod only if the role is bound to a service account. Tokens for other
+  // subjects come from an issuer outside the cluster.
   const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
   return {
     role: role.name,
@@ -205,8 +207,8 @@ function writeMountedFiles(
     return rmSync(files.mounted, { recursive: true, force: true })
   const options = { ...settingsOptions(hub, role, endpoint, files), ...credentials }
   if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
-  // An embedded server that was started for a single command does not accept connections from containers. In that case
-  // `plenum up` writes the files later.
+  // Write the files only if the server accepts connections from containers. An embedded server that runs for a single
+  // command does not, so `plenum up` writes the files later.
   if (endpoint.containers !== undefined)
     writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.caFile })
 }
@@ -226,7 +228,7 @@ export function lostOptionWarnings(names: readonly string[], declared: ReadonlyM
     const indirect = indirectOption(`${section}.${key}`.toLowerCase())
     if (indirect?.from !== 'backend' || declared.has(indirect.option)) return []
     return [
-      `${name} is set, but Airflow will not find that secret with these settings: add ${indirect.option} and its secret under airflow.options in plenum.yaml`,
+      `${name} is set, but Airflow will not find that secret with the generated Vault settings: map the option ${indirect.option} to a secret under airflow.options in plenum.yaml`,
     ]
   })
 }
@@ -239,8 +241,8 @@ export function writtenKwargs(hub: OpenHub, role: HubRole): Sensitive<Readonly<R
 }
 
 /**
- * Returns `writtenKwargs` with the certificate paths rewritten for this machine, where the folder may have a different
- * path than on Airflow's machines.
+ * Like `writtenKwargs`, but rewrites the certificate paths for this machine. The file contains the paths for Airflow's
+ * machines, which may differ.
  */
 export function kwargsOnThisMachine(hub: OpenHub, role: HubRole): ReturnType<typeof writtenKwargs> {
   const [here, there] = [airflowCredentialFiles(hub, role), filesOnAirflow(hub, role)]
@@ -286,9 +288,9 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
 }
 
 /**
- * Writes all of the role's files for Airflow and returns the settings. Without `credentials`, Airflow uses Kubernetes
- * or JWT auth. An Airflow that was started with AppRole settings still reads the kwargs file, so it switches to the new
- * auth method automatically.
+ * Writes all of the role's files for Airflow and returns the settings. If `credentials` is omitted, the files configure
+ * Kubernetes or JWT auth. A running Airflow that uses AppRole then switches automatically, because it reads the updated
+ * kwargs file.
  */
 export function writeAirflowFiles(
   hub: OpenHub,
@@ -345,10 +347,11 @@ function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile,
 }
 
 /**
- * Checks whether Airflow's settings should point directly to the `ca_cert` file instead of its copy in the role's
- * folder. Airflow's machines may lack the copy in two cases: the `ca_cert` file is outside the hub's folder, or an
- * older release wrote that file's path into the settings. Always false if plenum.yaml sets the location of the
- * credential folders.
+ * Checks whether Airflow's settings should use the path in `ca_cert`. Normally they use a copy of that file in the
+ * role's folder, but Airflow's machines may not have the copy.
+ *
+ * Returns true if `ca_cert` is outside the folder of plenum.yaml, or if an older Plenum release already wrote that path
+ * into the settings. Always returns false if `airflow_credentials_dir` is set.
  */
 function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

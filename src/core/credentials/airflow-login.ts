@@ -46,8 +46,8 @@ import { writePageLogin } from './page-login.ts'
 
 export interface AirflowLoginOptions {
   /**
-   * The server must be listening at this endpoint. An embedded store does not listen if it was opened for a read-only
-   * check.
+   * The Vault endpoint for Airflow, which must accept network connections. Read-only checks open the embedded server
+   * without a listener, so their endpoint does not work here.
    */
   readonly endpoint: Endpoint
   /** With `teams: apart`, the team whose entries Airflow reads. Default: only the shared entries. */
@@ -61,8 +61,8 @@ export interface AirflowLoginOptions {
 
 export interface AirflowLogin {
   /**
-   * The environment variables for Airflow: the hub's variables without the Vault credentials, plus the settings for the
-   * Vault backend. These settings replace those of any other secrets backend.
+   * The environment variables for the Airflow process. Plenum starts from its own environment, removes the Vault
+   * credentials, and adds the Vault backend settings. These settings replace those of any other secrets backend.
    */
   readonly env: NodeJS.ProcessEnv
   readonly settings: AirflowSettings
@@ -101,7 +101,7 @@ export async function withAirflowSettings<T>(
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.caFile,
-      // An unsupported version is passed through, so that generating the settings reports the error.
+      // Do not reject an unsupported version here. The error is reported later, when the settings are generated.
       airflowVersion: supportedRelease(airflow, 'airflow') ?? airflow,
       providerVersion: supportedRelease(provider, 'provider') ?? provider,
       agentPort: undefined,
@@ -120,9 +120,11 @@ export async function withAirflowSettings<T>(
 }
 
 /**
- * Limits the lookup paths to the team's own folder if the provider is older than 4.8, because such a provider can read
- * only one folder. Throws if the provider would then miss entries that are shared with all teams. A hub that is set up
- * for provider 4.8 stores those entries outside the team's folder.
+ * HashiCorp providers older than 4.8 can read only one folder. For such a provider, this function limits lookups to the
+ * team's own folder.
+ *
+ * If plenum.yaml declares provider 4.8 or later, entries shared with all teams are in a second folder. Throws if there
+ * are such entries, because the older provider would miss them.
  */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options
@@ -134,7 +136,7 @@ function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): Settin
     'airflow-provider-old',
     `version ${providerVersion} of the HashiCorp provider cannot read the entries that are shared with all teams, because Vault's folders are laid out for version ${hub.airflow.provider}`,
     {
-      hint: `use provider ${hub.airflow.provider} on this machine, or ask the hub's operator to set \`airflow.provider: "${providerVersion}"\` in plenum.yaml and apply it`,
+      hint: `install version ${hub.airflow.provider} of the provider on this machine, or ask the hub's operator to set \`airflow.provider: "${providerVersion}"\` in plenum.yaml and apply the change`,
     },
   )
 }
@@ -177,7 +179,8 @@ async function asUser(
     })
   }
   const identity = await refresh()
-  // A user's local Airflow has its own database and keys, so it does not read the hub's Airflow options from Vault.
+  // Omit `airflow.options`, such as the Fernet key. They are for the deployed Airflow, and a user's local Airflow has
+  // its own database and keys.
   const personal = { ...local, platform: undefined, options: [], configPath: undefined }
   return { settings: settingsWith(tokenKwargsText(personal, tokenFile), personal), own: { identity, refresh } }
 }

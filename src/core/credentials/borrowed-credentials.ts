@@ -1,6 +1,7 @@
 /**
- * Lets a team's pipeline verify its project. The pipeline does not have the credential files of the team's workers and
- * services, so it requests secret IDs that expire after a minute. These secret IDs are never written to disk.
+ * Gets temporary credentials so that a team's CI pipeline can run `plenum verify`. The pipeline must log in as the
+ * team's workers and services, but does not have their credential files. It therefore requests secret IDs that expire
+ * after a minute. These secret IDs are never written to disk.
  */
 import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
@@ -18,9 +19,8 @@ interface Borrowing {
 }
 
 /**
- * Requests short-lived credentials for each of the project's roles that has no credentials on this machine. This
- * applies only when a single project of a hub with `teams: apart` is being verified. In all other cases, returns an
- * empty map.
+ * Requests short-lived credentials for the project's roles, skipping roles that already have credentials on this
+ * machine. Returns an empty map unless `teams: apart` is set and a single project is being verified.
  * @throws {CommandError | VaultError}
  */
 export async function borrowCredentials(

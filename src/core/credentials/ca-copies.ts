@@ -1,8 +1,8 @@
 /**
  * Maintains a copy of Vault's CA certificates in each role's folder, so that a client machine needs only that folder.
  *
- * Invariant: Plenum itself never trusts a copy instead of `ca_cert`, because a copy may still contain a CA that was
- * replaced.
+ * Invariant: the copies never replace `ca_cert` for Plenum's own connections. A copy may still contain a CA that should
+ * no longer be trusted.
  */
 import { existsSync, lchownSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -27,9 +27,9 @@ export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | u
 }
 
 /**
- * Adds the CA `next` to every role's CA file in which the CA `previous` appears. Clients then keep working while the
- * nodes switch CAs. A later call to `writeCaCopy` removes `previous`. Returns the roles whose folders changed. In a dry
- * run, returns the roles whose folders would change.
+ * Adds the new CA (`next`) to each role's CA file, if that file contains the old CA (`previous`). Clients then keep
+ * working while the nodes switch CAs. A later call to `writeCaCopy` removes the old CA. Returns the affected roles,
+ * even in a dry run.
  */
 export function addCaToCopies(
   hubFolder: string,
@@ -50,7 +50,7 @@ export function addCaToCopies(
     for (const { file, text } of outdated) {
       const { mode, uid, gid } = statSync(file)
       writePrivateFile(file, `${next.trimEnd()}\n${text}`, mode & 0o777)
-      // Preserve the file's owner, because root may have made a container's user the owner.
+      // Preserve the file's owner. The file may have been assigned to the user that a container runs as.
       if (process.getuid?.() === 0) lchownSync(file, uid, gid)
     }
     return outdated.length > 0
@@ -58,8 +58,8 @@ export function addCaToCopies(
 }
 
 /**
- * Checks whether a client that uses this folder's CA copy would reject the server certificate that Plenum accepts. Only
- * TLS handshakes are performed.
+ * Checks whether the CA file in a role's folder is outdated. It is outdated if the server's certificate verifies with
+ * Plenum's own TLS settings, but not with this file. Only TLS handshakes are performed.
  */
 export async function isCaCopyOutdated({ caFile }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
   const { caCert, address, otherAddresses = [] } = connection

@@ -44,8 +44,10 @@ export const SOON_MS: number = 14 * 86_400_000
 const RENEWAL_FRACTION = 0.2
 
 /**
- * Checks whether a secret ID can stay in use. A secret ID must be replaced if it expires within `due` ms and half of
- * its lifetime has passed. The second condition keeps short-lived secret IDs from being replaced on every run. Pure.
+ * Checks whether a secret ID can stay in use. Returns false if the secret ID is unknown or about to expire. Pure.
+ *
+ * Pass `due` to replace secret IDs that expire within that many ms. `due` is capped at half the lifetime, so that
+ * short-lived secret IDs are not replaced on every run.
  */
 export function canKeepSecretId(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
@@ -92,8 +94,7 @@ export async function issueCredentials(options: IssueOptions): Promise<IssuedCre
 }
 
 /**
- * Returns the short names of the roles that would get a new secret ID if `issueCredentials` ran after `plan` was
- * applied.
+ * Predicts which roles `issueCredentials` will give a new secret ID once `plan` is applied. Returns their short names.
  */
 export async function previewCredentials(options: Omit<IssueOptions, 'clusterId'>, plan: Plan): Promise<string[]> {
   const created = new Set(
@@ -114,7 +115,10 @@ function rolesWithFiles({ hub, access, endpoint }: Pick<IssueOptions, 'hub' | 'a
   })
 }
 
-/** Throws if the role does not exist in Vault, so that no client gets settings for a login that would fail. */
+/**
+ * Throws if the role does not exist in Vault. Otherwise Plenum would give clients settings that they cannot log in
+ * with.
+ */
 async function requireRole(role: HubRole, { client, signal }: IssueOptions): Promise<void> {
   const { mount, name } = locationOfRole(role)
   const found = await readRole(client, mount, name, signal).catch((error: unknown) => {
@@ -166,8 +170,8 @@ export async function issueOne(
     preview(issueChange(role, files))
     return true
   }
-  // Retrying is safe. If a response is lost, no one knows the secret ID that it contained, and that secret ID
-  // eventually expires.
+  // It is safe to retry after a lost response. The first request may have created a secret ID, but nobody received it,
+  // and it eventually expires.
   const { secretId, ttlSeconds } = await againAfterLostAnswer(() =>
     generateSecretId(client, mount, role.name, {
       metadata: { hub: hub.hub.name, [ISSUED_BY]: 'plenum', [SERIAL]: randomBytes(4).toString('hex'), ...issuer },
