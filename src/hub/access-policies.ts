@@ -25,12 +25,14 @@ export function namePrefix(hub: Pick<Hub, 'name'>): string {
 }
 
 /**
- * Returns the rules for Airflow's role. Airflow may read any path in the connection and variable folders, whether or
- * not the path is declared. A missing secret then results in a 404, and Airflow tries its next secrets backend. A 403
- * would make Airflow log an error and, since provider 4.8.1, log in again needlessly. Airflow's Vault backend never
- * lists paths or reads metadata, so nothing else is granted.
+ * Returns the policy rules for Airflow's role.
  *
- * `teams` lists the team folders that Airflow may read. `undefined` means the common folder.
+ * Airflow may read any path in the connection and variable folders, declared or not. A missing secret then returns 404,
+ * and Airflow tries its next secrets backend. A 403 would make Airflow log an error and, since provider 4.8.1, log in
+ * again needlessly. Nothing else is granted, because Airflow's Vault backend never lists paths or reads metadata.
+ *
+ * `teams` lists the team folders that Airflow may read. In that list, `undefined` stands for the folder that belongs to
+ * no team.
  */
 export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): PolicyRule[] {
   const { vault, airflow } = hub
@@ -59,13 +61,13 @@ export function projectRules(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * Returns the rules that routine `plan` and `apply` runs need. CI cannot enable engines, issue credentials, or change
- * its own policy or the operator's. The operator must therefore run the first apply, and the apply after a project is
- * added or removed.
+ * Returns the policy rules that CI needs to run `plenum plan` and `plenum apply`. CI cannot enable engines, issue
+ * credentials, or change the `ci` and `operator` policies. The `operator` role is therefore needed for the first apply,
+ * and again after a project is added or removed.
  *
- * `writable` lists the policies that CI may write: those of Airflow and the declared projects. CI may also write the
- * settings of the roles with the same names. It cannot set a role_id or turn off `bind_secret_id`, because it could
- * then log in as that role without a secret ID.
+ * `writable` lists the policies that CI may write: Airflow's policy and each declared project's policy. CI may also
+ * configure the AppRoles with the same names. It cannot set a role_id or turn off `bind_secret_id`, which would let it
+ * log in as those roles without a secret ID.
  *
  * As a result, CI controls what Airflow and the projects may read, but cannot log in as any of them.
  */
@@ -113,12 +115,12 @@ export function syncRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * Returns the rules for the `operator` role, which has CI's permissions and more. The operator can rewrite its own
- * policy, so it is effectively a Vault administrator, and these rules only guard against mistakes. With `confined:
- * true`, `confinement.ts` turns the rules into an enforced limit.
+ * Returns the policy rules for the `operator` role, which has CI's permissions and more. By default this role can
+ * rewrite its own policy, so it is effectively a Vault administrator. The rules then only guard against mistakes. With
+ * `confined: true` in plenum.yaml, the role can no longer bypass them (see `confinement.ts`).
  *
- * The operator may not remove a mount or an auth method, or delete metadata (`destroy` removes the data but leaves the
- * metadata). The one exception is the metadata of the records that Plenum keeps to undo a cleanup.
+ * The role may not remove a mount or an auth method. It may destroy a secret's data, but may not delete the secret's
+ * metadata. It may delete metadata only for the records that Plenum keeps to undo a cleanup.
  */
 export function operatorRules(hub: Hub): PolicyRule[] {
   const { mount } = hub.vault
@@ -162,8 +164,8 @@ export function operatorRules(hub: Hub): PolicyRule[] {
 }
 
 /**
- * Returns the rules for accessing the roles of auth methods other than AppRole. CI may read these roles but not write
- * them, because anyone who can write such a role could give themselves permission to log in as that role.
+ * Returns the policy rules for the roles of auth methods other than AppRole, such as Kubernetes. CI gets read-only
+ * access. With write access, CI could bind such a role to its own identity and log in as that role.
  */
 export function platformRoleRules(hub: Hub, mounts: readonly string[], permissions: 'read' | 'write'): PolicyRule[] {
   return mounts.flatMap((mount): PolicyRule[] => [
@@ -178,8 +180,8 @@ export function platformRoleRules(hub: Hub, mounts: readonly string[], permissio
 }
 
 /**
- * Returns the rules for reading Vault's current state: engines, auth methods, policy and role names, and the paths that
- * entries copy values from.
+ * Returns the policy rules for reading Vault's current state: engines, auth methods, and the names of policies and
+ * roles. They also cover the source paths of `vault` references in plenum.yaml.
  */
 function stateRules(hub: Hub): PolicyRule[] {
   return [
@@ -190,7 +192,10 @@ function stateRules(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** The rules for finding and revoking tokens. Vault cannot limit them to one hub's tokens. */
+/**
+ * The policy rules for finding and revoking tokens. They apply to all tokens in Vault, because a policy cannot be
+ * limited to one hub's tokens.
+ */
 export const REVOKING_RULES: readonly PolicyRule[] = [
   {
     path: { startingWith: 'auth/token/accessors' },
@@ -209,7 +214,9 @@ export const LOCKOUT_RULES: readonly PolicyRule[] = [
   { path: { exact: 'sys/locked-users' }, capabilities: ['read'], why: 'see whether a role is locked out' },
 ]
 
-/** The rule for looking up which role wrote a version. Vault cannot limit it to one hub. */
+/**
+ * The policy rule for looking up which role wrote a version of a secret. Vault cannot limit this permission to one hub.
+ */
 export const WRITERS_RULE: PolicyRule = {
   path: { below: 'identity/entity/id' },
   capabilities: ['read'],
@@ -224,7 +231,8 @@ export const MOUNT_RULES: readonly PolicyRule[] = [
 export const SOURCE = 'a value is copied from here'
 
 /**
- * Returns the rules for reading the Vault paths from which entries copy values. Paths inside `folders` are left out.
+ * Returns the policy rules for reading the source paths of `vault` references in plenum.yaml. Paths inside `folders`
+ * are left out.
  */
 export function sourceRules(hub: Hub, folders: readonly string[]): PolicyRule[] {
   const { vault, entries } = hub

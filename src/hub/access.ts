@@ -64,7 +64,10 @@ export interface HubAccess {
    * Default: none.
    */
   readonly pipelineRoles?: readonly VaultRole[]
-  /** The API paths of the policies and roles that the hub's policies may refer to. Set only with `confined: true`. */
+  /**
+   * The hub's policies may grant access only to the policies and roles at these API paths. Set only if plenum.yaml has
+   * `confined: true`.
+   */
   readonly confinedTo?: readonly string[] | undefined
 }
 
@@ -126,8 +129,9 @@ export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {
 const NO_COPY = '# no copy, because another team has an entry there: '
 
 /**
- * Returns `access` without the permissions of team CI pipelines on the shared copies at `paths`. A pipeline then cannot
- * read those paths, so a comment in its policy tells it which ones were excluded.
+ * Returns a version of `access` in which teams' CI pipelines cannot access `paths`. These paths would normally hold
+ * copies of shared entries. Each excluded path is named in a comment in the policy, because the pipeline can read its
+ * policy but can no longer inspect the path.
  */
 export function withoutCopiesAt(hub: Hub, access: HubAccess, paths: readonly string[] = []): HubAccess {
   if (paths.length === 0) return access
@@ -255,7 +259,7 @@ export function layoutPolicies(hub: Hub): readonly [common: string, shared: stri
 }
 
 /**
- * Builds the policy text of a role. `mounts` lists the auth mounts, other than AppRole, that have roles for clients.
+ * Builds the policy text of a role. `mounts` lists the auth mounts that the hub's clients use instead of AppRole.
  * `pipelineMounts` lists the auth mounts that only CI pipelines use.
  */
 function textOf(

@@ -33,8 +33,8 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
 }
 
 /**
- * Returns an error if project `name` may not use this `vault` reference, and undefined otherwise. Checks that depend on
- * other entries are not run here.
+ * Returns an error if project `name` may not copy a value from this Vault path, and undefined otherwise. This function
+ * skips the checks that need the hub's other entries.
  */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = hub.projects.find((one) => one.name === name)
@@ -58,8 +58,8 @@ export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string):
 }
 
 /**
- * Checks whether the `allow` list covers a file. If a listed path is inside the repository, symbolic links in that path
- * are not followed. Such links are untrusted because the team may have committed them.
+ * Checks whether a project's `allow` list covers a file. Symbolic links are not followed for listed paths inside the
+ * repository. A team could otherwise commit a link to a file that it may not read.
  */
 export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'allow'>, path: string): boolean {
   const real = realPath(path, files)

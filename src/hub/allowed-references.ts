@@ -56,7 +56,7 @@ export class ReferenceGuard {
     const [assigned] = envFiles.flatMap(({ content }) => content?.values.get(name) ?? [])
     for (const one of [name, ...(assigned === undefined ? [] : expandedNames(assigned))]) {
       const what =
-        one === name ? unsetVariable(name) : `${unsetVariable(one)}, which an env file expands into this value,`
+        one === name ? unsetVariable(name) : `${unsetVariable(one)} (used in an env file to build this value)`
       if (project.file !== undefined && isCredentialVariable(hub, one)) return reservedComplaint(what)
       if (project.allow !== undefined && !listsVariable(project, one)) return unlistedComplaint(what, project, 'env')
     }
@@ -83,8 +83,9 @@ export class ReferenceGuard {
 }
 
 /**
- * Returns a function that checks whether a project may reference a Vault path under team isolation. A hub-wide apply
- * can read every entry, so without this check the apply could copy one team's value to another team.
+ * Returns a function that checks whether a project may reference a Vault path when teams are isolated. When `plenum
+ * apply` runs for the whole hub, it can read every entry. Without this check, it could copy one team's secret into
+ * another team's entry.
  */
 function isolationTest(hub: Hub): (project: string, path: string) => boolean {
   if (hub.teams === undefined) return () => true

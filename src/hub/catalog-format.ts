@@ -49,8 +49,8 @@ export function catalogPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * Returns the name of a project's applied catalog: a copy of its catalog that is written only when the whole hub is
- * applied. The name starts with `_`, which project names cannot, so it does not match any team's policy.
+ * Returns the name of a project's "applied catalog". This second copy of the project's declarations is written only
+ * when the whole hub is applied. No team's policy covers it, because its name starts with `_` and project names cannot.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

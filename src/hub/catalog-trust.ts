@@ -1,13 +1,12 @@
 /**
- * Validates a catalog (the copy of a project's declarations that is stored in Vault) so that the web UI can safely act
- * on it. Pure, and also runs in the browser.
+ * Validates a catalog, which is the copy of a project's declarations that is stored in Vault. Pure, and also runs in
+ * the browser.
  *
- * With `teams: apart`, each team's pipeline writes that team's catalog. Users with more permissions than the team then
- * act on it, so it cannot be trusted.
+ * With `teams: apart`, each team's pipeline writes its own catalog, so catalogs are untrusted input. A forged catalog
+ * could trick a more privileged web UI user into acting on another team's entry.
  *
- * Invariant: after validation, the path of every entry is inside the folders of the project that the catalog belongs
- * to. A shared entry also has copies in other teams' folders. This module does not check whether the project may write
- * those copies.
+ * Invariant: after validation, every entry's path is inside the project's own folders. A shared entry also has copies
+ * in other teams' folders. This module does not check whether the project may write those copies.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'

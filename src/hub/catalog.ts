@@ -5,7 +5,10 @@ import type { DeclaredEntry, Hub, Project } from './hub.ts'
 import { newIdsOf } from './people-policies.ts'
 import { splitIntoParts } from './record-parts.ts'
 
-/** Returns the parts of the project's catalog. There is always at least one. */
+/**
+ * Builds the project's catalog: the copy of its declarations to store in Vault. A large catalog is split into several
+ * parts, and there is always at least one part.
+ */
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
   const parts = splitIntoParts(hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : [])))
   const {

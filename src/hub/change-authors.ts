@@ -1,8 +1,8 @@
 /**
  * Identifies and describes the author of a change, for both the CLI and the web UI. Pure.
  *
- * Invariant: if Vault recorded who made a change, the self-reported name in the change record never overrides that
- * name.
+ * Invariant: an author recorded by Vault always takes precedence over the author that the client reported in the
+ * entry's metadata.
  */
 import type { Author, ChangeRecord } from './change-records.ts'
 
@@ -10,8 +10,8 @@ export interface Attribution {
   /** `role NAME`, a person, or the display name of a token. */
   readonly by: string | null
   /**
-   * Where `by` comes from. `server` means that Vault recorded the name. `reported` means that the name comes from the
-   * change record, which Vault does not verify.
+   * Where the name in `by` comes from. `server` means that Vault recorded it. `reported` means that the client wrote it
+   * to the entry's metadata, so it is unverified.
    */
   readonly source: 'server' | 'reported' | null
 }

@@ -12,14 +12,14 @@ import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.t
 const FORMAT = 1
 
 /**
- * The number of metadata keys for write records: version N uses key `N % SLOTS`. Matches Vault's default
- * `max_versions`.
+ * The number of metadata keys that record who wrote each version. The keys are reused: version N uses key `N % SLOTS`.
+ * The number matches Vault's default `max_versions`.
  */
 const SLOTS = 10
 
 /**
- * Change records are dropped if an entry would have more metadata keys than this. The remaining keys that Vault allows
- * are left for `plenum sync` and for users.
+ * Change records are dropped if an entry would have more metadata keys than this. This leaves room under Vault's limit
+ * for the keys of `plenum sync` and of users.
  */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 
@@ -41,8 +41,8 @@ export interface ChangeRecord extends Author {
 }
 
 /**
- * Describes the write that first created a copied value: the time and writer that Vault recorded, plus the change
- * record of that write, if any.
+ * The origin of a copied value. Contains the time and author that Vault recorded when the value was first written, and
+ * any details that Plenum recorded about that write.
  */
 export interface Origin extends Omit<ChangeRecord, 'origin'> {
   /** Unix ms. */
@@ -107,8 +107,8 @@ function listing(
 }
 
 /**
- * Reads the change record of an event, or returns undefined if there is none in a supported format. The record is
- * untrusted: anyone who can change the entry may have written it.
+ * Reads the change record for a write or deletion from the entry's custom metadata. Returns undefined if the record is
+ * missing or its format is unsupported. The record is untrusted: anyone who can change the entry may have written it.
  */
 export function readChangeRecord(marks: CustomMetadata, event: ChangeEvent): ChangeRecord | undefined {
   const stored = parse(marks[keyOf(event)])
@@ -121,8 +121,8 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // Cap the time of the first write at the time of this event. The source server's clock may be ahead, which would make
-  // a copied value look newer than it is.
+  // A value cannot have been created after it was copied, so cap its creation time at the time of the copy. This
+  // matters if the source server's clock is ahead.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
@@ -141,8 +141,8 @@ function recordIn(stored: Readonly<Record<string, unknown>>): ChangeRecord {
 }
 
 /**
- * Returns who first wrote this version's value and when, to be recorded on a copy. A copy of a copy still points to the
- * first write.
+ * Returns who first wrote this version's value and when, so that a copy of the value can record its origin. If this
+ * version is itself a copy, its existing origin is returned.
  */
 export function originOf(
   { marks, writes }: { readonly marks: CustomMetadata; readonly writes: readonly Write[] },
@@ -164,8 +164,8 @@ export function withoutRecords(marks: CustomMetadata): CustomMetadata {
 }
 
 /**
- * Replaces the change records in `marks` with the records in `source`. If the records from `source` do not all fit, the
- * newest ones are kept.
+ * Replaces the change records in the custom metadata `marks` with those in `source`. If they do not all fit, the newest
+ * records are kept.
  */
 export function withRecordsOf(marks: CustomMetadata, source: CustomMetadata): CustomMetadata {
   const others = Object.entries(withoutRecords(marks))

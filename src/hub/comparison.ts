@@ -25,8 +25,8 @@ export interface ComparedEntry {
   readonly kind: Kind
   readonly id: string
   /**
-   * One cell per environment. Values are numbered from 1, and equal values share a number. `left-out` means that the
-   * environment's overrides exclude the entry.
+   * One cell per environment. Each distinct value gets a number, so `[1, 1, 2]` means that only the third environment
+   * differs. `left-out` means that the environment's overrides exclude the entry.
    */
   readonly cells: readonly (number | 'missing' | 'left-out')[]
   /** The fields that differ between the environments that have the entry. */
@@ -45,8 +45,7 @@ export interface EnvironmentComparison {
   readonly environments: readonly string[]
   readonly entries: readonly ComparedEntry[]
   /**
-   * One group for each secret value that occurs in more than one environment, listing every field that contains the
-   * value.
+   * The secret values that are reused across environments. Each group lists all the fields that contain one such value.
    */
   readonly sharedSecrets: readonly (readonly SecretLocation[])[]
 }

@@ -45,8 +45,8 @@ export function pendingRevocationsRule(hub: Hub): PolicyRule {
 const COMPARE = 'compare it'
 
 /**
- * Drops every rule that is not known to be safe in an environment with `confined: true`. `own` is the result of
- * `ownPaths`. If `own` is undefined, the rules are returned unchanged.
+ * Filters policy rules for an environment with `confined: true`, keeping only the rules that are known to be safe.
+ * `own` lists the API paths of the hub's policies and roles. If `own` is undefined, all rules are kept.
  */
 export function confine(hub: Hub, own: readonly string[] | undefined, rules: readonly PolicyRule[]): PolicyRule[] {
   if (own === undefined) return [...rules]
@@ -68,8 +68,8 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
       return [rule]
     if (!capabilities.includes('read')) return []
     if (!('exact' in path)) for (const one of own) if (one.startsWith(start)) readable.add(one)
-    // After the `teams` setting changes, the policies of the previous setting are no longer in `own`. Keep them
-    // readable, so that Plenum can confirm that they were deleted.
+    // Changing `teams` in plenum.yaml makes some policies obsolete, so they drop out of `own`. Keep read access to
+    // those policies, so that Plenum can confirm that they were deleted.
     if ('exact' in path && (known.has(start) || start.startsWith(`${POLICIES}/${namePrefix(hub)}`))) readable.add(start)
     return []
   })
@@ -77,9 +77,9 @@ export function confine(hub: Hub, own: readonly string[] | undefined, rules: rea
 }
 
 /**
- * Returns the rules that let the `operator` role manage the secret IDs of the hub's AppRole roles. For two roles, it
- * can revoke secret IDs but not issue them: `backup`, which reads other teams' secrets, and `renew`, which is meant for
- * clusters that Plenum manages.
+ * Returns the policy rules that let the `operator` role issue and revoke the secret IDs of the hub's AppRoles. For the
+ * `backup` and `renew` roles, it may only revoke them. The `backup` role can read other teams' secrets, and the `renew`
+ * role is meant for clusters that Plenum manages.
  */
 export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
   const notIssued = [TIMER.backup, TIMER.renew].map((timer) => `${ROLES}/${timerRoleName(hub, timer)}`)
@@ -106,7 +106,7 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
 }
 
 /**
- * Returns the names that a policy's exact-path rules mention directly under `folder`. For example, with the folder
+ * Lists the items directly under `folder` that a policy names without a wildcard. For example, with the folder
  * `sys/policies/acl`, a rule for `sys/policies/acl/x` gives `x`.
  */
 export function namesIn(policy: string, folder: string): string[] {
@@ -117,8 +117,8 @@ export function namesIn(policy: string, folder: string): string[] {
 const LEFTOVER = 'no longer declared, and still to be deleted'
 
 /**
- * Adds read rules for policies and roles that are no longer declared, so that `plan` sees them until the administrator
- * deletes them.
+ * Adds read access to the policies and roles that plenum.yaml no longer declares. `plenum plan` can then keep reporting
+ * them until Vault's administrator deletes them.
  */
 export function withLeftovers(policy: string, paths: readonly string[]): string {
   return paths.length === 0

@@ -30,8 +30,8 @@ export function readUri(id: string, uri: Sensitive<string>): UriReading {
     if (connection.connType === '' || isTooDeep(connection.extra?.reveal())) return { kind: 'unreadable' }
     const extra = uriExtraText(trimmed.reveal())
     const stored = storedConnection(connection)
-    // Converting `extra` to an object would change some numbers (1.0 to 1). In that case keep it as a JSON string,
-    // which Airflow also accepts.
+    // Keep `extra` as a JSON string if converting it to an object would change a number, such as 1.0 to 1. Airflow
+    // accepts both forms.
     const data = extra === undefined || numbersSurvive(extra) ? stored : stored.map((fields) => ({ ...fields, extra }))
     return { kind: 'fields', fields: flattenData('connection', data) }
   } catch (error) {

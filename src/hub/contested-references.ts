@@ -1,7 +1,9 @@
 /**
- * Finds contested references: those that point to a source (an environment variable, file or Vault path) that another
- * project also uses. This applies only to projects that are declared in a separate file and have no `allow` list. The
- * files do not show which team owns the source, so Plenum decides ownership from earlier runs of `plenum apply`.
+ * Finds contested references. A reference is contested if another project uses the same source: an environment
+ * variable, a file or a Vault path.
+ *
+ * The check covers only projects that have their own project file and no `allow` list. For these projects, the
+ * configuration does not say who owns a source, so Plenum infers the owner from earlier runs of `plenum apply`.
  */
 import {
   ALLOW_KEY,
@@ -32,13 +34,13 @@ export interface Contest extends ReferenceUse {
   /** Other projects' references to the same source. */
   readonly rivals: readonly ReferenceUse[]
   /**
-   * Who else may own the source, such as `project cranes` or `plenum.yaml`. This includes anyone who references the
-   * source or lists it under `allow`. If the source is a project file, it also includes that project.
+   * The other possible owners of the referenced variable, file or Vault path, such as `project cranes` or
+   * `plenum.yaml`. Anyone who references it or lists it under `allow` counts. A project also counts as an owner of its
+   * project file.
    */
   readonly others: readonly string[]
   /**
-   * True if the path goes through a symbolic link. The link may be new, so an unchanged path does not prove an
-   * unchanged target.
+   * True if the path goes through a symbolic link. The same path may then point to a different file than it did before.
    */
   readonly isIndirect: boolean
 }
@@ -72,7 +74,8 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   const keyOf = (one: SourceReference): string =>
     one.kind === 'file' ? fileKey(one.path) : `${one.kind}:${one.kind === 'env' ? variableKey(one.name) : one.path}`
   const byKey = new Map<string, ReferenceUse[]>()
-  // Skip references that are already forbidden. They must not count as competing with another project's reference.
+  // Skip references that another check already rejects. A rejected reference must not stop another project from using
+  // the same source.
   for (const use of referenceUses(hub.entries))
     if (guardOf(sources).refusal(use.entry.project, use.reference) === undefined)
       append(byKey, keyOf(use.reference), use)
@@ -112,7 +115,7 @@ export function isSameSource(a: SourceReference, b: SourceReference): boolean {
   return a.kind === b.kind && sourceName(a) === sourceName(b)
 }
 
-/** Builds the error for a new reference to a source that someone else also uses. */
+/** Builds the error for a new reference to a variable, file or Vault path that is already used outside the project. */
 export function contestRefusal(hub: Hub, contest: Contest): BrokenReference {
   const { entry, reference, others } = contest
   return brokenReference(contest, {

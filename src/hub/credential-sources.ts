@@ -32,7 +32,7 @@ const PATHS = [
   // GitHub Actions
   /\/\.(?:credentials|credentials_rsaparams|runner)\/$/,
   /\/(?:_temp|runner_temp)\/(?:git-credentials-|_runner_file_commands\/|[^/]+\.sh\/)/,
-  // GitLab CI. The Kubernetes executor writes the job's variables into its scripts.
+  // GitLab runner files. These include the scripts of the Kubernetes executor, which contain the job's variables.
   /\/(?:etc\/gitlab-runner|\.gitlab-runner|\.gitlab-runner\.ext\.conf|gitlab_runner_env)\//,
   /^\/scripts-\d+-\d+\//,
 ]
@@ -54,8 +54,8 @@ const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Normalizes a variable name. Two names have the same normalized form if a pipeline may set both from the same secret.
- * For example, on GitHub, `GITHUB_X` is set from `PLENUM_GITHUB_X`.
+ * Normalizes an environment variable name, so that names filled from the same CI secret compare as equal. For example,
+ * on GitHub, `GITHUB_X` is set from `PLENUM_GITHUB_X`.
  */
 export function variableKey(name: string): string {
   return name.toUpperCase().replace(/^PLENUM_(?=GITHUB_)/, '')
@@ -69,8 +69,8 @@ export function isCredentialVariable(hub: Hub, name: string): boolean {
 }
 
 /**
- * Returns a function that checks whether an absolute path is a credential file. Without `hub`, it does not recognize
- * the files specified in plenum.yaml.
+ * Returns a function that checks whether an absolute path is a credential file. Pass `hub` to also recognize the
+ * credential files that plenum.yaml specifies.
  */
 export function credentialFileTest(env: EnvSource, files: HubFiles, hub?: Hub): (path: string) => boolean {
   const named = Object.entries(NAMED_BY).flatMap(([name, ends]) => {

@@ -32,8 +32,8 @@ export function keysInProject({ kind, id, project }: Named): string[] {
 }
 
 /**
- * Returns the key path from an entry's YAML (`written`) to a field's value. Descends into `{ literal: … }` and into the
- * `value` key of a shared variable.
+ * Returns the keys that lead to a field's value within `written`, the entry's YAML. The keys include `literal` for a `{
+ * literal: … }` value, and `value` for a shared variable.
  */
 export function valuePath({ kind, fields }: DeclaredEntry, written: Json, field: string): string[] {
   const keys: string[] = []

@@ -53,8 +53,8 @@ export interface Declaration {
   /** The added entries, as `kind:id`. */
   readonly added: readonly string[]
   /**
-   * The skipped entries, as `kind:id`. An entry is skipped if its id differs only in case from the id of a non-external
-   * entry. It is also skipped if its path is a parent or child of another entry's path.
+   * The entries that were skipped because they collide with another entry, as `kind:id`. Two paths collide if one is a
+   * parent of the other. Two ids collide if they differ only in case, unless both entries have `external: true`.
    */
   readonly left: readonly string[]
 }
@@ -187,8 +187,8 @@ function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value
 class Declarations {
   readonly #addresses = new Set<string>()
   /**
-   * The `kind:id` of each non-external entry, in lower case. Only external entries may have ids that differ in case
-   * alone.
+   * The lower-cased `kind:id` of each entry whose value is defined in plenum.yaml. These ids must be unique regardless
+   * of case, unlike the ids of `external` entries.
    */
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */

@@ -2,8 +2,8 @@
  * Reads and writes the block that `plenum revoke` appends to a policy: a header line that identifies the revocation,
  * followed by deny rules. Pure.
  *
- * The revocation is recorded in the policy itself and nowhere else. Any client that can overwrite the policy can
- * therefore also see the revocation.
+ * The revocation is recorded only in the policy text. A client that is about to overwrite the policy can therefore see
+ * the revocation without needing any other permission.
  *
  * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. The deny rules
  * therefore use exact paths, or the same patterns as the rules that allow access.
@@ -19,8 +19,8 @@ export interface Denial {
   /** The time of the revocation in Unix ms, according to Vault's clock. */
   readonly at: number
   /**
-   * The time by which all tokens that could not be revoked will have expired. Absent until the credentials have been
-   * revoked.
+   * Some tokens cannot be revoked, and stay valid until they expire. This is the time by which they will all have
+   * expired. It is set once the credentials have been revoked.
    */
   readonly safeAt?: number | undefined
 }
@@ -45,8 +45,8 @@ export function denialsIn(policy: string | undefined): Denial[] {
 }
 
 /**
- * Appends a revocation block to a policy. If the policy already has a block for the same revocation, the new block
- * replaces the old block and keeps the old block's rules. `patterns` use Vault's path syntax.
+ * Appends a `plenum revoke` block of deny rules to a policy. If the policy already has a block for this revocation,
+ * that block is replaced and its deny rules are carried over. `patterns` use Vault's path syntax.
  */
 export function withDenial(policy: string, denial: Denial, patterns: readonly string[]): string {
   const earlier = [...policy.matchAll(BLOCK)].flatMap(([block, head = '']) =>

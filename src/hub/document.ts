@@ -1,11 +1,11 @@
 /**
  * Parses YAML into plain JSON data and tracks the position of every key and value.
  *
- * Invariant: the result is valid JSON (no dates, infinities, aliases, non-string keys or numbers that lost digits), or
- * an error is reported at the offending position. The YAML library's own messages are never shown, because they may
- * quote the file.
+ * Invariant: anything that JSON cannot represent is reported as an error at its position. This covers dates,
+ * infinities, non-string keys and numbers that would lose digits. The YAML library's own messages are never shown,
+ * because they may quote secrets from the file.
  *
- * The format is YAML 1.2 core. Anchors and aliases are supported, but merge keys (`<<`) are not.
+ * The format is YAML 1.2 core. Aliases are expanded. Merge keys (`<<`) are not supported.
  */
 import {
   type Document,
@@ -42,7 +42,10 @@ export interface HubDocument {
   readonly unread?: ReadonlySet<string> | undefined
   /** The entries that the environment's overrides exclude, as `kind:id`. */
   readonly leftOut?: ReadonlySet<string>
-  /** The hub's top-level `env_files`. In `plain`, an environment's `env_files` may have replaced them. */
+  /**
+   * The top-level `env_files` list of plenum.yaml. It is kept here because an environment's own list may replace it in
+   * `plain`.
+   */
   readonly hubEnvFiles?: readonly string[]
   /** Returns the override that was applied to the entry at this path. */
   readonly overrideAt?: (path: DocPath) => Override | undefined

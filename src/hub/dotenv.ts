@@ -29,8 +29,8 @@ export interface DotenvValue {
   /** The source of each `${NAME}` expansion in the value, in order. */
   readonly references: readonly DotenvReference[]
   /**
-   * The earlier assignments whose values were substituted for `references`. An assignment is included even if a later
-   * line overrides it. Default: none.
+   * The earlier assignments that this value uses through `${NAME}`. An assignment is included even if a later line
+   * overrides it. Default: none.
    */
   readonly expands?: readonly DotenvValue[]
 }
@@ -43,8 +43,8 @@ export interface DotenvReference {
 }
 
 /**
- * A line that cannot be parsed. It is reported without a variable name, because the line may be part of a previous
- * line's value.
+ * A line that cannot be parsed. No variable name is reported, because what looks like a name may be part of a
+ * multi-line secret.
  */
 export interface DotenvProblem {
   readonly line: number

@@ -1,16 +1,16 @@
 /**
  * Defines which keys in plenum.yaml may have an empty value. Pure.
  *
- * Keys such as `password`, `teams` and an environment's `env_files` must not be empty. If the user forgot the value of
- * such a key, treating the key as omitted would change what is stored or who can read it.
+ * For keys such as `password`, `teams` and an environment's `env_files`, an empty value is an error. The user may have
+ * forgotten the value, and silently ignoring the key would change what is stored or who can read it.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { isMapping } from './value.ts'
 
 export interface EmptyKey {
   /**
-   * How an empty value is interpreted: `left out` as an omitted key, `no keys` as `{}`. If `means` is not set, an empty
-   * value is an error.
+   * How to interpret a key with an empty value. `left out` ignores the key, and `no keys` reads the value as `{}`. By
+   * default, an empty value is an error.
    */
   readonly means?: 'left out' | 'no keys'
   /** The rules for child keys. `*` matches any key. */
@@ -43,7 +43,10 @@ export const EMPTY_IN_HUB: EmptyKey = {
   },
 }
 
-/** Removes each permitted empty key, or replaces its value with an empty mapping, according to the rules. */
+/**
+ * Normalizes the keys that may have an empty value. Depending on its `EmptyKey` rule, each such key is removed or set
+ * to `{}`.
+ */
 export function withoutEmptyKeys(plain: Json, { below }: EmptyKey = EMPTY_IN_HUB): Json {
   if (below === undefined || !isMapping(plain)) return plain
   return Object.fromEntries(

@@ -56,35 +56,38 @@ export interface EntryIndex {
 }
 
 /**
- * An entry that another project shares. `path` is the path that this project's tasks read. `newest` is absent if no
- * version was seen.
+ * An entry that another project shares with this project. `path` is where this project's tasks read it. `newest` is
+ * absent if no version of the entry was found.
  */
 export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
   readonly sharedBy: string
   /**
-   * When `newest` was last checked. A team's pipeline has no permission to check `newest`, so it keeps the row from the
-   * previous index.
+   * When the entry's latest version was last read from Vault. A team's pipeline lacks the permission to read it, and
+   * reuses the row from the previous index.
    */
   readonly checkedAt: number
 }
 
-/** The index row of a declared or undeclared entry. Entries that the writer of the index could not see have no row. */
+/**
+ * One entry in the index, whether or not plenum.yaml declares it. The index lists only the entries that were visible to
+ * the user or pipeline that built it.
+ */
 export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'> {
   /** The newest version. Absent if the entry has never had a value in Vault. */
   readonly newest?: IndexedVersion | undefined
   /**
-   * The entry's copies that are missing, differ from `newest` or were written by someone else. Absent if the copies
-   * were not checked.
+   * The paths of this shared entry's outdated copies. A copy is outdated if it is missing, differs from `newest`, or
+   * was changed outside Plenum. Absent if the copies were not checked.
    */
   readonly staleCopies?: readonly string[] | undefined
   readonly rotation?: IndexedRotation | undefined
   readonly uses?: readonly IndexedUse[] | undefined
   /**
-   * The totals, set only if `uses` was truncated. `possibleDags` counts the DAGs in which every use of the entry has
-   * `isPossible` set.
+   * The full counts, set only if the `uses` list was truncated. `possibleDags` counts the DAGs that only might use the
+   * entry, through ids built at run time.
    */
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
-  /** True if `plenum uses` would report this id as missing if the entry had no value. */
+  /** True if DAG code requires this entry. `plenum uses` reports a required entry as missing when it has no value. */
   readonly isNeeded?: true | undefined
 }
 
@@ -109,7 +112,7 @@ export interface IndexedVersion {
    * `origin`.
    */
   readonly record?: ChangeRecord | undefined
-  /** True if the `plenum-version` metadata key refers to this version. */
+  /** True if Plenum wrote this version, according to the entry's `plenum-version` metadata key. */
   readonly isMarked: boolean
   readonly connection?: ConnectionSummary | undefined
   /** The reason why Airflow cannot use this version. Null if it is usable, and absent if it was not checked. */
@@ -117,7 +120,7 @@ export interface IndexedVersion {
 }
 
 export interface IndexedRotation extends Pick<RotationRule, 'by' | 'field' | 'everyMs'> {
-  /** The rotation state. Absent if no writer of the index has had permission to read the rotation records. */
+  /** The rotation state. It is absent until someone with permission to read the rotation records builds the index. */
   readonly state?: RotationState | undefined
 }
 
@@ -137,7 +140,7 @@ export interface IndexedUse {
   readonly line: number
   /** The DAGs that include the file. Empty if none are known. */
   readonly dags: readonly string[]
-  /** True if the id is built at run time and may match this entry. */
+  /** True if the code only might use this entry, because it builds the id at run time. */
   readonly isPossible?: true
 }
 

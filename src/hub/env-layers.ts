@@ -2,8 +2,8 @@
  * Looks up the variables of `env` references in the process environment, then in the hub's env_files in order. The
  * first source that defines a variable wins, even if the value is empty.
  *
- * Invariant: if a value has an invalid encoding, the lookup reports it and never falls back to a later file. Lines that
- * no reference uses may contain anything.
+ * Invariant: if a value has an invalid encoding, the lookup reports it and never falls back to a later file. Only the
+ * values of referenced variables need a valid encoding.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { decodeText, MAX_FILE_SIZE, decodeLossy } from '../base/text/index.ts'

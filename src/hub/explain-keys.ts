@@ -66,8 +66,8 @@ function suggestSection(key: string): string | undefined {
 
 function unknownKeyHint(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
-  // Also suggest keys that are already present. Add `file` to the candidates, because `project-files.ts` handles that
-  // key outside the schema.
+  // Suggest the closest valid key, even if the mapping already has that key. A project also accepts `file`, which is
+  // not in the schema because `project-files.ts` handles it.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`
@@ -99,8 +99,8 @@ export function explainMissing(path: DocPath, plain: Json, findings: Findings): 
   const key = String(path.at(-1))
   const kind = mappingAt(parent)
   if (kind !== undefined && isMisspelt(key, kind, valueAt(plain, parent))) return
-  // Skip this error if entries are declared at the top level, because the error about those entries already suggests
-  // `projects`.
+  // Do not report `projects` as missing if the file declares entries at the top level. Another error already tells the
+  // user to move those entries under `projects`.
   if (
     kind === 'hub' &&
     key === 'projects' &&

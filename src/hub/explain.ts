@@ -121,7 +121,7 @@ function kindOf(raw: Json): string {
   return typeof raw === 'object' ? 'a mapping' : typeof raw === 'number' ? 'a number' : 'a string'
 }
 
-/** The length of the path to an environment's `vault` key. */
+/** The number of keys in the path `environments.<name>.vault`. */
 const TARGET_DEPTH = 3
 
 /** Reports errors in an environment's `vault` value, which can be a string or a mapping. */
@@ -163,7 +163,10 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
   }
 }
 
-/** Reports an invalid value in a field that accepts only references, or only strings and references. */
+/**
+ * Reports an invalid value in a field that expects a reference such as `{ env: NAME }`. Some of these fields also
+ * accept a plain string.
+ */
 function explainValue(raw: Json, path: DocPath, place: ValueContext, findings: Findings): void {
   const reading = readValue(raw, place, '')
   const isSecret = path.at(-1) === 'password' || path[2] === 'secrets'

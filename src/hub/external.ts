@@ -6,13 +6,16 @@ import type { Hub } from './hub.ts'
 
 const hintWith = (promote: readonly string[]): string =>
   [
-    'the entry is external, so plenum.yaml has no value for it',
+    'the entry is declared with `external: true`, so plenum.yaml has no value for it',
     ...promote,
-    'enter the value with `plenum add`, or replace `external: true` with a reference',
+    'enter the value with `plenum add`, or replace `external: true` with a reference such as { env: NAME }',
     'or import it: `plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE`',
   ].join('\n')
 
-/** The hint for callers that do not have the hub's list of environments. */
+/**
+ * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
+ * environments are not available.
+ */
 export const EXTERNAL_HINT: string = hintWith(['if another environment has the entry, copy it with `plenum promote`'])
 
 /** Returns the environment that a hint should suggest copying from, preferring `dev`. */
@@ -30,6 +33,9 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
   )
 }
 
-/** The note for an entry created in a hosted web UI, which cannot edit the repository. */
+/**
+ * The note for an entry that exists only in Vault because it was created in the web UI. A hosted web UI cannot edit
+ * plenum.yaml.
+ */
 export const NOT_DECLARED = 'created in the web UI and not yet declared in plenum.yaml'
 export const DECLARE_HINT = 'run `plenum declare` to add undeclared entries to plenum.yaml (no values are changed)'

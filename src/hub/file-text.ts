@@ -30,7 +30,7 @@ export interface FileForm {
 
 /**
  * The reason why a file cannot be used as text. `line` is the first invalid line (1-based). `isMixed` means that the
- * valid lines also contain non-ASCII characters, so no single encoding fits the whole file.
+ * file mixes encodings: other lines contain valid non-ASCII characters.
  */
 export type DecodeFailure =
   | { readonly kind: 'not-text'; readonly encoding: string; readonly line: number; readonly isMixed: boolean }

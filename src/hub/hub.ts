@@ -44,8 +44,8 @@ export interface DeclaredEntry {
   /** The path relative to the mount, without `data/`: `airflow/connections/project_trading_ibkr`. */
   readonly path: string
   /**
-   * The paths of the entry's copies, for clients that cannot read `path`. Plenum keeps the copies in sync with `path`.
-   * Default: none.
+   * The paths of this entry's copies, such as those in the folders of teams that it is shared with. The copies serve
+   * clients that cannot read `path`, and Plenum keeps them in sync. Default: none.
    */
   readonly copies?: readonly string[] | undefined
   /** The other projects whose tasks may read the entry under team isolation. Default: none. */
@@ -69,11 +69,13 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and `extra` keys that the override sets or removes. Each maps to true if it is also in the declaration
-   * that is being overridden. Undefined if the override replaces the whole entry.
+   * The fields and `extra` keys that the override sets or removes. The boolean says whether the base declaration also
+   * has that field or key. Undefined if the override replaces the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
-  /** True if only the override declares the entry, and the project does not. */
+  /**
+   * True if the entry is declared only in this environment's `overrides`, with no base declaration under `projects`.
+   */
   readonly isOnlyHere: boolean
 }
 
@@ -95,13 +97,13 @@ export interface Project {
    * Default: `name`.
    */
   readonly vaultName?: string
-  /** The sources that the project's references may use. Default: no allow list. */
+  /** The environment variables, files and Vault paths that the project may read values from. Default: no allow list. */
   readonly allow?: AllowList
 }
 
 /**
- * The allowed sources as patterns, in which `*` matches any characters within a name. A path also covers everything
- * under it.
+ * Patterns for the environment variables, files and Vault paths that a project may read. `*` matches any characters
+ * within a name. A path also covers everything under it.
  */
 export interface AllowList {
   readonly env: readonly string[]
@@ -137,8 +139,8 @@ export type VaultTarget =
       /** The address that Airflow uses instead of `address`. */
       readonly airflowAddress: string | undefined
       /**
-       * The folder that contains the credential folders on Airflow's machines. If undefined, Airflow reads the
-       * credentials from the same path that Plenum writes them to.
+       * The folder on Airflow's machines that holds the AppRole credentials, with one subfolder per role. By default,
+       * Airflow reads the credentials from the path that Plenum writes them to.
        */
       readonly airflowCredentialsDir?: string | undefined
       readonly namespace: string | undefined
@@ -152,7 +154,10 @@ export type VaultTarget =
       readonly airflowAuth?: PlatformLogin | undefined
       /** How each project's workers log in under team isolation. Projects that are not listed use AppRole. */
       readonly teamAuth?: ReadonlyMap<string, PlatformLogin> | undefined
-      /** The hub-wide and team pipelines that log in with their CI system's token. */
+      /**
+       * The CI pipelines that log in to Vault with a token from their CI system. Each pipeline manages either the whole
+       * hub or one team's project.
+       */
       readonly pipelines?: readonly DeclaredPipeline[] | undefined
     }
 
@@ -166,7 +171,10 @@ export interface Pipeline {
   readonly claims?: Readonly<Record<string, string>> | undefined
 }
 
-/** The environment and project that a pipeline applies. Without a project, it applies the whole hub. */
+/**
+ * The environment and project for which a CI pipeline runs `plenum apply`. If no project is set, the pipeline applies
+ * the whole hub.
+ */
 export interface PipelineScope {
   readonly environment: string
   readonly project?: string | undefined
@@ -181,9 +189,9 @@ export type VaultAuth =
   | { readonly kind: 'approle'; readonly mount: string; readonly roleId: Reference; readonly secretId: Reference }
 
 /**
- * Settings for a client that logs in with its platform identity, so that no credential needs to be issued or stored.
- * `mount` is the path of the auth method under `auth/`. `tokenFile` is a file on the client's machine. The platform
- * keeps a fresh token in that file.
+ * Settings for a client that logs in with an identity from its platform, such as a Kubernetes service account. Plenum
+ * then has no credential to issue or store. `mount` is the path of the auth method under `auth/`. `tokenFile` is the
+ * file on the client's machine in which the platform keeps a fresh token.
  */
 export type PlatformLogin =
   | {
@@ -254,8 +262,8 @@ export interface Hub {
   /** The entries that the current environment's overrides exclude, as `kind:id`. Default: none. */
   readonly leftOut?: ReadonlySet<string>
   /**
-   * If the hub was loaded for a single project (`alone` mode), the name of that project. The other projects' entries
-   * are then missing. Undefined if the hub is complete.
+   * The project's name, if only one project was loaded (`alone` mode). This object then lacks the entries of the other
+   * projects. Undefined if all projects were loaded.
    */
   readonly onlyFor?: string | undefined
   /**

@@ -1,8 +1,8 @@
 /**
  * The policy rules needed to update the web UI's indexes and change lists (see `entry-index.ts`). Pure.
  *
- * Invariant: these rules grant no access to entries, and everything works without them. If a policy in Vault is out of
- * date only in these rules, `plenum apply` still runs.
+ * Invariant: these rules are optional, and grant no access to entries. `plenum apply` still runs if they are missing or
+ * outdated in Vault.
  */
 import { changeListPath, indexPath, WHOLE_HUB } from './entry-index.ts'
 import type { Hub } from './hub.ts'

@@ -17,16 +17,16 @@ export function podLogins(target: VaultTarget): PlatformLogin[] {
 }
 
 /**
- * Returns the Airflow auth settings whose method and audience a backup or rotation job reuses. Returns undefined for
- * other jobs, which store credentials in the hub's folder anyway.
+ * Returns Airflow's auth settings, so that a backup or rotation CronJob can log in with the same auth method and
+ * audience. Returns undefined for other jobs, because they keep credentials in the hub's folder anyway.
  */
 export function jobPlatform(target: VaultTarget, job: string | undefined): PlatformLogin | undefined {
   return job === TIMER.backup || job === TIMER.rotate ? podLogins(target)[0] : undefined
 }
 
 /**
- * Restricts auth settings to one Kubernetes service account. For JWT auth, only the issuer claim is kept, because the
- * other claims describe Airflow's pods.
+ * Adapts Airflow's auth settings to a CronJob's Kubernetes service account. For JWT auth, only the issuer claim is
+ * reused, because the other claims describe Airflow's pods.
  */
 export function loginOfAccount(platform: PlatformLogin, { namespace, name }: ServiceAccount): PlatformLogin {
   if (platform.kind === 'kubernetes') return { ...platform, serviceAccounts: [name], namespaces: [namespace] }

@@ -14,7 +14,7 @@
 import { supportsPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 
-/** The name of the folder, next to the team folders, that every Airflow process may read. */
+/** The name of the folder for entries that every Airflow process may read. It is a sibling of the team folders. */
 export const SHARED = 'shared'
 
 export type ObjectKind = 'connection' | 'variable'
@@ -100,8 +100,8 @@ export function pendingRevocationsPath(hub: Pick<Hub, 'name'>): string {
 export const OWN_ROOT = 'plenum'
 
 /**
- * The digests of revoked values are stored in two groups, one for Airflow's entries and one for service secrets,
- * because different clients read each group.
+ * Plenum stores digests of revoked values in two groups: one for connections and variables, and one for service
+ * secrets. The groups are separate because different clients read them.
  */
 export const REVOKED_KINDS = ['airflow', 'secrets'] as const
 

@@ -59,7 +59,8 @@ export function loadHub(options: LoadOptions): HubResult {
   const own = readDocument(file, typeof text === 'string' ? parseText(text) : text)
   const alone = typeof references === 'object' && references.alone === true ? references.project : undefined
   const base = withProjectFiles(own, { file, env, files, texts: projectTexts, alone })
-  // Resolve empty keys before applying overrides, because an empty value in an override removes the key.
+  // Normalize keys with empty values before applying the overrides. In an override, an empty value has a different
+  // meaning: it removes the key.
   const filled = base.plain === undefined ? base : { ...base, plain: withoutEmptyKeys(base.plain) }
   const document = withOverrides(filled, { file, files, environment })
   const { findings, plain } = document
@@ -104,8 +105,8 @@ function malformedReferences(
     return { entry: found.entry, field: message.path.slice(dottedPath(found.path).length + 1) || 'value', message }
   })
   if (malformed.length === 0) return []
-  // Skipping the affected projects is safe only if the others are intact. Check that `readStructure` removed nothing
-  // from the projects that will still be applied.
+  // Projects with malformed references are skipped, and the other projects are still applied. That is safe only if the
+  // other projects are complete, so check that `readStructure` dropped nothing from them.
   const rest = malformed.reduce((all, { entry }) => removed(all, ['projects', entry.project]), plain)
   return WRITTEN_HUB.safeParse(rest).success ? malformed : []
 }
@@ -126,7 +127,10 @@ const TOP_LEVEL_PLACEHOLDERS: Readonly<Record<string, Json>> = {
 
 const UNEXPLAINED: Complaint = { code: 'hub-type', text: 'invalid value' }
 
-/** How many times to remove invalid parts and validate again, at most. Removing a part can reveal further errors. */
+/**
+ * The maximum number of validation rounds. Each round removes the invalid parts of the file, which can reveal further
+ * errors.
+ */
 const MAX_ROUNDS = 20
 
 /** Validates the file's structure and returns its valid parts, or undefined if nothing is left to check. */

@@ -1,11 +1,11 @@
 /**
- * Reads and writes the `plenum-login` metadata key, which records whether logging in with a rotated entry's credentials
- * succeeded. For example, `works 7` means that version 7 works. Pure.
+ * Reads and writes the `plenum-login` metadata key of a rotated entry. The key records whether the entry's credentials
+ * passed a login test. For example, `works 7` means that version 7 passed. Pure.
  *
- * The result is stored in custom_metadata, so the monitor can read it without reading the secret, and it survives
- * renames and moves.
+ * The result is stored in custom_metadata so that `plenum monitor` can read it without access to the secret. This also
+ * preserves the result when the entry is renamed or moved.
  *
- * Invariant: a result applies to one version only. A new version counts as untested unless its writer updates the key.
+ * Invariant: a result applies to one version only. A new version counts as untested until the key is updated.
  */
 import type { RotationRule } from './hub.ts'
 

@@ -13,16 +13,16 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key that is set to `import` or `sync` if the value came from `plenum import` or `plenum sync`. Vault may
- * then have the only copy of the value, so Plenum never deletes the entry just because it is undeclared. Such an entry
- * is either `external` or not in plenum.yaml at all.
+ * The metadata key that says which command supplied the value: `import` or `sync`. Such an entry is either declared
+ * `external` or absent from plenum.yaml, so Vault may have the only copy of its value. Plenum therefore keeps the entry
+ * even if plenum.yaml does not declare it.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
 /**
- * The metadata key that means "the history has been copied, but `delete_version_after` is not set yet". If the command
- * is interrupted, this key tells the next run to set `delete_version_after`.
+ * The metadata key that says that an entry's versions have been copied, but its `delete_version_after` setting has not.
+ * If the copy is interrupted, this key tells the next run to apply that setting.
  */
 export const TIMER_DUE = 'plenum-timer-due'
 
@@ -35,14 +35,14 @@ export const PROMOTED = 'plenum-promoted'
 export const IMPORT_VERSIONS = 'plenum-import-versions'
 
 /**
- * The metadata key that is set while a command writes an entry's history. For example, `rename 3 7` means that a rename
- * is appending the entry's older values after version 3. The entry's current value will become version 7.
+ * The metadata key that is set while a command copies an entry's version history. For example, `rename 3 7` means that
+ * `plenum rename` is writing versions 4 to 7. Version 7 will be the current value, and the others are older values.
  */
 export const HISTORY_OPEN = 'plenum-history-open'
 
 /**
- * The metadata key that lists the fields that `plenum set` changed. Only the checkout where the command ran had its
- * files updated. See `core/replaced/pending-set.ts` for the format.
+ * The metadata key that lists the fields changed by `plenum set`. That command updates files only in the checkout where
+ * it runs, so other checkouts may still have the old values. See `core/replaced/pending-set.ts` for the format.
  */
 export const PENDING_SET = 'plenum-set'
 
@@ -57,8 +57,8 @@ export function isChangeRecord(key: string): boolean {
 }
 
 /**
- * The custom_metadata keys that Plenum replaces whenever it records that it manages an entry. All other keys are
- * preserved.
+ * The custom_metadata keys that identify an entry as managed by Plenum. They are always replaced together, and all
+ * other keys are preserved.
  */
 export const OWN_KEYS: readonly string[] = [MANAGED_BY, HUB, PROJECT, OWNER, WRITTEN_VERSION, SOURCE]
 
@@ -93,8 +93,8 @@ export function isMarked(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether the value came from an import or sync. Vault may then have the only copy of the value, so Plenum never
- * deletes the entry just because it is undeclared.
+ * Checks whether the value came from `plenum import` or `plenum sync`. Plenum keeps such an entry even if plenum.yaml
+ * does not declare it, because Vault may have the only copy of the value.
  */
 export function isImportedOrSynced(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
@@ -122,9 +122,9 @@ export function writtenVersion(metadata: CustomMetadata): number | undefined {
 }
 
 /**
- * Returns a warning if a command was interrupted while writing an entry's history. A history is written oldest value
- * first, so after an interruption the newest version in Vault may contain an old value. A later `set` or rotation
- * clears the warning.
+ * Returns a warning if a command was interrupted while copying an entry's version history. Versions are copied oldest
+ * first, so the latest version in Vault may then contain an old value. A later `plenum set` or rotation clears the
+ * warning.
  */
 export function interruptedHistory(metadata: CustomMetadata, version: number): string | undefined {
   if (writtenVersion(metadata) === version) return undefined
@@ -144,10 +144,10 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
   return Object.fromEntries([...kept, ...Object.entries(marks), [WRITTEN_VERSION, String(version)]])
 }
 
-/** The metadata key, set on a copy, that contains the path of the entry that was copied. */
+/** The metadata key that identifies a secret as a copy. Its value is the path of the source entry. */
 const COPY_OF = 'plenum-copy-of'
 
-/** The metadata key that is set on the copy left at an entry's old path after the entry was moved. */
+/** When an entry is moved, a copy stays at the old path. This metadata key identifies that copy. */
 export const MOVED = 'plenum-moved'
 
 export function isCopy(metadata: CustomMetadata): boolean {
@@ -185,7 +185,10 @@ export const SYNC_VERSION = 'sync-version'
 export const SYNC_HELD = 'sync-held'
 export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/
 
-/** Returns a moved entry's custom_metadata, with version numbers increased by `shift` to match its new path. */
+/**
+ * Returns the custom_metadata for an entry that moves to a new path. Its versions are renumbered there, so `shift` is
+ * added to the version numbers in the metadata.
+ */
 export function movedMarks(metadata: CustomMetadata, shift: number): CustomMetadata {
   const shifted = (version: string): string => String(Math.max(0, Number(version) + shift))
   return Object.fromEntries(

@@ -30,7 +30,10 @@ export class Findings {
   readonly #locate: (spot: Spot) => Position
   readonly #projectFiles: readonly string[]
 
-  /** Messages about `projectFiles` are sorted after all others, in the order of that list. */
+  /**
+   * `projectFiles` sets the sort order. Messages about these files come last, in the order in which the files are
+   * listed.
+   */
   constructor(locate: (spot: Spot) => Position, projectFiles: readonly string[] = []) {
     this.#locate = locate
     this.#projectFiles = projectFiles

@@ -42,9 +42,9 @@ export interface DraftField {
   readonly reference: Reference
   readonly path: DocPath
   /**
-   * The literal as written in the file (for a variable, before JSON encoding). The validation rules scan it for
-   * secrets. Undefined for a reference. Also undefined for `{ literal: … }`, because that form declares that the value
-   * is not secret.
+   * The value to scan for plaintext secrets, as written in the file (for a variable, before JSON encoding). Undefined
+   * for a reference, which has nothing to scan. Also undefined for `{ literal: … }`, which declares that the value is
+   * not secret.
    */
   readonly literal: Json | undefined
 }
@@ -117,8 +117,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
 }
 
 /**
- * Redirects each `vault` reference to the current path of the entry that it points to. An entry's path depends on the
- * `teams` setting. A reference may use the path from any of the settings, so it keeps working when `teams` changes.
+ * Rewrites each `vault` reference to use the current path of the referenced entry. Changing the `teams` setting changes
+ * the paths of entries, and this rewrite keeps existing references working.
  */
 function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): DraftEntry[] {
   const originals = new Map(

@@ -1,11 +1,11 @@
 /**
- * The policy of the role that the Airflow plugin uses to list entries. Pure.
+ * The policy that lets Plenum's Airflow plugin list entries. Pure.
  *
- * Invariant: the policy does not allow reading any value. That rules out the catalogs (Vault's copies of the
- * declarations), which contain the literal values from plenum.yaml.
+ * Invariant: the plugin cannot read any value. It may read each project's index, but not the catalogs. Catalogs are
+ * Vault's copies of the declarations, and contain the literal values from plenum.yaml.
  *
- * Each project's index is listed by its full path. The wildcard `catalog/+/index` is not safe: if a project were named
- * `index`, it would also match a catalog of that project (see `appliedCatalogName`).
+ * The policy names each index by its full path. The wildcard `catalog/+/index` would be unsafe, because it also matches
+ * a catalog of any project named `index` (see `appliedCatalogName`).
  */
 import { entryRules, mayRead } from './access-policies.ts'
 import { catalogFolder } from './catalog-format.ts'

@@ -46,7 +46,10 @@ export function grantPolicy(hub: PeopleHub, { right, project }: Grant): string {
   return `${namePrefix(hub)}${right}${project === undefined ? '' : `-${vaultNameOf(hub, project)}`}`
 }
 
-/** Checks whether `name` is the policy of a user role in this hub, including for a project that was removed. */
+/**
+ * Checks whether `name` is one of this hub's user policies, such as `plenum-<hub>-edit-<project>`. The policies of
+ * removed projects count too.
+ */
 export function isGrantPolicy(hub: PeopleHub, name: string): boolean {
   return PERSON_ROLES.some((role) => isPolicyOfRole(hub, role, name))
 }
@@ -69,9 +72,9 @@ export function peopleMount({ name }: Pick<Hub, 'name'>): string {
 }
 
 /**
- * Returns the prefix that a project's users must give to the ids that they create. If projects share a common folder,
- * the prefix is `project_<name>_`. The result is null if that prefix could also match another project's ids. With
- * `teams: apart`, the prefix is empty.
+ * Returns the required id prefix for entries that a project's users create. With `teams: apart`, no prefix is needed,
+ * so the result is empty. Otherwise the prefix is `project_<name>_`. Returns null if that prefix could also match
+ * another project's ids.
  */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
@@ -94,8 +97,8 @@ export function projectByPrefix(hub: Hub): (id: string) => string | undefined {
 }
 
 /**
- * The maximum number of paths that a policy lists individually. More paths would bring the policy close to Vault's 1 MB
- * limit, so a project with more entries needs its own folders.
+ * The maximum number of paths that a policy lists individually, to stay under Vault's 1 MB size limit. A project with
+ * more entries needs its own folders (`teams: apart`).
  */
 const MAX_SINGLE_PATHS = 500
 
@@ -170,11 +173,12 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
 }
 
 /**
- * Returns the rules for shared entries. A user who can read a project's values can also read the entries shared with
- * the project, just as the project's DAGs can.
+ * Returns the policy rules for shared entries. A user who can read a project's values can also read the entries shared
+ * with the project, just as the project's DAGs can.
  *
- * Roles that may write these entries must repeat the same path patterns. Vault applies only the most specific pattern
- * across all of a token's policies, so a user with both roles would otherwise lose write access.
+ * Vault applies only the most specific pattern across all of a token's policies. These read-only rules could therefore
+ * override write access that a user has through another role. To prevent that, roles with write access repeat the same
+ * patterns.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const onOwn = ON_ENTRIES[right]
@@ -200,8 +204,8 @@ function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
 }
 
 /**
- * Returns a policy's text as older releases wrote it, before the `read` role existed. Pipelines keep working with that
- * older policy until it is replaced.
+ * Converts a policy to the text that Plenum wrote before the `read` role existed. This lets pipelines keep working
+ * while Vault still has the older policy.
  */
 export function withoutReadRole(hub: Hub, text: string): string {
   const isNew = (block: string): boolean =>
@@ -217,8 +221,8 @@ export function catalogRules(hub: Hub, project: string, capabilities: PolicyRule
 }
 
 /**
- * Returns the rules for viewing who has access. The rules are safe to grant, because a role_id alone is not enough to
- * log in, and none of the rules allows issuing a secret ID.
+ * Returns the policy rules for viewing who has access. The rules expose role IDs, which is safe: logging in also takes
+ * a secret ID, and these rules do not allow issuing one.
  */
 function accessRules(hub: Hub): PolicyRule[] {
   const users = `auth/${peopleMount(hub)}/users`
@@ -274,7 +278,9 @@ export function operatorRulesForPeople(hub: Hub): PolicyRule[] {
   ]
 }
 
-/** Returns the rules that CI needs to keep the catalogs and user policies in sync with plenum.yaml. */
+/**
+ * Returns the policy rules that let CI update the user policies and Vault's copy of the declarations in plenum.yaml.
+ */
 export function ciRulesForPeople(hub: Hub): PolicyRule[] {
   const capabilities = ['create', 'read', 'update'] as const
   const { mount } = hub.vault

@@ -1,9 +1,9 @@
 /**
- * Defines the two JWT roles of a pipeline. Pure.
+ * Defines the two JWT roles of a CI pipeline, `plan` and `apply`. Pure.
  *
- * Anyone who can push a branch controls what its job runs, so the `plan` role can only read metadata and has no access
- * to values. The `apply` role has the hub's or the team's CI policy, and accepts only pushes and manual runs on the
- * configured branch.
+ * The `plan` role can read metadata but no values, because anyone who can push a branch can run code with this role.
+ * The `apply` role has the CI policy of the hub or team. It accepts only jobs on the configured branch that were
+ * started by a push or manually.
  */
 import { entryRules, foldersOf, namePrefix } from './access-policies.ts'
 import type { VaultRole } from './role.ts'
@@ -63,8 +63,8 @@ export function boundClaims(hub: Hub, pipeline: DeclaredPipeline, job: PipelineJ
 }
 
 /**
- * Returns the CI system's claims for a job. The claims include the event that triggered the job, because the branch
- * alone is not enough. A job triggered by an outsider's pull request or comment can have the protected branch as its
+ * Returns the JWT claims that a CI job must have. They include the triggering event as well as the branch. The branch
+ * alone is not enough: a job triggered by an outsider's pull request or comment can have the protected branch as its
  * `ref`.
  */
 function claimsOf(pipeline: Pipeline, job: PipelineJob, name: string): Record<string, string | string[]> {

@@ -1,18 +1,17 @@
 /**
- * Handles clients that log in with Kubernetes or JWT auth: converts their settings in plenum.yaml and builds the
- * matching Vault role settings.
+ * Converts the Kubernetes and JWT auth settings in plenum.yaml to Vault role settings.
  *
- * A role accepts only the listed identities, and issues the same kind of tokens as an AppRole role for that client.
- * Settings that could let other identities in are set explicitly, even when empty, so that a plan detects manual
- * changes.
+ * Each role accepts only the listed identities, and issues the same kind of tokens as the equivalent AppRole. Every
+ * setting that controls who may log in is set explicitly, even when empty. `plenum plan` can then detect manual changes
+ * to those settings.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import type { PlatformLogin } from './hub.ts'
 import type { WrittenPlatformLogin } from './written.ts'
 
 /**
- * Converts the login settings from plenum.yaml. `rules/airflow-auth.ts` rejects settings with neither or both of
- * `kubernetes` and `jwt`.
+ * Converts the Kubernetes or JWT auth settings from plenum.yaml. `rules/airflow-auth.ts` checks that exactly one of
+ * `kubernetes` and `jwt` is set.
  */
 export function platformLogin({ kubernetes, jwt }: WrittenPlatformLogin): PlatformLogin | undefined {
   if (kubernetes !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Decides whether one project can be loaded without the other projects' files. In a large hub, parsing those files
- * takes most of the time, and their errors would block a team that cannot fix them. Pure.
+ * Decides whether one project can be loaded without the other projects' files. Skipping those files saves most of the
+ * loading time in a large hub. It also keeps one team's errors from blocking another team. Pure.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { valueAt } from './value.ts'
@@ -12,11 +12,12 @@ export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> 
 }
 
 /**
- * Checks whether `project` can be loaded without parsing the files in `unread`. Returns false if a loaded project may
- * copy a value from another entry, or if one of those files may declare an id that `project` also declares.
+ * Checks whether `project` can be loaded without parsing the project files in `unread`. Those files are needed in two
+ * cases: a loaded project might copy a value from another entry, or an unread file might declare one of `project`'s
+ * ids.
  *
- * The files are only searched as text, which can give false matches. A false match costs time but does not affect
- * correctness.
+ * The check uses a plain text search, which can give false matches. A false match only costs the time to parse the
+ * files.
  */
 export function canLoadAlone(read: Json, project: string, unread: readonly string[]): boolean {
   if (JSON.stringify(read).includes('"vault":')) return false

@@ -11,7 +11,9 @@ export type EnvFormat = 'shell' | 'compose' | 'systemd'
 
 export const ENV_HEAD = '# Written by plenum env. It holds secrets: never commit it.\n'
 
-/** Formats one variable as a line, for each format. The value must have passed `fitsFormat`. */
+/**
+ * Maps each output format to a function that writes one variable as a line. Check the value with `fitsFormat` first.
+ */
 export const ENV_LINES: Readonly<Record<EnvFormat, (name: string, value: string) => string>> = {
   shell: (name, value) => `export ${name}=${shellQuote(value)}`,
   compose: (name, value) =>
@@ -34,7 +36,7 @@ export function envText(variables: readonly Variable[], format: EnvFormat): Sens
   if (unfit !== undefined)
     throw new CommandError(
       'variable-unfit',
-      `${label(unfit)} is larger than 64 KiB, or contains a NUL byte or another character that ${format} does not support`,
+      `${label(unfit)} cannot be written in the ${format} format: the value is larger than 64 KiB, or contains an unsupported character such as NUL`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
   return sensitive(

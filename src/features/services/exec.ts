@@ -73,7 +73,8 @@ export async function execService(
       running = startProgram(command, given.env, options)
       if (!restart) void secrets.close()
       const end = await running.ended
-      // As in a shell, a one-off command that exits on its own may leave background jobs running.
+      // Clean up the program's remaining processes, unless it was a one-off command that exited by itself. As in a
+      // shell, such a command may leave background jobs running.
       if (restart || isEnding || typeof end === 'string') await running.stop()
       return end
     } finally {

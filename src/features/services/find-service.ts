@@ -15,7 +15,9 @@ import { type FoundService, inFolder } from './service.ts'
 
 export interface ServiceChoice extends HubOptions {
   readonly project?: string | undefined
-  /** A credential folder to use instead of a hub, environment and project. */
+  /**
+   * The folder with the role ID and secret ID to log in with. If this is set, no hub, environment or project is needed.
+   */
   readonly credentials?: string | undefined
   /** The embedded server's current address, which may differ from the one in the credential folder. */
   readonly address?: string | undefined

@@ -1,8 +1,8 @@
 /**
  * Reads a project's secrets with the user's personal token, on a machine that has no credential folder for the project.
  *
- * Invariant: only a personal token may stand in for the project's role. The embedded server's operator credentials and
- * an AppRole configured under `auth` are never used.
+ * Invariant: a personal token is the only fallback. This module never uses the embedded server's operator credentials,
+ * or the AppRole under `auth` in plenum.yaml.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { declaredService } from '../../core/credentials/service-file.ts'
@@ -35,7 +35,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
       followSecrets({ client, describe: () => declared, ownsToken: false }, options).catch(async (error: unknown) => {
         if (!(error instanceof VaultError && error.code === 'vault-denied')) throw error
         const name = decodeURIComponent(error.path.slice(error.path.lastIndexOf('/') + 1))
-        // A new client is needed because `followSecrets` has closed the first one.
+        // Open a new Vault client, because `followSecrets` has closed the client that it used.
         throw await withClient(connect(hub, { as: 'operator', endpoint }), (again) =>
           denied({ hub: hub.hub, client: again }, { kind: 'secret', id: `${project}/${name}`, project }, 'read'),
         )

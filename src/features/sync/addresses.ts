@@ -3,8 +3,8 @@ import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import type { ObjectKind } from '../../hub/index.ts'
 
 /**
- * Splits a `kind:id` string. Returns undefined if the ID is not valid in a Vault path or in Airflow. Invalid IDs are
- * reported separately, when entries are selected.
+ * Splits a `kind:id` string, such as `connection:warehouse`. Returns undefined if Vault or Airflow would reject the ID.
+ * The code that selects the entries to sync reports such IDs.
  */
 export function objectOfAddress(address: string): { readonly kind: ObjectKind; readonly id: string } | undefined {
   const at = address.indexOf(':')

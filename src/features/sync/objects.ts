@@ -79,8 +79,8 @@ export class SyncedObjects {
   }
 
   /**
-   * If several teams have the same undeclared ID, picks the team whose entry sync has been updating. Call this after
-   * `list`.
+   * Resolves an ID that is not declared in plenum.yaml but exists in several teams' folders. Picks the entry that sync
+   * has updated before. Call this after `list`.
    */
   async preferFollowed(isFollowed: (address: string, path: string) => Promise<boolean>): Promise<void> {
     if (this.#hub.teams !== 'apart') return
@@ -114,8 +114,8 @@ export class SyncedObjects {
   }
 
   /**
-   * Records the project of a row, unless the location of the row's entry is already known. Returns whether the entry
-   * belongs to a team.
+   * Assigns a row to a project, unless the row's path in Vault is already known. Returns whether the row belongs to a
+   * team.
    */
   assign(address: string, assignment: Assignment): boolean {
     this.#assignments.set(address, assignment)
@@ -126,8 +126,8 @@ export class SyncedObjects {
   }
 
   /**
-   * Returns the path of the entry itself (not of a shared copy) relative to the mount, or undefined if the ID is not
-   * valid in a path.
+   * Returns the entry's path relative to the mount, or undefined if the ID is not valid in a path. For a shared entry,
+   * this is the owner's path rather than the path of a copy.
    */
   pathOf(address: string): string | undefined {
     return this.placeOf(address)?.path

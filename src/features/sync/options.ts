@@ -10,8 +10,8 @@ export interface SyncOptions extends ProjectOptions, DatabaseOptions {
   readonly except?: readonly string[]
   readonly withDefaults?: boolean
   readonly openTeams?: boolean
-  /** The ID of a blocked bulk deletion that should be applied to Vault. */
+  /** Confirms the bulk deletion with this ID, so that its entries are deleted from Vault too. */
   readonly deleteGone?: string
-  /** The ID of a blocked bulk deletion whose entries should stay in Vault. */
+  /** Rejects the bulk deletion with this ID, so that its entries stay in Vault. */
   readonly keepGone?: string
 }

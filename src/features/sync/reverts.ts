@@ -7,8 +7,8 @@ import { kvMount } from '../../vault/kv2-mount.ts'
 import type { RowWrite } from './model/follow.ts'
 
 /**
- * Returns the reasons why the row would revert a secret, if any. Revoked values are reread on every call, because sync
- * runs for months.
+ * Checks whether syncing the row would revert a secret to an earlier value, and returns the reasons. The list of
+ * revoked values is reread on every call, because it can change during the months that sync runs.
  * @throws {CommandError | VaultError}
  */
 export async function revertReasonsOfRow(

@@ -248,8 +248,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // Treat all declared entries as `external`, so that their rows are selected. Sync can then report a row whose
-      // value is defined in plenum.yaml, instead of silently skipping it.
+      // Row selection silently skips entries whose value is defined in plenum.yaml. Pass all declared entries as
+      // `external`, so that sync sees those rows and can report them.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),

@@ -64,7 +64,7 @@ export async function syncOnce(
   })
 }
 
-/** Returns whether the sync cycle left nothing that needs the user's attention or another cycle. */
+/** Returns whether the sync cycle finished cleanly, with no entries to retry and no problems for the user to fix. */
 export function isInStep({ result: { findings = [] }, outcomes }: OnePass): boolean {
   const isWaiting = outcomes.some(([, outcome]) => outcomeNeedsAttention(outcome) || outcome.kind === 'raced')
   return !isWaiting && findings.every(({ severity }) => severity !== 'error')

@@ -80,10 +80,10 @@ function choose(passes: readonly DeletedTogether[], { pass, since }: UndeleteOpt
   const found = pass === 'last' ? lastBulkDeletion(passes) : passes.find((one) => passName(one) === pass)
   if (found !== undefined) return [found]
   if (pass === 'last') return []
-  throw new CommandError('sync-pass-unknown', `sync deleted nothing at ${pass} that can be restored`, {
+  throw new CommandError('sync-pass-unknown', `found no restorable entries that sync deleted at ${pass}`, {
     hint:
       passes.length === 0
-        ? 'sync has not deleted anything that can be restored'
+        ? 'no restorable entries were found for any other time either'
         : `choose one of these deletion times: ${passes.map(passName).join(', ')}`,
   })
 }
@@ -105,8 +105,8 @@ async function undeleteAll(
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
-    // Restore in reverse order. A group of deletions is identified by the time of its earliest one, so the same command
-    // can then resume an interrupted restore.
+    // Restore the earliest deletion last. Its time identifies the whole group on the command line, so the same command
+    // line still works if the restore is interrupted.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
       restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )

@@ -10,8 +10,8 @@ import type { SyncOptions } from './options.ts'
 
 const DSN_VARIABLES = { '--dsn': 'PLENUM_IMPORT_DSN', '--write-dsn': 'PLENUM_IMPORT_WRITE_DSN' }
 /**
- * Environment variables that select the database or decrypt its rows. Without them, the service would sync a different
- * database.
+ * Environment variables that select Airflow's database or decrypt its rows. The systemd service needs the same
+ * variables as this shell, or it would sync a different database.
  */
 const SECRET_VARIABLE =
   /^PLENUM_IMPORT_(?:WRITE_)?DSN$|^AIRFLOW__(?:CORE|DATABASE)__(?:SQL_ALCHEMY_(?:CONN|SCHEMA)|FERNET_KEY)/

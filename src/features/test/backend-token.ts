@@ -1,7 +1,8 @@
 /**
- * Creates a restricted token for Airflow's secrets backend. The backend reads its token from a file, and the embedded
- * server's root token must never be written to that file. A command that started the embedded server itself therefore
- * gives the backend a token that can read only the connections under test.
+ * Creates a token for Airflow's secrets backend that can read only the connections under test.
+ *
+ * This token is needed when the command has started the embedded server and holds its root token. The backend reads its
+ * token from a file, and the root token must never be written to that file.
  */
 import type { Session } from '../../core/entries/find.ts'
 import {
@@ -14,8 +15,9 @@ import {
 } from '../../vault/index.ts'
 
 /**
- * Calls `work` with a restricted token, or with undefined if the user's credentials can be used directly. The
- * restricted token expires when the root token does, or after one hour at the latest.
+ * Calls `work` with a restricted token for Airflow's secrets backend, or with undefined if the backend can use the
+ * user's credentials. The restricted token expires with the embedded server's root token, or after one hour at the
+ * latest.
  */
 export async function withBackendToken<T>(
   { hub, endpoint, client, mount, signal }: Session,

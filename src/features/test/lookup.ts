@@ -89,7 +89,7 @@ async function connectionNamed(session: Session, name: string, project: string |
   if (entry.kind === 'connection') return entry
   throw usageError(
     `${titleOf(entry)} is not a connection`,
-    'run `plenum verify` to check the lookup of any kind of entry',
+    'only connections can be tested; run `plenum verify` to check that other entries can be read',
   )
 }
 
@@ -137,8 +137,8 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
     const wanted = resolved.get(name)
     if (wanted !== undefined)
       return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
-    // A single reference, such as a file, can supply a whole mapping like `extra`. In that case, plenum.yaml does not
-    // declare the mapping's keys individually.
+    // plenum.yaml can load a whole mapping such as `extra` from one source, such as a file. The mapping's keys then
+    // count as declared, although plenum.yaml does not list them.
     return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
   })
 }

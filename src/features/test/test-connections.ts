@@ -1,8 +1,8 @@
 /**
- * Tests whether connections work, using their hooks if Airflow is installed and the built-in tests otherwise.
+ * Tests whether connections work. Uses Airflow's hooks if Airflow is installed, and Plenum's built-in tests otherwise.
  *
- * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. No code from the
- * repository is run, and no local file is used as a credential, without the user's consent.
+ * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. A test needs the
+ * user's consent to run code from the repository, or to use a local file as a credential.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -62,7 +62,7 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
   // Show all consent prompts before the progress line starts.
   const refused = new Set<Lookup>()
   for (const one of lookups) {
-    // Consent for the hook's test also covers the built-in test.
+    // If the user already allowed the test with Airflow's hook, do not ask again for the built-in test.
     if (!('subject' in one) || !hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
     if (!(await confirmLocalAccess(hub, one.subject, 'builtin'))) refused.add(one)
   }
@@ -167,8 +167,8 @@ async function runHookTests(
   const allowed = found.filter((one) => !answers.has(one))
   const teamOf = ({ entry }: FoundConnection): string | undefined =>
     hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
-  // Open the session in 'change' mode, because Airflow's backend needs a server to connect to. Otherwise the session
-  // could use an in-memory copy of the store, which does not listen on a port.
+  // Airflow's secrets backend needs a Vault server that listens on a port, so use 'change' mode although the test only
+  // reads. A read-only session might use an in-memory copy of the embedded server's data instead.
   await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
       for (const project of new Set(allowed.map(teamOf))) {

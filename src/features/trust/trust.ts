@@ -1,4 +1,7 @@
-/** Lists and withdraws the user's consent to use the servers and run the commands specified in a folder's files. */
+/**
+ * Lists and removes trust approvals. An approval lets Plenum connect to a server, or run a command, that is named in a
+ * folder's files.
+ */
 import { rmSync } from 'node:fs'
 import { isInside } from '../../base/system/programs.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'

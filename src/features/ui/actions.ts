@@ -39,7 +39,8 @@ const DECLARATIONS = z.strictObject({
 
 const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name]['response']> } = {
   test: action(z.strictObject({ path: z.string() }), ({ path }) => async (hub, signal) => {
-    // Airflow's hooks are disabled because they would run this machine's Python and log in with Airflow's own role.
+    // Use only the built-in tests. Airflow's hooks would run Python on this machine, and would log in to Vault as
+    // Airflow rather than as the user.
     const options = { path, python: false, timeoutMs: CONNECT_TIMEOUT_MS, observer: silent, signal } as const
     const [result] = (await testConnections(hub, options)).results
     if (result === undefined) throw new RangeError('expected one result when testing a connection by path')

@@ -1,6 +1,6 @@
 /**
- * Reads the entries that plenum.yaml currently declares. The declarations published to Vault (the catalogs) may be
- * outdated, because they date from the environment's last apply.
+ * Reads the declared entries directly from plenum.yaml. Vault also has a copy of the declarations (the catalogs), but
+ * that copy is only as recent as the last `plenum apply`.
  */
 import { capabilitiesOn } from '../../core/apply/index.ts'
 import { inSession } from '../../core/entries/find.ts'
@@ -10,8 +10,8 @@ import { catalogOf, catalogPath, projectsLeftOut, vaultNameOf } from '../../hub/
 import type { DeclaredProject } from '../../hub/ui-format.ts'
 
 /**
- * Returns the declared entries of each project, limited to the projects whose published declarations the token may read
- * in Vault.
+ * Returns the entries that each project declares in plenum.yaml. A project is included only if the token may read
+ * Vault's copy of those declarations.
  */
 export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<DeclaredProject[]> {
   return inSession(open, { observer: silent, signal }, 'look', async ({ hub, client, mount }) => {

@@ -30,13 +30,13 @@ interface Connection {
 export interface ConnectedVault extends Connection {
   /** The hub, opened for this environment. */
   readonly hub: OpenHub
-  /** Set while this process has temporarily opened the store of a stopped embedded server. */
+  /** A temporary in-process server. It is set while this process serves the data of a stopped embedded server. */
   readonly server: Unlisted | undefined
 }
 
 /**
- * Creates an `EnvironmentVault` for each environment. Only a local `plenum ui` opens the stores of stopped embedded
- * servers.
+ * Creates an `EnvironmentVault` for each environment. If an environment's embedded server is stopped, its data is
+ * opened directly, but only when `isLocal` is true.
  */
 export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer): Vaults {
   const variables = Object.entries(chosen.env.all()).filter(([name]) => !/^(?:VAULT|BAO|PLENUM_VAULT)_/.test(name))

@@ -2,9 +2,9 @@
  * Lets a second `plenum ui` find the instance that already serves the hub. Each instance writes a state file with its
  * port and a key.
  *
- * Invariant: before a sign-in link is created for a running instance, the instance must sign a random challenge with
- * that key. A killed process leaves its state file behind, and any program may then take its port. The running instance
- * never issues tokens: the second `plenum ui` logs in to Vault itself.
+ * Invariant: the second `plenum ui` creates a sign-in link only after the instance has signed a random challenge with
+ * that key. The port alone proves nothing: a killed process leaves its state file behind, and any program may then take
+ * the port. The running instance never issues tokens. The second `plenum ui` logs in to Vault itself.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
@@ -30,8 +30,8 @@ const INSTANCE = z.object({
   vaults: z.record(z.string(), z.string()),
   key: z.string(),
   /**
-   * The folder in which later `plenum ui` commands write their sign-in files. The running instance provides this folder
-   * because those commands exit too early to remove the files themselves.
+   * A folder for the temporary sign-in files of later `plenum ui` commands. Those commands exit before the browser has
+   * read the file, so the running instance owns the folder and cleans it up.
    */
   folder: z.string(),
 })

@@ -19,8 +19,8 @@ interface Listening {
 }
 
 /**
- * Nearby ports are tried before a random port, because a browser tab keeps its session only if the server restarts on
- * the same address.
+ * How many consecutive ports to try before picking a random one. A predictable port lets open browser tabs keep their
+ * sessions when `plenum ui` restarts.
  */
 const NEARBY_PORTS = 10
 

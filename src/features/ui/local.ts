@@ -26,8 +26,8 @@ const MAX_BODY_BYTES = 8192
 const MAX_RUNNING = 8
 
 /**
- * Allows connecting to Vault without a prompt, and denies consent for everything else. No prompt is needed because the
- * proxy already sends the same token to the same Vault.
+ * Answers consent prompts automatically: connecting to Vault is allowed, and everything else is denied. This is safe
+ * because the web UI's proxy already sends the user's token to that Vault.
  */
 const ONLY_VAULT: Consent = {
   obtain: async ({ kind }) => kind === 'server',
@@ -38,7 +38,8 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   let running = 0
   return async ({ environment, action }, response) => {
     const request = response.req
-    if (isForwarded(request)) return refusal(404, 'actions are not available through a proxy')
+    if (isForwarded(request))
+      return refusal(404, 'this action is not available when the web UI is behind a reverse proxy')
     const vault = vaults.get(environment)
     const prepare = ACTIONS.get(action)
     if (vault === undefined || prepare === undefined) return refusal(404, 'unknown environment or action')
@@ -80,8 +81,8 @@ function isForwarded({ headers }: IncomingMessage): boolean {
 async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHub> {
   await withVault({ hub, observer: silent, work: (_, client) => lookupSelf(client, signal) })
   const current = reopenHub(hub, 'unchecked')
-  // The token was issued by the Vault that the proxy uses, and must not be sent elsewhere. After a git checkout,
-  // plenum.yaml may point to a different, untrusted Vault.
+  // Check that plenum.yaml still points to the Vault that issued the token. After a git checkout, the file may point to
+  // an untrusted Vault, which must not receive the token.
   if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
   throw new CommandError(
     'ui-hub-changed',

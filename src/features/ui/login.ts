@@ -33,9 +33,9 @@ export async function withLogin<T>(
 ): Promise<T> {
   const endpoint = await endpointOf(hub)
   const login = await logIn(hub, endpoint, signal).catch(async (error: unknown): Promise<Login> => {
-    // The login can fail because the secret ID of the `operator` role has expired. Only `up` and `run` issue a new
-    // secret ID. If the login fails, use the store's key to get root access, as other commands do when the server is
-    // stopped.
+    // The secret ID of the `operator` role may have expired, and only `plenum up` and `plenum run` issue a new one. If
+    // the login is rejected, get root access with the embedded server's unseal key. Other commands do the same when the
+    // server is stopped.
     const isRefused = error instanceof CommandError || isRefusal(error)
     if (server === undefined || !isRefused || loginSource(hub, endpoint) !== 'embedded') throw error
     const { name, policies } = roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' })
@@ -46,8 +46,8 @@ export async function withLogin<T>(
 }
 
 /**
- * Returns a version of the hub that denies every request for consent. Use it for a login that the user did not
- * explicitly request. Such a login never prompts, and can reach only the user's own embedded server.
+ * Returns a copy of `hub` that answers no to every trust prompt without showing it. Use the copy for automatic logins,
+ * which must reach only the user's own embedded server.
  */
 export function withoutConsent(hub: OpenHub): OpenHub {
   return { ...hub, consent: { obtain: async () => false, isWithheld: () => true } }

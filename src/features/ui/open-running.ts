@@ -28,7 +28,8 @@ export async function openRunning(
   try {
     const found = await findInstance(hub, vaults, options)
     if (found === undefined) return undefined
-    // If the environment was never started, fail with the same error as a newly started `plenum ui`.
+    // Fail if the environment's embedded server has never run. Starting a new `plenum ui` would fail with the same
+    // error.
     await vaults.get(environment)?.use(async () => undefined)
     const { pid, origin: address } = found
     return {

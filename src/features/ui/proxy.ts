@@ -18,8 +18,8 @@ import { mayBeCertificateLogin, type ToVault } from './route.ts'
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
 /**
- * Maps error codes to HTTP statuses. An oversized response from Vault must not look like an outage: one team's data can
- * cause it, and the rest of the web UI still works.
+ * Maps error codes to HTTP statuses. An oversized response from Vault gets its own status, so that the web UI does not
+ * report an outage. One team's data can exceed the limit while everything else still works.
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 

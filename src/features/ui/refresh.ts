@@ -1,6 +1,7 @@
 /**
- * Rebuilds the web UI's index of entries in each environment that uses the embedded server, so that DAG usage reflects
- * the current files. The work runs in a worker thread because parsing DAG code would block the server's requests.
+ * Rebuilds the web UI's index of entries, so that it shows which DAGs currently use each entry. This applies to the
+ * environments that use the embedded server. The work runs in a worker thread, because parsing DAG code would block
+ * HTTP requests.
  */
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
@@ -13,8 +14,8 @@ import { withLogin, withoutConsent } from './login.ts'
 import type { RefreshJob } from './refresh-thread.ts'
 
 /**
- * Refreshes the index of each embedded environment. A failure is only a warning, because the web UI shows how old its
- * data is.
+ * Rebuilds the entry index of each environment that uses the embedded server. A failure is only a warning: the web UI
+ * then uses the previous index and shows its age.
  */
 export async function refreshIndexes(
   vaults: Vaults,
@@ -35,7 +36,8 @@ export async function refreshIndexes(
       )
       .catch((error: unknown) => describeFailure(error).problems[0]?.message)
     if (signal.aborted) return
-    if (problem !== undefined) warn(observer, `could not refresh DAG usage in ${environment}: ${problem}`)
+    if (problem !== undefined)
+      warn(observer, `could not refresh the list of DAGs that use each entry in environment ${environment}: ${problem}`)
   }
 }
 

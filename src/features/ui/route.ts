@@ -73,9 +73,9 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
 }
 
 /**
- * Checks whether a request to this path could log in with the client certificate of the proxy's TLS connection to
- * Vault. The `cert` auth method can be mounted at any path and in any namespace. The check therefore matches every
- * login path that has no username, except AppRole's login path.
+ * Returns whether this path could be a login to Vault's `cert` auth method. Such a login would use the proxy's client
+ * certificate instead of the user's credentials. The method can be mounted at any path and in any namespace, so every
+ * login path without a username counts. Only AppRole's login path is exempt.
  */
 export function mayBeCertificateLogin(path: string, kvMount: string): boolean {
   const plain = decodeURIComponent(path)

@@ -69,7 +69,10 @@ interface Site {
 
 /** Extends `ServedUi` with operations for a local server. Only the `plenum ui` command uses these operations. */
 export interface UiServer extends ServedUi {
-  /** Lets a later `plenum ui` find this instance. Browser tabs opened after this call wait for `refreshIndexes`. */
+  /**
+   * Writes the state file that lets a later `plenum ui` find this instance. Browser tabs opened after this call wait
+   * for `refreshIndexes` to finish.
+   */
   announce(): void
   /**
    * Rebuilds the web UI's index of entries in each environment that uses the embedded server. Aborted by the `signal`
@@ -80,8 +83,8 @@ export interface UiServer extends ServedUi {
 
 /**
  * Starts serving the web UI.
- * @throws {CommandError} for example if the selected environment's embedded server was never started, or if that server
- * is stopped and `url` is set
+ * @throws {CommandError} if startup fails. For example, the selected environment's embedded server has never run, or it
+ * is stopped while `url` is set.
  */
 export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
   return startUiServer(hub, options, listenAt)

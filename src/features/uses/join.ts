@@ -16,14 +16,11 @@ export interface Needed extends Pick<Use, 'kind' | 'id'> {
 export interface KnownDefinitions {
   readonly definitions: readonly Defined[]
   /**
-   * Whether a plenum.yaml was found. If none was found, an entry may still exist in Airflow's database even though no
-   * file defines it.
+   * Whether a plenum.yaml was found. Without one, the files are not a complete list of entries: others may exist in
+   * Airflow's database.
    */
   readonly hasHub: boolean
-  /**
-   * True if Vault should have been queried but was not. In that case, it is unknown which entries have a value. Default
-   * false.
-   */
+  /** True if the query to Vault was needed but skipped, so it is unknown which entries have a value. Default false. */
   readonly isUnchecked?: boolean
   /** The entries that are declared but have no value in Vault. */
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]
@@ -73,8 +70,8 @@ export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[]
 }
 
 /**
- * Checks whether an id built at run time (`pattern`) could be `id`. A pattern with no fixed word in it says nothing
- * about the id, so it never matches.
+ * Checks whether `id` matches `pattern`, which describes an id that DAG code builds at run time. A pattern without a
+ * literal word would match almost anything, so the result for such a pattern is false.
  */
 export function mayMatchId(pattern: string, id: string): boolean {
   return pattern.includes('*') && !isWhollyComputed(pattern) && matchesText(pattern, id)
@@ -85,8 +82,8 @@ export function isWhollyComputed(id: string): boolean {
 }
 
 /**
- * Checks whether a use creates the entry. `Variable.update` needs an existing variable, and `Variable.delete` creates
- * nothing.
+ * Checks whether this call in DAG code creates the entry. `Variable.update` and `Variable.delete` modify variables but
+ * never create one.
  */
 function isCreation({ how, by }: Use): boolean {
   return how === 'written' && !/^Variable\.(?:update|delete)$/.test(by)

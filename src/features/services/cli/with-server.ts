@@ -1,6 +1,6 @@
 /**
- * Starts the hub's server on demand for `exec` and `env`. This is skipped with --credentials, which works without a
- * plenum.yaml.
+ * Starts the embedded server if `plenum exec` or `plenum env` needs it. With --credentials, these commands do not use a
+ * plenum.yaml, so no server is started.
  */
 import type { Screen } from '../../../terminal/screen.ts'
 import { withServerOnDemand } from '../../lifecycle/cli/index.ts'

@@ -18,7 +18,7 @@ export const UNDELETE_OPTIONS = {
 } as const
 export type UndeleteFlags = Flags<typeof UNDELETE_OPTIONS>
 
-/** The older flags for running the subcommands. These flags still work. */
+/** Legacy flags that do the same as the subcommands of `plenum sync`. They are still supported. */
 const SUBCOMMAND_FLAGS = withAll(
   { hidden: true },
   {
@@ -40,8 +40,8 @@ export const SYNC_OPTIONS = {
     parse: parseDuration,
   },
   '--listen <address>': { ...LISTEN, help: 'HOST:PORT to serve /healthz and /metrics on, or none' },
-  // The choices are repeated here instead of imported. Importing `CONFLICT_RULES` would make every command load the
-  // code for sync, the hub and both clients at startup.
+  // These choices duplicate `CONFLICT_RULES`. Importing that constant would slow the startup of every command, by
+  // loading the sync code, the hub code and the Vault and database clients.
   '--on-conflict <rule>': {
     help: 'what to do if an entry changed in both Airflow and Vault',
     choices: ['report', 'airflow-wins', 'vault-wins'],

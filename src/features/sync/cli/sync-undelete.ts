@@ -46,11 +46,11 @@ async function confirmUndelete(
   for (const { address, version } of objects) screen.print(deletedLine(address, version, screen.paint))
   for (const pass of passes.filter((one) => !chosen.includes(one))) {
     screen.say(
-      `not included: ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (\`plenum sync undelete ${passName(pass)}\`)`,
+      `skipping ${plural(pass.length, 'entry', 'entries')} that sync deleted at ${passName(pass)} (to restore, run \`plenum sync undelete ${passName(pass)}\`)`,
     )
   }
   if (objects.length === 0) {
-    screen.say('no entries deleted by sync were found')
+    screen.say('nothing to restore: found no entries that sync deleted')
     return false
   }
   const what = `restore ${plural(objects.length, 'entry', 'entries')} that sync deleted at ${chosen.map(passName).join(', ')}`

@@ -1,12 +1,11 @@
 /**
  * Detects bulk deletions that may be unintentional. Pure.
  *
- * If the database is reset, restored from an older backup or swapped for another database, it looks as if all its rows
- * were deleted. Sync distinguishes these cases from manual deletion by how many rows disappear at once and how few
- * remain unchanged.
+ * Airflow's database can be reset, restored from an older backup or replaced. To sync, this looks as if someone had
+ * deleted the rows. Sync suspects such an event when many rows disappear at once, or when few rows remain unchanged.
  *
- * Invariant: a sync cycle applies a bulk deletion only after the user has confirmed that exact set of deletions. Until
- * then the cycle syncs nothing at all, because the database's other rows may be wrong too.
+ * Invariant: sync applies a bulk deletion only after the user has confirmed that exact set of deletions. Until then
+ * nothing is synced, because the remaining rows may be wrong too.
  */
 import { createHash } from 'node:crypto'
 import type { Step } from './follow.ts'
@@ -41,8 +40,8 @@ export type BulkDeletionCheck =
   | { readonly kind: 'stop'; readonly gone: readonly Step[]; readonly followed: number; readonly set: string }
 
 /**
- * Decides whether a sync cycle may execute its steps. `untouched` is the number of in-sync rows that the cycle did not
- * check.
+ * Decides whether a sync cycle may continue, or must stop because it would delete too many entries. `untouched` counts
+ * the rows that were already in sync and were not checked in this cycle.
  */
 export function checkBulkDeletion(
   steps: readonly Step[],

@@ -1,12 +1,14 @@
 /**
- * Decides what sync does with one entry (a connection or a variable), given its row in Airflow's database, its state in
- * Vault, and sync's record of when the two were last in sync. Pure.
+ * Decides what sync does with one connection or variable. Pure.
  *
- * The record is the common ancestor in a three-way comparison: Airflow or Vault has changed if it differs from the
- * record. If both changed to different values, there is a conflict, which only the `--on-conflict` rule can resolve.
+ * This is a three-way comparison of the row in Airflow's database, the entry in Vault, and their common ancestor. The
+ * ancestor is the last synced state, which sync records in the entry's metadata. A side has changed if it differs from
+ * the ancestor. If both sides changed to different values, there is a conflict, which only the `--on-conflict` rule can
+ * resolve.
  *
- * Invariant: a version in Vault is overwritten or deleted only if sync (or an import) is known to have written it, or
- * if the rule is `airflow-wins`. Otherwise, the version is read first (`look`) or left alone.
+ * Invariant: sync overwrites or deletes only the Vault versions that sync or an import wrote, unless the rule is
+ * `airflow-wins`. If the author of a version is uncertain, sync first reads the version (the `look` decision) or leaves
+ * it unchanged.
  */
 import { HUB, isMarked, isMarkedFor, SOURCE, writtenVersion } from '../../../hub/index.ts'
 import { type Digest, GONE } from './record.ts'
@@ -33,7 +35,9 @@ export type RowState =
 export interface Situation {
   readonly row: RowState
   readonly object: VaultObject
-  /** Whether plenum.yaml names a source for the value, other than Airflow. */
+  /**
+   * Whether plenum.yaml takes the value from somewhere other than Airflow, such as a file or an environment variable.
+   */
   readonly isDeclaredElsewhere: boolean
   readonly hub: string
   readonly rule: ConflictRule
@@ -84,8 +88,8 @@ export type Decision =
       readonly conflict: SyncConflictKind | undefined
     }
   /**
-   * The user chose to keep the entry although its row was deleted (`bulk-deletion.ts`). It counts as `vault-ahead` from
-   * then on.
+   * The entry's row was deleted in Airflow, but the user chose to keep the entry in Vault (`bulk-deletion.ts`). Later
+   * sync cycles report the entry as `vault-ahead`.
    */
   | { readonly kind: 'keep'; readonly version: number }
   /** Only the description or team differs, so only the metadata is updated. */
@@ -185,8 +189,8 @@ function baseOf(object: Present, situation: Situation): Base {
   const { record, version, isDeleted, custom } = object
   const { synced, claims } = record
   const mine = claims.filter((claim) => claim.version === version)
-  // Before deleting a version, sync notes its intent in the metadata (a claim). A deleted version with such a claim
-  // counts as deleted by sync, even if sync was interrupted before recording the result.
+  // Before sync deletes a version, it announces the deletion in a `sync-claim-*` metadata key. That key shows that sync
+  // deleted the version, even if sync was interrupted before it could record the result.
   if (isDeleted && mine.some(({ digest }) => digest === GONE)) {
     return { kind: 'known', digest: GONE, version, isSettled: false }
   }
@@ -203,7 +207,10 @@ function baseOf(object: Present, situation: Situation): Base {
   return importedBase(custom, situation)
 }
 
-/** Uses the version last written by an import (or an apply) as the common ancestor of Airflow and Vault. */
+/**
+ * Uses the version that `plenum import` or `plenum apply` last wrote as the baseline for detecting changes in Airflow
+ * and Vault.
+ */
 function importedBase(custom: Present['custom'], situation: Situation): Base {
   const written = custom[HUB] === situation.hub ? writtenVersion(custom) : undefined
   if (written === undefined) return { kind: 'none' }

@@ -1,10 +1,10 @@
 /**
- * Syncs one entry: decides what to do (`decide.ts`), reading any Vault values that the decision needs, and executes the
+ * Syncs one entry: decides what to do (`decide.ts`), reads any Vault values that the decision needs, and executes the
  * decision.
  *
- * Invariant: every operation that could be interrupted halfway is recorded before it starts. Sync first writes a claim
- * (which row is about to become which version), then the data, and then the record that Airflow and Vault are in sync.
- * If the process is killed in between, the next sync cycle uses the claim to recover.
+ * Invariant: sync can recover if it is killed halfway through a write. It first stores a claim in the entry's metadata,
+ * which says which row is about to become which version. It then writes the data, and finally records that Airflow and
+ * Vault are in sync. After a crash, the next sync cycle uses the claim to recover.
  */
 import { recordsPatch } from '../../../core/store/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
@@ -79,11 +79,11 @@ export async function decideAbout(subject: Subject, following: EntrySyncContext)
 }
 
 /**
- * Returns whether writing the row would bring back an earlier secret by accident.
+ * Returns whether copying the row to Vault would restore an earlier secret by accident.
  *
- * A user who enters an earlier password in Airflow normally means to, so only two cases count. In the first, the value
- * was revoked. In the second, `vault-wins` resolved a conflict and left the old password in Airflow's row, so saving
- * any other field would copy that password back to Vault.
+ * Users who enter an earlier password in Airflow normally do so on purpose. Only two cases are treated as accidents.
+ * The first is a value that was revoked. The second follows a conflict resolved by `vault-wins`, which leaves the old
+ * password in Airflow's row. Editing any other field of that row would then copy the old password to Vault.
  */
 async function reinstatesOldSecret(
   { address, path, object }: Subject,
@@ -179,8 +179,8 @@ export async function executeDecision(
 const RACED: Outcome = { kind: 'raced' }
 
 /**
- * Returns the metadata changes that update the description and team. Returns no changes if the entry is not marked as
- * belonging to this hub.
+ * Returns the metadata changes that copy the row's description and team to Vault. Only entries that this hub manages
+ * get any changes.
  */
 function rowMetadataChanges(
   metadata: Readonly<Record<string, string>>,

@@ -1,9 +1,10 @@
 /**
- * Prevents a row from being written to the wrong team's folder when teams are isolated (`teams: apart`).
+ * Prevents a row in Airflow's database from being copied to the wrong team's Vault folder when teams are isolated
+ * (`teams: apart`).
  *
- * A team can create any ID with any metadata in its own folder, and can declare any unused ID in its project file.
- * However, a team cannot compute sync's digests. The only reliable evidence that sync wrote a row to a path is
- * therefore a digest that matches the value stored at that path.
+ * A team could try to obtain another team's row. It can create any ID with any metadata in its own folder, and can
+ * declare any unused ID in its project file. However, it cannot compute the keyed digests that sync stores in the
+ * metadata. Sync therefore trusts that it has written to a path only if the digest matches the stored value.
  */
 import { isCopy } from '../../../hub/index.ts'
 import type { EntrySyncContext, Subject } from './follow.ts'
@@ -16,8 +17,8 @@ import { type Digest, digestOf, GONE } from './record.ts'
 export interface Ownership {
   readonly isDeclared: boolean
   /**
-   * Whether the command-line rules, such as `--project ID=PROJECT`, assign the row to the Vault entry's project
-   * (`agree`) or to another project (`disagree`). `silent` means that no rule applies.
+   * Compares the project of the Vault entry with the project that options such as `--project ID=PROJECT` assign to the
+   * row. `silent` means that no such option applies to the row.
    */
   readonly rules: 'agree' | 'disagree' | 'silent'
   /** The paths that the same ID would have in other teams' folders. */
@@ -28,7 +29,8 @@ type Stored = Pick<Subject, 'address' | 'path' | 'object'>
 type Reading = Pick<EntrySyncContext, 'vault' | 'key'>
 
 /**
- * Returns whether sync has written a version at this path, or has found a version there with the same value as the row.
+ * Returns whether this Vault path was synced before: sync either wrote a version, or found a version that already
+ * matched Airflow's row.
  * @throws {VaultError}
  */
 export async function wasSynced(stored: Stored, reading: Reading): Promise<boolean> {
@@ -62,7 +64,7 @@ export async function findOwnershipProblem(
       return `not written to ${path} because another team has the same ID at ${rival}: declare the entry only in the project that owns it, and delete the duplicate from Vault`
   }
   return rules === 'disagree' && !isKnown
-    ? `not written to ${path} because no command-line rule assigns the entry to the team with that folder: if the team does own the entry, pass --project ID=PROJECT`
+    ? `not written to ${path}: this path is in a team's folder, and no command-line option assigns the entry to that team. If the team owns the entry, pass --project ID=PROJECT`
     : undefined
 }
 

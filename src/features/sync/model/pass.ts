@@ -43,11 +43,13 @@ export interface SyncSides {
   /** Returns the path of the entry `kind:id` relative to the mount, or undefined if the ID is not valid in a path. */
   pathOf(address: string): string | undefined
   /**
-   * Updates the teams' copies of an entry, and returns the paths of any copies that were changed outside Plenum. This
-   * function is omitted if entries have no copies.
+   * Updates the copies of a shared entry in other teams' folders. Returns the paths of any copies that were changed
+   * outside Plenum. Omit this function if the hub has no such copies.
    */
   readonly refreshCopies?: ((address: string) => Promise<readonly string[]>) | undefined
-  /** Whether plenum.yaml names a source for the value, other than Airflow. */
+  /**
+   * Whether plenum.yaml takes the value from somewhere other than Airflow, such as a file or an environment variable.
+   */
   isDeclaredElsewhere(address: string): boolean
   /** Returns the evidence about which team owns a row. Returns undefined if the hub does not have `teams: apart`. */
   readonly ownershipOf?: ((address: string) => Ownership | undefined) | undefined
@@ -137,8 +139,8 @@ export class Passes {
   }
 
   /**
-   * Forgets the cached outcome of rows that were ignored but can now be synced, so that the next check treats them as
-   * new. For example, two rows had colliding IDs and one has been deleted. Returns whether anything was forgotten.
+   * Clears the cached outcome of each ignored row that can now be synced, so that the next check treats the row as new.
+   * For example, two rows had colliding IDs and one has been deleted. Returns whether any outcome was cleared.
    */
   #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
     const followed = new Set(candidates)
@@ -205,7 +207,7 @@ export class Passes {
       const path = sides.pathOf(address)
       if (refused.has(address)) return undefined
       const digest = content.digests.get(address) ?? ''
-      // An invalid ID is already reported when entries are selected.
+      // The ID is not valid in a Vault path. The code that selects the entries to sync has already reported this.
       if (path === undefined) {
         this.#remember(address, digest, { kind: 'nothing' })
         return undefined
@@ -228,15 +230,17 @@ export class Passes {
     return steps.filter((step) => step !== undefined)
   }
 
-  /** Returns the step for an entry, or an error message if the row may belong to another team. */
+  /**
+   * Decides what to do with an entry. Returns an error message instead if the entry's row may belong to another team.
+   */
   async #stepFor(subject: Subject): Promise<Step | string> {
     const { following, sides } = this.#options
     const decision = await decideAbout(subject, following)
     const ownership = sides.ownershipOf?.(subject.address)
     if (ownership === undefined || decision.kind === 'nothing' || subject.isDeclaredElsewhere)
       return { subject, decision }
-    // Delete only entries that sync provably synced. Otherwise one team could forge sync's metadata to fake a bulk
-    // deletion, which stops sync for every team.
+    // Before deleting an entry, verify that it really was synced. Otherwise a team could forge sync's metadata on many
+    // entries that have no row. That would look like a bulk deletion, and stop sync for every team.
     if (decision.kind === 'delete' && !(await wasSynced(subject, following)))
       return { subject, decision: { kind: 'leave', why: 'kept' } }
     return (await findOwnershipProblem(subject, ownership, following)) ?? { subject, decision }

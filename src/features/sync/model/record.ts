@@ -42,11 +42,14 @@ export type MetadataChanges = Readonly<Record<string, string | null>>
 
 const DIGEST = 'sync-digest'
 /**
- * The number of digest characters in a `sync-claim-<version>-<digest>` metadata key. It is enough to keep the keys for
- * one version distinct.
+ * The number of digest characters in a `sync-claim-<version>-<digest>` metadata key. This length is enough to give
+ * different digests different keys.
  */
 const CLAIM_DIGITS = 16
-/** The maximum number of `sync-claim-*` metadata keys to keep for writes that were announced but never happened. */
+/**
+ * Sync adds a `sync-claim-*` metadata key before each write, and a failed write leaves its key behind. This is the
+ * maximum number of leftover keys to keep.
+ */
 const MAX_PENDING = 16
 
 /** Returns the keyed digest of an entry's data and its `kind:id` (such as `connection:warehouse`). */
@@ -99,7 +102,10 @@ export function claimChanges(present: CustomMetadata, current: number, { version
   }
 }
 
-/** Returns the metadata changes for recording that `version` contains the row with this digest. */
+/**
+ * Returns the metadata changes that record a completed sync: Vault's `version` matches the Airflow row with this
+ * digest.
+ */
 export function settledChanges({ version, digest }: Claim): MetadataChanges {
   return { [DIGEST]: digest, [SYNC_VERSION]: String(version) }
 }

@@ -21,7 +21,7 @@ export interface Health {
 
 export class SyncStatus {
   readonly #now: () => number
-  /** How old the last success may be before the status becomes `failing`, in ms. */
+  /** The status becomes `failing` if no sync cycle has succeeded for this many ms. */
   readonly #tooOldMs: number
   readonly #outcomes: () => Iterable<readonly [string, Outcome]>
   readonly #done = new Map<OutcomeKind, number>()

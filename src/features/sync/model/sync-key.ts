@@ -10,7 +10,7 @@ export class SyncKeyError extends Error {
   override readonly name = 'SyncKeyError'
   readonly code = 'sync-key'
   readonly hint =
-    "restore the secret's first version with `vault kv undelete` or `vault kv rollback`, or delete it permanently so that sync creates a new key and compares everything again"
+    "restore the key's first version with `vault kv undelete` or `vault kv rollback`. Alternatively, delete the key permanently; sync then creates a new key and compares all entries again"
 }
 
 export interface SyncKeyLocation {

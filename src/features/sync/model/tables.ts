@@ -1,10 +1,10 @@
 /**
- * Reads Airflow's connection and variable tables for sync, in up to three steps. A keyed digest of all raw rows shows
- * whether anything changed, without decrypting or retaining them. A digest of each row shows which rows changed.
- * Finally, the rows' contents are read.
+ * Reads Airflow's connection and variable tables for sync, in up to three steps. First, one keyed digest of all raw
+ * rows shows whether anything changed. This step neither decrypts nor retains the rows. Next, a digest of each raw row
+ * shows which rows changed. Finally, the rows' contents are read.
  *
- * Airflow re-encrypts a value on every save and on key rotation. That changes the raw row's digest but not the digest
- * in `AirflowRow`, which is computed from the decrypted content, so no new version is written to Vault.
+ * Airflow re-encrypts a value on every save and on key rotation, which changes the raw row. Re-encryption alone does
+ * not create a new version in Vault, because the digest in `AirflowRow` is computed from the decrypted content.
  */
 import { createHmac } from 'node:crypto'
 import type { AirflowDatabase, RawRow } from '../../../airflow/db/index.ts'
@@ -85,7 +85,8 @@ export async function readContent(
   await database.readRows((page) => {
     for (const row of page) {
       addDigest(digests, addressOf(row), textOf(row), key)
-      // Every row starts as unusable, and is replaced below if it is selected.
+      // Start with every row set to `UNUSABLE`. The code below replaces that placeholder for the rows selected for
+      // syncing.
       rows.set(addressOf(row), UNUSABLE)
       if (keepRaw) raw.set(addressOf(row), row)
       const reading = reader.read(row)

@@ -1,10 +1,10 @@
 /**
  * Finds and restores entries that sync deleted from Vault. Sync notes each deletion in the entry's metadata beforehand
- * (`record.ts`), and Vault retains the deleted version and its deletion time. No extra state is needed, so deletions by
- * earlier releases are found too.
+ * (`record.ts`), and Vault retains the deleted version and its deletion time. No other state is needed, so this also
+ * works for entries that earlier Plenum releases deleted.
  *
- * Invariant: before a version is restored, its metadata records that Airflow's row is gone. Otherwise sync would take
- * the missing row for a new deletion and delete the entry again.
+ * Invariant: before a version is restored, the entry's metadata records that the row was already deleted in Airflow.
+ * Otherwise sync would treat the missing row as a new deletion and delete the entry again.
  */
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { MAX_UNCONFIRMED_DELETIONS } from './bulk-deletion.ts'

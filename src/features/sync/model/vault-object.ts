@@ -45,8 +45,8 @@ export interface SyncVault {
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
   /**
-   * Writes a new version. Returns metadata that describes the change, which the caller must store. Returns false if
-   * `over` is no longer the latest version.
+   * Writes a new version with check-and-set. `over` is the expected latest version, and the result is false if it is
+   * out of date. On success, returns metadata that describes the change. The caller must store that metadata.
    * @throws {VaultError}
    */
   write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>

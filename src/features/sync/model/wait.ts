@@ -1,9 +1,9 @@
 /**
- * An interruptible wait between two sync cycles. It ends early when the database reports a change or sync is
- * stopped.
+ * An interruptible wait between two sync cycles. The wait ends early when sync is stopped, or when `ring` signals a
+ * change in the database.
  *
- * Invariant: calling `ring` while no wait is in progress makes the next wait return immediately, because the current
- * cycle may have missed the change.
+ * Invariant: if `ring` is called during a sync cycle, the next wait returns immediately. The running cycle may have
+ * missed the change.
  */
 export class Alarm {
   #rung = false

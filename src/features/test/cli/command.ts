@@ -17,7 +17,8 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
       'no connection specified',
       'pass a connection ID, --all or --project <name>; run `plenum list` to see the IDs',
     )
-  if (given.length > 0 && all) throw usageError('--all cannot be combined with connection IDs', 'pass one or the other')
+  if (given.length > 0 && all)
+    throw usageError('--all cannot be combined with connection IDs', 'pass either --all or connection IDs')
   if (timeoutMs > MAX_TIMEOUT_MS) throw usageError('--timeout is too long', 'the maximum is 1h')
   const ids = given.length === 0 ? undefined : given
   const hub = openHub(options, screen, 'unchecked')

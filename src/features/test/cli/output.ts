@@ -20,7 +20,7 @@ export function resultsText({ airflow, results }: TestedConnections, paint: Pain
     const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
     const details = [methodText(result, airflow?.version), note, hint].filter((line) => line !== null)
     const fields = differs.map(visible).join(', ')
-    const difference = `plenum.yaml differs from the tested value in Vault (${fields}): see \`plenum plan\``
+    const difference = `tested the values in Vault, which differ from plenum.yaml (${fields}): see \`plenum plan\``
     return [
       [color(STATUSES[status]), visible(id), step === null ? message : `${STEPS[step] ?? step}: ${message}`],
       ...details.map((line) => ['', '', paint.dim(line)]),

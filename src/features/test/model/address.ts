@@ -68,8 +68,8 @@ export function hasPortAfterPath(subject: Subject): boolean {
 }
 
 /**
- * Returns `host:port` for display, or null if `host` may contain a secret. For example, if the password in a URL
- * contains "/", part of the credentials would be parsed as the host and port.
+ * Returns `host:port` for display, or null if the result might reveal a secret. For example, in
+ * `https://user:12/34@example.com`, the "/" in the password makes `user:12` look like a host and port.
  */
 export function shownAddress(subject: Subject): string | null {
   const address = addressOf(subject)

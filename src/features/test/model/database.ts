@@ -21,8 +21,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
 /**
- * For each key of `extra`, a pattern of the values that the built-in test either uses or knows to work. With any other
- * value, the test cannot report `ok`.
+ * Maps each key of `extra` to a pattern of the values that the built-in test supports. A value is supported if the test
+ * applies it, or if it is known to work. The test reports `ok` only if all values are supported.
  */
 type Checked = Readonly<Record<string, RegExp>>
 
@@ -53,10 +53,7 @@ const MYSQL_CHECKED: Checked = {
 const MYSQLCLIENT_TLS: Checked = { ssl_mode: /^[A-Z_]+$/, ...each('ssl.ca ssl.cert ssl.key', /^/) }
 const CONNECTOR_TLS: Checked = each('ssl_ca ssl_cert ssl_key', /^/)
 
-/**
- * Parameters that the built-in test does not apply, although they are valid for libpq 18, the Python drivers or the
- * hook.
- */
+/** Parameters that libpq 18, the Python drivers or PostgresHook accept, but that the built-in test ignores. */
 const POSTGRES_NOT_APPLIED = words(`
   hostaddr passfile service require_auth channel_binding replication gssencmode requiressl sslnegotiation sslpassword
   sslcertmode sslcrl sslcrldir sslsni sslkeylogfile requirepeer ssl_min_protocol_version ssl_max_protocol_version
@@ -95,8 +92,8 @@ export function planLogin(kind: ServerDsn['kind'], given: Subject): DatabasePlan
 }
 
 /**
- * Returns a failure if the host is malformed. This covers the mistakes that the PostgreSQL and MySQL drivers would
- * report as an unknown host name.
+ * Returns a failure if the host is malformed, for example if it contains a port. The PostgreSQL and MySQL drivers would
+ * only report an unknown host name.
  */
 export function checkDatabaseHost(subject: Subject): Verdict | undefined {
   const { type } = subject
@@ -136,7 +133,7 @@ function planPostgres(subject: Subject, dsn: ServerDsn): DatabasePlan {
     uncheckedOf(extra, POSTGRES_CHECKED) ??
     (lacksCa
       ? unverified(
-          "logged in, but the test trusted the server's certificate through public CAs, which Airflow's driver does not use",
+          "logged in, but Airflow's driver may reject the server's certificate: this test trusts public CAs, and the driver does not",
           'set extra.sslrootcert',
         )
       : undefined)
@@ -212,8 +209,8 @@ export const UNREADABLE_TLS_FILE: Verdict = failed(
 )
 
 /**
- * Converts a database error to a verdict. Timeouts are not handled here, because finding the step that timed out needs
- * another probe.
+ * Converts a database error to a test result. Timeouts are handled separately, because it takes another connection
+ * attempt to find out which step timed out.
  */
 export function databaseFailure({ failure, code, cause }: AirflowDatabaseError): Verdict {
   if (failure === undefined && code === 'import-database-tls')

@@ -16,9 +16,9 @@ export type HookResult =
   | { readonly kind: 'no-provider' | 'not-found' }
 
 /**
- * Maps each hook class whose `test_connection` is never called to the reason for skipping it. Subclasses are skipped
- * too, unless they override the method. As an exception, HttpHook's test is called for connections of type `http`, with
- * the GET method.
+ * The hook classes whose `test_connection` method is skipped, with the reason for each. Subclasses that inherit the
+ * method are skipped too. There is one exception: for connections of type `http`, HttpHook's test runs with a GET
+ * request.
  */
 export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   AzureDataFactoryHook: 'passes without connecting',
@@ -46,8 +46,8 @@ const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
 /**
- * Returns whether to test the connection with its hook. Returns false if the connection's settings rule out an `ok`
- * result. Also returns false for SQLite, because the SQLite hook would create the database file if it is missing.
+ * Returns whether to test the connection with its Airflow hook. The hook is skipped if the settings already show that
+ * the test cannot pass. It is also skipped for SQLite, where it would create a missing database file.
  */
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
@@ -62,16 +62,20 @@ export function isForHook(subject: Subject): boolean {
 
 const PLAIN_KEY =
   /^(?:application_name|client_encoding|connect_timeout|cursor|client|dbname|keepalives\w*|options|ssl_mode|sslrootcert|ssl_ca)$/
-/** The libpq parameters that only select or restrict how libpq connects. */
+/**
+ * Matches the libpq parameters that are safe to use in a test, because they only select or restrict how libpq connects.
+ */
 const PLAIN_LIBPQ_KEY =
   /^(?:target_session_attrs|load_balance_hosts|channel_binding|require_auth|gssencmode|fallback_application_name|tcp_user_timeout|ssl(?:compression|negotiation|sni|certmode|crl|crldir)|(?:ssl_)?m(?:in|ax)_protocol_version)$/
 const LOCAL_KEY =
   /^(?:auth|auth_type|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
 
 /**
- * Returns the keys of `extra` that could make a test run a program, or authenticate with this machine's files or
- * identity. Hooks pass `extra` to their libraries, so for a hook's test every unknown key is returned too. HttpHook is
- * the exception, because it merely sends unknown keys as headers.
+ * Returns the keys of `extra` that are unsafe to test with. Such a key could run a program, or authenticate with this
+ * machine's files or identity.
+ *
+ * When an Airflow hook runs the test, unknown keys count as unsafe too, because hooks pass them on to their libraries.
+ * This does not apply to HttpHook, which only sends unknown keys as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -114,7 +118,7 @@ export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, ans
   return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }
 
-/** Downgrades an `ok` outcome if the login works but a task that calls `get_hook()` on the connection would fail. */
+/** Changes an `ok` result to `unverified` if the credentials work but `get_hook()` would fail in a task. */
 export function checkHookUsable(
   { type, storedType }: Subject,
   outcome: TestOutcome,

@@ -18,7 +18,10 @@ export interface HttpRequest {
   readonly headers: Headers
   /** Basic authentication, and every header of `extra` that could be a credential. */
   readonly credentials: Sensitive<Headers>
-  /** True if the connection has a password but no login. HttpHook does not send such a password, but a DAG may. */
+  /**
+   * True if the connection has a password but its `login` field is empty. HttpHook then does not send the password,
+   * although a DAG's own code may.
+   */
   readonly hasUnsentPassword: boolean
   /**
    * A boolean says whether to verify the server's certificate. A string is the path of the CA file to verify the
@@ -123,7 +126,7 @@ function urlFault(subject: Subject): HttpPlan | undefined {
   if (!fieldOf(subject, 'host').includes('://') && !/^(?:https?)?$/i.test(fieldOf(subject, 'schema')))
     return invalid(
       'the `schema` field must be http or https, because HttpHook uses it as the URL scheme',
-      'Airflow reads the path of a connection URI into `schema`: put the whole base URL in `host`, and remove `schema` and `port`',
+      'put the whole base URL in `host`, and remove `schema` and `port`. If the connection is defined as a URI, note that Airflow stores the path of the URI in `schema`',
     )
   return undefined
 }
@@ -174,13 +177,16 @@ export function verdictOfHttpStatus(request: HttpRequest, status: number, anonym
     )
   if (isRedirect(status))
     return unverified(
-      `HTTP ${status}; the redirect was not followed because it goes to another server, loops, or is disabled in extra`,
+      `HTTP ${status}; the redirect was not followed: it points to another server, it loops, or \`extra\` disables redirects`,
       OTHER_PATH,
     )
   if (!isSuccess(status))
-    return unverified(`HTTP ${status}, which does not show whether the credentials work`, OTHER_PATH)
+    return unverified(`cannot tell whether the credentials work: the server responded with HTTP ${status}`, OTHER_PATH)
   if (!hasCredentials(request)) return passed(`HTTP ${status}; the connection has no credentials to test`)
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
     ? passed(`logged in (HTTP ${status} with credentials, ${anonymous} without)`)
-    : unverified(`HTTP ${status}, but the server did not reject the same request without credentials`, OTHER_PATH)
+    : unverified(
+        `HTTP ${status}, but the credentials are not verified: a request without them was not rejected either`,
+        OTHER_PATH,
+      )
 }

@@ -27,7 +27,7 @@ export interface TestOutcome extends Verdict {
   readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
   /** The hook's class, if `method` is `airflow`. */
   readonly hook: string | null
-  /** The reason why a more thorough test was not used. */
+  /** Explains why Plenum fell back to a less thorough test, if it did. */
   readonly note: string | null
 }
 
@@ -35,7 +35,7 @@ export interface ConnectionTest extends TestOutcome {
   readonly id: string
   readonly project: string | null
   readonly type: string | null
-  /** `host:port`. Null if there is none, or if the host may contain a secret. */
+  /** The connection's `host:port`. Null if the connection has no address, or if its host may contain a secret. */
   readonly address: string | null
   /** The fields whose value in plenum.yaml differs from the tested value in Vault. */
   readonly differs: readonly string[]
@@ -118,8 +118,8 @@ export const PASSWORD_NOT_USED: Verdict = unverified(
 )
 
 /**
- * Returns the exit status: 1 if a test failed, otherwise 3 if plenum.yaml has unapplied changes, otherwise 0. An
- * unverified connection counts as failed unless `allowUnverified` is set.
+ * Returns the exit status: 1 if any test failed, 3 if none failed but plenum.yaml has unapplied changes, and 0
+ * otherwise. An unverified connection counts as failed unless `allowUnverified` is set.
  */
 export function exitStatusOf(results: readonly ConnectionTest[], allowUnverified: boolean): 0 | 1 | 3 {
   const isAccepted = ({ status }: Verdict): boolean => status === 'ok' || (allowUnverified && status !== 'failed')
