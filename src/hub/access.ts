@@ -76,8 +76,8 @@ export function vaultRoles({ roles, pipelineRoles = [] }: Pick<HubAccess, 'roles
 }
 
 /**
- * Returns the first line of every policy that Plenum writes for this hub. The hub name is quoted so that the line for
- * one hub is never a prefix of the line for another hub.
+ * Returns the first line of every policy that Plenum writes for this hub. The hub name is quoted so that a prefix
+ * search for hub `a` does not match hub `ab`.
  */
 export function POLICY_MARK(hub: Pick<Hub, 'name'>): string {
   return `# managed by plenum: hub "${hub.name}"`
@@ -153,8 +153,8 @@ export function excludedCopies(policy: string): string[] {
 }
 
 /**
- * Returns the HCL text of the user policies for one project or all projects, keyed by policy name. `plan` compares
- * these policies with Vault only in an environment with `confined: true`.
+ * Returns the HCL text of the user policies for one project or all projects, keyed by policy name. If the environment
+ * has `confined: true`, `plenum plan` compares these policies with Vault. In other environments it does not.
  */
 export function grantPolicies(
   hub: Hub,

@@ -25,8 +25,8 @@ interface Sources {
 }
 
 /**
- * Checks whether a Vault path is outside all of these folders: the hub's connections, the hub's variables and the
- * project's service secrets.
+ * Checks whether a Vault path is outside the folders that normally hold a project's entries. These are the hub's
+ * connection and variable folders, and the project's folder of service secrets.
  */
 export function isOutsidePath(hub: Hub, project: string, path: string): boolean {
   return !isBelow(path, [hub.vault.connections, hub.vault.variables, projectFolder(hub, project)])

@@ -17,8 +17,8 @@ export interface Catalog {
   readonly vault: Hub['vault']
   readonly teams: 'together' | 'moving' | 'apart'
   /**
-   * When the project's users add an entry, the entry's id must start with this prefix. `''` allows any id, and `null`
-   * means that users cannot add entries.
+   * The required id prefix for entries that the project's users add. `''` allows any id. `null` means that users cannot
+   * add entries.
    */
   readonly newIds: string | null
   /**

@@ -15,7 +15,7 @@ import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 
-/** Trusted facts about a catalog. They come from sources that teams cannot modify. */
+/** The facts that a stored catalog is validated against. They come from sources that teams cannot modify. */
 export interface TrustedCatalogContext extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
   /** The Vault names of all projects. */
   readonly vaultNames: ReadonlySet<string>
@@ -63,7 +63,8 @@ export function parseCatalog(json: string): StoredCatalog {
 }
 
 /**
- * Returns the catalog without its invalid entries and copies. The removed items are listed in `ignored`.
+ * Validates a catalog (Vault's copy of a project's declarations). Invalid entries and invalid paths of shared copies
+ * are removed and listed in `ignored`.
  * @throws {CatalogError}
  */
 export function trustCatalog(

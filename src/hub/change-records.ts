@@ -154,7 +154,7 @@ export function originOf(
   return record?.origin ?? { ...record, at: write.at, by: write.by }
 }
 
-/** Returns the change record of the original write, if it had one. */
+/** Returns the change record from when a copied value was first written, if there is one. */
 export function recordOfOrigin(origin: Origin): ChangeRecord | undefined {
   return origin.via === undefined ? undefined : recordIn({ ...origin })
 }

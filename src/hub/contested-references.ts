@@ -55,8 +55,8 @@ export function referenceUses(entries: readonly DeclaredEntry[]): ReferenceUse[]
 }
 
 /**
- * Returns the references in the files of projects that have no `allow` list. Returns an empty list unless the hub has
- * `teams: apart`.
+ * Returns the references that no `allow` list restricts. Only projects that have their own project file are searched,
+ * and only if the hub has `teams: apart`.
  */
 export function unlistedUses(hub: Hub): ReferenceUse[] {
   if (hub.teams !== 'apart') return []
@@ -100,7 +100,10 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   })
 }
 
-/** Checks whether a project's `allow` list reserves the referenced source. Catch-all patterns do not count. */
+/**
+ * Checks whether a project claims the referenced variable, file or Vault path by naming it in its `allow` list.
+ * Catch-all patterns do not count.
+ */
 function reserves(sources: ResolveOptions, { allow }: Project, reference: SourceReference): boolean {
   const narrow = (patterns: readonly string[] = []): string[] => patterns.filter((one) => !/^[*./]+$/.test(one))
   const listed = {

@@ -1,4 +1,4 @@
-/** Uses plenum.yaml alone to find the entries that may log in to a database as the same user. Pure. */
+/** Finds the entries that might share a database user, based only on plenum.yaml. Pure. */
 import type { DeclaredEntry, Hub } from './hub.ts'
 
 /** The Airflow options that contain the URL of Airflow's own database. */

@@ -21,7 +21,10 @@ export function overridePaths({ overrides }: Hub, entry: Named): Map<string, Yam
   return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
 }
 
-/** Returns the location that sets this field: the override if there is one for the field, otherwise the declaration. */
+/**
+ * Returns the YAML location that determines a field's value. This is the environment's override if it sets the field,
+ * and the entry's declaration otherwise.
+ */
 export function decidingPath(hub: Hub, entry: DeclaredEntry, field: string): YamlLocation {
   const override = isOverridden(entry, field) ? entry.override : undefined
   return (override && overridePaths(hub, entry).get(override.environment)) ?? declarationPath(hub, entry)

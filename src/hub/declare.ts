@@ -70,8 +70,8 @@ export class HubEditError extends Error {
 }
 
 /**
- * Adds entries to `text`, the content of plenum.yaml, or creates a new file if `text` is undefined. The result is valid
- * if the text was valid and there is at least one entry.
+ * Adds entries to `text`, the content of plenum.yaml. If `text` is undefined, returns the content of a new file. A
+ * valid file stays valid, provided that it ends up with at least one entry.
  * @throws {HubEditError} if the entries cannot be inserted. Nothing is changed in that case.
  */
 export function declareEntries(text: string | undefined, options: DeclareOptions): Declaration {

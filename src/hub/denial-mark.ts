@@ -1,6 +1,6 @@
 /**
- * Recognises a policy to which Plenum added rules that revoke access. Kept separate from `denials.ts`, which imports
- * zod, because the web UI cannot bundle zod.
+ * Detects whether `plenum revoke` has added deny rules to a policy. This code is separate from `denials.ts` so that the
+ * web UI can use it: `denials.ts` imports zod, which the web UI cannot bundle.
  */
 export const REVOCATION_HEAD = '# revoked by plenum: '
 

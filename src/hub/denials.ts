@@ -14,7 +14,7 @@ import { REVOCATION_HEAD } from './denial-mark.ts'
 export interface Denial {
   /** What was revoked: `project:trading`, `role:ci`, `person:analyst`, `connection:broker`. */
   readonly of: string
-  /** True if the policy's holders lost all access, and false if only some entries were revoked. */
+  /** True if all access through this policy was revoked. False if only the access to some entries was revoked. */
   readonly isWhole: boolean
   /** The time of the revocation in Unix ms, according to Vault's clock. */
   readonly at: number

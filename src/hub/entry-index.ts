@@ -38,8 +38,8 @@ export interface EntryIndex {
    */
   readonly unreadFiles?: number | undefined
   /**
-   * The lookups in DAG code whose entire id is computed at run time. Such a lookup could refer to any connection or any
-   * variable.
+   * The places where DAG code computes a whole id at run time, as in `Variable.get(name)`. Such code could use any
+   * connection or variable.
    */
   readonly computed?: Readonly<Partial<Record<'connection' | 'variable', ComputedUses | undefined>>> | undefined
   /**
@@ -155,7 +155,10 @@ export function indexPath(hub: string, vaultName: string, part = 1): string {
  */
 export interface ChangeList {
   readonly format: 1
-  /** The changed paths, newest first. `since` is the version of this list that added the path. */
+  /**
+   * The changed paths, newest first. The list is stored as a KV secret, and `since` is the version of that secret in
+   * which the path was added.
+   */
   readonly changed: readonly { readonly path: string; readonly since: number }[]
 }
 
@@ -165,7 +168,10 @@ export function changeListPath(hub: string, vaultName: string): string {
   return `${catalogFolder(hub)}/${vaultName}/changes`
 }
 
-/** Checks whether a name in the catalog folder is an index or change list rather than part of a catalog. */
+/**
+ * Checks whether a name in Vault's catalog folder refers to an `EntryIndex` or a `ChangeList`. Both are stored next to
+ * the catalogs.
+ */
 export function isIndexName(name: string): boolean {
   return name.startsWith(`${WHOLE_HUB}/`) || /^[^_/][^/]*\/(?:index(?:\/\d+)?|changes)$/.test(name)
 }

@@ -63,8 +63,8 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
 }
 
 /**
- * Returns the name that is used to judge whether a value is secret: a variable's id, or otherwise the last key of the
- * field path.
+ * Returns the name to check when guessing whether a value is secret. For a variable, this is its id. For other entries,
+ * it is the field's last key, such as `token` in `extra.token`.
  */
 function classificationName({ kind, id, field }: FieldOfEntry): string {
   return kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)

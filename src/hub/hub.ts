@@ -112,7 +112,7 @@ export interface AllowList {
   readonly vault: readonly string[]
 }
 
-/** A reference that is not allowed or has no usable value. */
+/** A reference, such as `{ env: NAME }`, that the project may not use or that resolves to no usable value. */
 export interface BrokenReference {
   readonly entry: DeclaredEntry
   readonly field: string
@@ -161,7 +161,7 @@ export type VaultTarget =
       readonly pipelines?: readonly DeclaredPipeline[] | undefined
     }
 
-/** The repository and the branch that may change a Vault through CI. */
+/** The repository and branch whose CI jobs may make changes in Vault. */
 export interface Pipeline {
   readonly system: 'github' | 'gitlab'
   readonly repository: string

@@ -52,8 +52,8 @@ export function pathsOfObject(
 }
 
 /**
- * Returns the folders for an entry that is shared with all teams. If the provider supports only one lookup path, every
- * team's folder needs a copy.
+ * Returns the folders that need a copy of an entry that is shared with all teams. If Airflow's HashiCorp provider can
+ * search only one path, every team's folder needs a copy.
  */
 function foldersForAll(hub: Layout): string[] {
   return supportsPathLists(hub.airflow.provider) ? [SHARED] : teamFolders(hub)
@@ -126,8 +126,8 @@ export function projectFolder(hub: Layout, project: string): string {
 }
 
 /**
- * Returns the folders that contain a project's entries, not counting copies. Unless the hub has `teams: apart`, all
- * projects use the same connection and variable folders.
+ * Returns the folders that contain a project's own entries, not counting shared copies. With `teams: apart`, each
+ * project has its own connection and variable folders. Otherwise all projects use the same ones.
  */
 export function foldersOfProject(hub: Layout, project: string): string[] {
   const team = hub.teams === 'apart' ? vaultNameOf(hub, project) : undefined

@@ -91,8 +91,8 @@ export function loadHub(options: LoadOptions): HubResult {
 }
 
 /**
- * Converts errors about malformed references to `BrokenReference`s, which block one project instead of the whole hub.
- * Each affected entry was loaded without the malformed field.
+ * Converts errors about malformed references to `BrokenReference` objects, so that each error blocks one project
+ * instead of the whole hub. The affected entries stay in the hub, without their malformed fields.
  */
 function malformedReferences(
   { plain = null, findings }: HubDocument,

@@ -96,8 +96,8 @@ export class Findings {
 }
 
 /**
- * Describes an unset environment variable for a message. The variable's name is shown only if it is in upper case. Any
- * other name may be a secret that the user entered by mistake.
+ * Describes an unset environment variable for a message. Only an upper-case name is shown. Anything else may be a
+ * secret that the user wrote in place of the name.
  */
 export function unsetVariable(name: string): string {
   return isVariableName(name) ? `the environment variable ${name}` : 'the referenced environment variable'

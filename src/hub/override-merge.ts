@@ -24,8 +24,8 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
   if (section === 'variables') {
     if (Object.keys(sharing).length === 0) return { value: over }
-    // If the declaration is `{ value: a, shared: true }`, the override `{ value: b }` sets the variable to b, and not
-    // to the mapping `{ value: b }`.
+    // Unwrap the override if the declaration uses the `value` key. For example, with the declaration `{ value: a,
+    // shared: true }`, the override `{ value: b }` sets the variable to `b`.
     const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }

@@ -127,8 +127,8 @@ class Layer {
           'only connections, variables and secrets can be overridden',
           didYouMean(section, Object.values(SECTIONS)),
         )
-      // Skip the overrides for a section whose name is misspelled in the project, such as `conections`. The misspelling
-      // is reported separately, and each override would otherwise look like a new, incomplete entry.
+      // If the project misspells a section name (`conections`), skip the overrides for that section. Each override
+      // would otherwise be reported as a new, incomplete entry. The misspelling gets its own error.
       else if (isMapping(declared) && !isMisspelt(section, 'project', project))
         merged[section] = this.#section([name, section], declared, entries, hasTeams)
     }

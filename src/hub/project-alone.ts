@@ -5,7 +5,10 @@
 import type { Json } from '../base/sensitive/index.ts'
 import { valueAt } from './value.ts'
 
-/** Returns the projects that must always be read: `project`, and those whose secrets are used in `airflow.options`. */
+/**
+ * Returns the projects that must be loaded in order to load `project`. These are `project` itself and every project
+ * that owns a secret used in `airflow.options`.
+ */
 export function projectsNeeded(hub: Json, project: string): ReadonlySet<string> {
   const secrets = Object.values(valueAt(hub, ['airflow', 'options']) ?? {})
   return new Set([project, ...secrets.map((secret) => String(secret).replace(/\/.*/, ''))])

@@ -19,8 +19,8 @@ export interface Variable extends ServiceField {
 const MAX_VARIABLE_BYTES = 64 * 1024
 
 /**
- * Variable names that are rejected. Otherwise, a user with write access to a secret could control which code a program
- * loads or which servers the program trusts.
+ * Environment variable names that a secret must not set. They control which code a program loads or which servers it
+ * trusts. Write access to a secret must not give that control.
  */
 const RESERVED = [
   /^(?:LD|DYLD|GLIBC|GCONV|BASH|OPENSSL|XDG|NPM_CONFIG|CORECLR|DOTNET|LUA|PYTHON|PERL|VAULT|BAO|PLENUM)_/,

@@ -138,8 +138,8 @@ export class SyncedObjects {
     const object = objectOfAddress(address)
     if (object === undefined) return undefined
     const { kind, id } = object
-    // Reject IDs that start with a team's folder. Otherwise, anyone who can write a row could plant a variable in any
-    // team's folder.
+    // Reject IDs such as `trading/x`, where `trading` is a team's folder in Vault. Otherwise, anyone who can write to
+    // Airflow's database could plant a variable in any team's folder.
     if (id.includes('/') && teamFolders(hub).some((team) => id.startsWith(`${team}/`))) return undefined
     const project = this.#projects.get(address)
     const paths =

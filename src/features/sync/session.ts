@@ -133,7 +133,8 @@ export class Session {
     const { mount } = this.#hub.vault
     const isDryRun = options.dryRun === true
     const path = `${ownFolder(this.#hub)}/sync`
-    // A dry run must not write a key to Vault. It runs only one sync cycle, so a temporary key is enough.
+    // A dry run must not store a digest key in Vault. If no key exists yet, a temporary key is enough for the dry run's
+    // single sync cycle.
     const key = (await syncKey({ client, mount, path, randomBytes, signal }, isDryRun)) ?? fingerprintKey()
     return new Passes({
       following: {

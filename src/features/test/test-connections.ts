@@ -153,8 +153,8 @@ async function usableAirflow(
 }
 
 /**
- * Runs the hooks' tests. Starts one Python process per Vault role that Airflow uses, because a process has only one
- * secrets backend.
+ * Tests connections with Airflow's hooks. Each Vault role needs a separate Python process, because an Airflow process
+ * has only one secrets backend.
  */
 async function runHookTests(
   hub: OpenHub,

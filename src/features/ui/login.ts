@@ -1,9 +1,9 @@
 /**
- * Gets a token for the web UI with this process's credentials.
+ * Gets a Vault token for the web UI with this process's credentials.
  *
- * Invariant: signing out of the web UI never revokes a token that the user already had. The web UI gets a token from a
- * fresh login, or a child token. If Vault allows neither, the web UI borrows the user's token, which is flagged with
- * `isLent` so that it is not revoked.
+ * Invariant: signing out of the web UI never revokes a token that the user already had. The web UI normally gets its
+ * own token, either from a new login or as a child token. If Vault allows neither, the web UI uses the user's token.
+ * `isLent` is then set, so that signing out does not revoke it.
  */
 import { accessOf, roleOf, SESSION } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -65,8 +65,8 @@ async function logIn(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal): Pro
 /** Creates a child token. Returns undefined if the token's policies or type do not allow child tokens. */
 async function childOf(client: VaultClient, signal: AbortSignal): Promise<Sensitive<string> | undefined> {
   const { displayName, metadata } = await lookupSelf(client, signal)
-  // Copy the metadata keys that identify the user in the audit log to the child token. `plenum revoke` needs them to
-  // find the invite links that a user created.
+  // Give the child token the metadata that identifies the user in the audit log. `plenum revoke` uses this metadata to
+  // find the invite links that the user created.
   const meta = Object.fromEntries(Object.entries(metadata).filter(([key]) => ['username', 'role_name'].includes(key)))
   try {
     return await createChildToken(client, { ...LIFE, display_name: displayName, meta }, signal)

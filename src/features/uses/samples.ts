@@ -7,8 +7,8 @@ import { isSampleFile } from '../../hub/index.ts'
 import { type Definition, type Facts, isSample } from '../doctor/index.ts'
 
 /**
- * Drops the definitions from sample files, unless Compose or the hub's `env_files` load the sample file. The paths in
- * `facts` are relative to `folder`.
+ * Drops the connections and variables that are defined in sample files such as `.env.example`. A sample file still
+ * counts if Compose or `env_files` loads it. The paths in `facts` are relative to `folder`.
  */
 export function withoutSamples(
   { definitions, services }: Pick<Facts, 'definitions' | 'services'>,

@@ -17,9 +17,10 @@ import type { Step } from './follow.ts'
 export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
- * Returns whether the deletions need confirmation. More than `MAX_UNCONFIRMED_DELETIONS` deletions always need
- * confirmation. Two or more deletions also need it if they affect over three quarters of all entries. `inSync` is the
- * number of rows that match Vault. Matching rows are evidence that the database has not been swapped.
+ * Returns whether the deletions need confirmation. They do if there are more than `MAX_UNCONFIRMED_DELETIONS`. They
+ * also do if there are at least two and they affect over three quarters of all entries.
+ *
+ * `inSync` counts the rows that still match Vault. Such rows suggest that Airflow's database has not been replaced.
  */
 export function isBulkDeletion(gone: number, inSync: number): boolean {
   return gone > MAX_UNCONFIRMED_DELETIONS || (gone > 1 && gone > 3 * inSync)

@@ -27,8 +27,8 @@ export type RowState =
     }
   | { readonly kind: 'absent' }
   /**
-   * The row exists but sync ignores it. The possible reasons are that `import finish` emptied the row, the row is
-   * unreadable or was not selected, or its ID collides with another row's ID.
+   * The row exists, but sync ignores it. It may be unreadable, not selected, or emptied by `plenum import finish`. Its
+   * ID may also collide with another row's ID.
    */
   | { readonly kind: 'unusable' }
 
@@ -51,7 +51,10 @@ export type SkipReason =
   | 'vault-ahead'
   /** The entry was deleted only in Vault. */
   | 'deleted-in-vault'
-  /** The entry was deleted in Airflow, but is kept because it existed in Vault before it was first synced. */
+  /**
+   * The entry was deleted in Airflow. Sync keeps it in Vault, because Vault already had the entry before the first
+   * sync.
+   */
   | 'kept'
   /** plenum.yaml declares a different source for the entry's value. */
   | 'declared'
@@ -229,8 +232,8 @@ function digestOfVersion(version: number, { looked }: Situation): VersionDigest 
 }
 
 /**
- * Returns whether the description and team in Vault match the row. Always true for an entry that Plenum does not
- * manage, because sync does not write a description or team to such an entry.
+ * Returns whether the description and team in Vault match Airflow's row. Sync writes these two only to entries that
+ * Plenum manages, so all other entries count as matching.
  */
 function isRowMetadataInSync({ metadata }: PresentRow, { custom }: Present): boolean {
   if (!isMarked(custom)) return true
@@ -240,7 +243,10 @@ function isRowMetadataInSync({ metadata }: PresentRow, { custom }: Present): boo
 /** The custom_metadata keys that are copied from the row. */
 export const ROW_METADATA_KEYS = ['description', 'team'] as const
 
-/** Applies the conflict rule to a write that would reinstate a revoked or replaced secret. */
+/**
+ * Handles a write that would restore a revoked or replaced secret. The write is treated as a conflict, so
+ * `--on-conflict` decides what happens.
+ */
 export function asConflict(over: number, digest: Digest, rule: ConflictRule): Exclude<Decision, { kind: 'look' }> {
   if (rule === 'report') return { kind: 'conflict', what: 'goes-back' }
   const conflict = 'goes-back'

@@ -1,7 +1,7 @@
 /**
- * Defines outages, which are failures after which sync waits and retries: the database or Vault is unreachable, or many
- * rows have disappeared. No change is lost during an outage, because sync compares the current state of Airflow and
- * Vault instead of consuming events.
+ * Defines outages: failures after which sync waits and retries. An outage occurs when the database or Vault is
+ * unreachable, or when many rows have disappeared. No change is lost, because sync compares the current state of
+ * Airflow and Vault instead of consuming events.
  */
 import { AirflowDatabaseError } from '../../../airflow/db/index.ts'
 import { VaultError, type VaultErrorCode } from '../../../vault/index.ts'

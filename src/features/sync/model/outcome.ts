@@ -45,7 +45,7 @@ const CHANGES: Readonly<Record<OutcomeKind, boolean>> = {
 
 export const OUTCOME_KINDS = Object.keys(CHANGES) as readonly OutcomeKind[]
 
-/** Returns whether the entry needs no further work until its row or its version in Vault changes. */
+/** Returns whether sync can skip the entry until it changes again in Airflow or Vault. */
 export function isSettled({ kind }: Outcome): boolean {
   return kind !== 'raced' && kind !== 'failed' && kind !== 'held'
 }

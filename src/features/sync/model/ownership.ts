@@ -11,8 +11,8 @@ import type { EntrySyncContext, Subject } from './follow.ts'
 import { type Digest, digestOf, GONE } from './record.ts'
 
 /**
- * Evidence about which team owns a row in Airflow's database. It excludes the contents of the destination entry in
- * Vault, which a team could forge.
+ * Evidence about which team owns a row in Airflow's database. The contents of the Vault entry do not count as evidence,
+ * because a team could forge them.
  */
 export interface Ownership {
   readonly isDeclared: boolean

@@ -83,8 +83,8 @@ export class Passes {
   /** The last outcome of each entry, with its row's digest at that time ('' if there was no row). */
   readonly #seen = new Map<string, { readonly row: string; readonly outcome: Outcome }>()
   /**
-   * The digest of Airflow's tables when sync last had nothing left to do. While the digest stays the same, a sync cycle
-   * can stop early.
+   * The digest of Airflow's tables at the last time that sync finished all its work. If the tables still have this
+   * digest, a sync cycle can stop early.
    */
   #idleDigest: string | undefined
 

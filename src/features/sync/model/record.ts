@@ -29,7 +29,10 @@ export const GONE = 'gone'
 export interface SyncRecord {
   readonly synced: { readonly digest: Digest; readonly version: number } | undefined
   readonly claims: readonly Claim[]
-  /** A version whose deletion is on hold until the user confirms it or the row reappears (`bulk-deletion.ts`). */
+  /**
+   * The version that a bulk deletion would remove from Vault. The deletion waits for the user's confirmation, and is
+   * cancelled if the row reappears (`bulk-deletion.ts`).
+   */
   readonly held?: number | undefined
 }
 

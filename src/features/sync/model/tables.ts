@@ -117,8 +117,8 @@ function textOf({ table, key, columns, team, unreadable }: RawRow): string {
 
 function addDigest(digests: Map<string, string>, address: string, text: string, key: FingerprintKey): void {
   const hmac = createHmac('sha256', key.reveal())
-  // Include any digest already computed for this `kind:id`. If two rows have the same ID, a change to either row is
-  // then detected.
+  // Two rows can have the same `kind:id`. Mix in the digest of the earlier row, so that a change to either row is
+  // detected.
   hmac.update(digests.get(address) ?? '').update(text)
   digests.set(address, hmac.digest('base64'))
 }

@@ -38,8 +38,8 @@ export interface SyncVault {
   /** Reads one version's value. Returns undefined if that version is no longer readable. */
   readValue(path: string, version: number): Promise<SecretData | undefined>
   /**
-   * Creates the metadata for a new entry. If another instance creates the same entry concurrently, this call does not
-   * overwrite anything written by that instance.
+   * Creates the metadata for a new entry. This is safe if two sync processes create the entry at the same time: neither
+   * overwrites the other's data.
    */
   createMetadata(path: string): Promise<void>
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */

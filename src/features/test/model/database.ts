@@ -8,8 +8,8 @@ import { fieldOf, type Subject } from './subject.ts'
 
 export type DatabasePlan =
   /**
-   * `caveat` is the result to report instead of `ok` if the login succeeds. It is set when Airflow's driver would
-   * connect differently than the built-in test does.
+   * If the login succeeds and `caveat` is set, the test reports `caveat` instead of `ok`. A caveat means that Airflow's
+   * driver would connect differently from the built-in test.
    */
   | { readonly kind: 'login'; readonly dsn: ServerDsn; readonly caveat: Verdict | undefined }
   | { readonly kind: 'invalid'; readonly verdict: Verdict }

@@ -40,8 +40,8 @@ const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'K
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
 /**
- * Connection types whose hooks connect anonymously if there is no secret. Other hooks would fall back to this machine's
- * cloud identity.
+ * Connection types that are safe to test without a secret, because their hooks then connect anonymously. Other hooks
+ * would fall back to this machine's cloud identity.
  */
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 

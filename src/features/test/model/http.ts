@@ -16,7 +16,7 @@ export interface HttpRequest {
   readonly kind: 'request'
   readonly url: Sensitive<URL>
   readonly headers: Headers
-  /** Basic authentication, and every header of `extra` that could be a credential. */
+  /** The headers that may contain credentials: basic authentication, and any header from `extra` that could be one. */
   readonly credentials: Sensitive<Headers>
   /**
    * True if the connection has a password but its `login` field is empty. HttpHook then does not send the password,
@@ -160,8 +160,8 @@ const isDenied = (status: number): boolean => status === 401 || status === 403
 const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
 
 /**
- * Returns the verdict for an HTTP status. `anonymous` is the status of the same request sent without credentials. That
- * second request is sent only if the first one succeeded.
+ * Converts an HTTP status to a test result. If the request succeeds, the test repeats it without credentials.
+ * `anonymous` is the status of that second request.
  */
 export function verdictOfHttpStatus(request: HttpRequest, status: number, anonymous?: number): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)

@@ -15,8 +15,8 @@ import { withAliases } from '../../../terminal/aliases.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
-  // This may be the first command after `init`. If the embedded server has never run, start it once, because the web UI
-  // would otherwise have nothing to show.
+  // If the embedded server has never run, as is the case right after `plenum init`, start it once. The web UI would
+  // otherwise have nothing to show.
   if (flags.url === undefined && isUnannounced(hub)) await withServerOnDemand(flags, screen, async () => undefined)
   const interruption = watchInterruption()
   try {
