@@ -87,7 +87,7 @@ function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, P
     locate,
     has(path) {
       const part = path.length > 2 ? partAt(path) : undefined
-      // The intended content of a file with errors is unknown, so do not report any of its keys as missing.
+      // If a project file has errors, do not also report missing keys in it. Its intended content is unknown.
       if (part !== undefined && (part.document?.findings.errors.length ?? 1) > 0) return true
       return (part?.document ?? document).has(path)
     },
@@ -97,7 +97,7 @@ function joined(document: HubDocument, plain: Json, parts: ReadonlyMap<string, P
 
 class ProjectFileReader {
   readonly found = new Map<string, Part>()
-  /** The texts of the files that were not parsed, by project. */
+  /** Maps a project's name to the text of its file, for the files that were not parsed. */
   readonly unread = new Map<string, string>()
   readonly #document: HubDocument
   readonly #sources: ProjectFileSources
@@ -203,7 +203,7 @@ const NO_PATH: Complaint = {
 
 const KEY_NEXT_TO_FILE: Complaint = {
   code: 'hub-project-file',
-  text: 'only "vault_name" and "allow" can be set next to "file" in plenum.yaml',
+  text: 'a project with a "file" key can set only "vault_name" and "allow" in plenum.yaml',
   hint: 'move this key and its content to the project file',
 }
 
@@ -215,7 +215,7 @@ const UNREADABLE: Complaint = {
 
 const IS_CREDENTIAL: Complaint = {
   code: 'hub-reference-credential',
-  text: 'the project file is a symbolic link to Plenum, Vault or CI runner credentials',
+  text: 'the project file is a symbolic link to a credential file of Plenum, Vault or the CI runner',
   hint: 'replace the link with a regular file',
 }
 

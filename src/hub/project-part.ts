@@ -11,7 +11,7 @@ export function hubOfProject(hub: Hub, project: string): Hub {
   }
 }
 
-/** Returns the projects that a hub-wide plan skips because they have a broken reference. */
+/** Returns the projects that have a broken reference. A plan for the whole hub skips these projects. */
 export function projectsLeftOut({ broken = [] }: Hub): ReadonlySet<string> {
   return new Set(broken.map(({ entry }) => entry.project))
 }

@@ -16,14 +16,14 @@ export function readersOf({ roles }: HubAccess): HubRole[] {
   return roles.filter(({ purpose }) => isReader(purpose))
 }
 
-/** Returns the role that the API server and the scheduler read with. */
+/** Returns the Vault role of Airflow's API server and scheduler. */
 export function centralReader({ teams }: Pick<Hub, 'teams'>): RolePurpose {
   return { kind: teams === 'apart' ? 'shared' : 'airflow' }
 }
 
 /**
- * Returns the role that Airflow uses to read a project's connections and variables at their main paths (not the
- * copies).
+ * Returns the role that Airflow uses to read a project's connections and variables. This does not cover the copies that
+ * are shared with other teams.
  */
 export function readerOfProject({ teams }: Pick<Hub, 'teams'>, project: string): RolePurpose {
   return teams === 'apart' ? { kind: 'team', project } : { kind: 'airflow' }

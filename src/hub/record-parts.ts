@@ -1,4 +1,4 @@
-/** Splits the items of a catalog or an index into parts that Vault can store. Pure. */
+/** Splits a long list, such as the catalog of entries, into parts that each fit in one Vault secret. Pure. */
 
 /**
  * The maximum size of a part in characters. It leaves room for escaping and UTF-8 encoding within Vault's 1 MB limit.

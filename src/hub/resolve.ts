@@ -36,8 +36,8 @@ export interface ResolvedEntry {
   /** Where an import found the values. Default: the sources that `entry` declares. */
   readonly source?: ValueSource | undefined
   /**
-   * The number of older versions that an import writes before this value. They replay the source's history in order, so
-   * a repeated value among them is not treated as an accidental rollback.
+   * The number of older versions that an import copies from the source before it writes this value. A value may appear
+   * twice in that history, so a repeat is not treated as an accidental rollback.
    */
   readonly followsHistory?: number | undefined
 }
@@ -54,9 +54,7 @@ export interface MissingReference {
   readonly kind: 'env' | 'file' | 'port' | 'uri' | 'refused'
   /** The name of the variable, or the path of the file. */
   readonly name: string
-  /**
-   * The position of the entry. Undefined if the reference is in an environment's Vault credentials instead of an entry.
-   */
+  /** Where the entry is declared. Undefined if the reference belongs to an environment's Vault credentials. */
   readonly at: Position | undefined
   /** The dotted path of the field, such as `projects.trading.connections.ibkr.password`. */
   readonly path: string
@@ -145,7 +143,10 @@ function sourceOf(reference: Reference): string {
   return reference.kind === 'env' || reference.kind === 'file' ? missingOf(reference).name : URI_FIELD
 }
 
-/** Resolves one field. Returns undefined if it is unresolved, or if it is empty and therefore not stored. */
+/**
+ * Resolves one field. Returns undefined if its reference cannot be resolved. Also returns undefined for an empty field
+ * that should not be stored.
+ */
 function resolveField(
   entry: DeclaredEntry,
   name: string,
@@ -188,8 +189,8 @@ function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
 }
 
 /**
- * Returns the field to store, or undefined for an empty connection field. Empty values in `extra` are stored. An empty
- * URI is kept so that it is reported as invalid.
+ * Returns the field to store, or undefined for an empty connection field. There are two exceptions: empty values in
+ * `extra` are stored, and an empty URI is returned so that it can be reported as invalid.
  */
 function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>): ResolvedField | undefined {
   const isTop = entry.kind === 'connection' && splitFieldPath(name).length === 1 && name !== URI_FIELD

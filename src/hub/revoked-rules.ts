@@ -1,6 +1,6 @@
 /**
- * Policy rules for reading the digests of revoked values, which Plenum checks to avoid writing such a value again. A
- * role may read a digest only if it is also allowed to read the value itself.
+ * Policy rules for reading the digests of revoked values. Plenum checks these digests so that it does not write a
+ * revoked value again. A role may read a digest only if it may also read the value itself.
  */
 import { mayRead } from './access-policies.ts'
 import type { Hub } from './hub.ts'
@@ -23,8 +23,8 @@ export function revokedRulesOfProject(hub: Hub, project: string): PolicyRule[] {
 }
 
 /**
- * Returns a policy's text as older releases wrote it, before these rules existed. Pipelines keep working with that
- * older policy until the operator runs apply.
+ * Removes the rules for revoked values from a policy, which gives the text that older releases wrote. Pipelines keep
+ * working with the older policy until an operator runs `plenum apply`.
  */
 export function withoutRevokedRules(text: string): string {
   const blocks = text.trimEnd().split('\n\n')

@@ -2,9 +2,9 @@
  * The settings of each kind of AppRole role, using Vault's parameter names. Durations are in seconds, and 0 means no
  * limit.
  *
- * All settings, including defaults, are explicit so that a plan detects manual changes. There are three exceptions.
- * `local_secret_ids` cannot be changed. `secret_id_bound_cidrs` and `token_bound_cidrs` may be set manually: they can
- * only restrict a role, and Vault returns them as either null or [].
+ * Even default values are listed, so that a plan detects manual changes. Three settings are omitted. `local_secret_ids`
+ * cannot be changed. `secret_id_bound_cidrs` and `token_bound_cidrs` are safe to set manually, because they can only
+ * restrict a role. Vault also returns these two inconsistently, as either null or [].
  */
 import type { RolePurpose } from './role.ts'
 
@@ -90,11 +90,11 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
   return {
     token_explicit_max_ttl: 0,
     token_max_ttl,
-    // Keep the default policy, which mainly lets a token look up, renew and revoke itself. Providers up to 4.8.0 look
-    // up their token at every login, and fail without this policy. Newer providers get it too, in case the provider is
-    // downgraded or a declared `4.8` turns out to be 4.8.0.
+    // Keep Vault's `default` policy, which mainly lets a token look up, renew and revoke itself. Up to version 4.8.0,
+    // Airflow's Vault provider looks up its token at every login and fails without this policy. Keep it for newer
+    // versions too: the provider may be downgraded, and `4.8` in plenum.yaml may mean 4.8.0.
     token_no_default_policy: false,
-    // Unlimited, because a token's self-lookups also count as uses, and batch tokens cannot be limited at all.
+    // 0 means unlimited uses. Even looking up the token would count as a use, and batch tokens do not support a limit.
     token_num_uses: 0,
     token_period: 0,
     token_policies: policies,

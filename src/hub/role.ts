@@ -30,7 +30,7 @@ export interface HubRole {
   readonly login?: PlatformLogin | undefined
 }
 
-/** The parts of a role needed to compare it with Vault and write it. */
+/** The fields that are needed to compare a role with the one in Vault, and to write the role. */
 export interface VaultRole extends Pick<HubRole, 'name' | 'policies' | 'settings'> {
   readonly login?: Pick<PlatformLogin, 'kind' | 'mount'> | undefined
 }

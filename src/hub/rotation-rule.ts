@@ -1,9 +1,8 @@
 /**
  * Parses an entry's `rotate` key. Checks that involve other keys are in `rules/rotation.ts`. Pure.
  *
- * A `rotate` key can also be ordinary data, because a service secret may have a field with that name and a variable may
- * be any mapping. For those entries, `rotate` counts as a rotation rule only if it contains `by` or `every`. In a
- * variable, the `rotate` key must also be in the same mapping as a reference.
+ * In a service secret or a variable, a key named `rotate` may be ordinary data. It counts as a rotation rule only if it
+ * contains `by` or `every`. In a variable, it must also be next to a reference key such as `generate`.
  */
 import { z } from 'zod'
 import { nearestWord } from '../airflow/index.ts'

@@ -48,7 +48,7 @@ const fileForm = {
   }),
   newline: z.enum(LAST_NEWLINES).exactOptional().meta({
     description:
-      "Whether to keep the file's trailing newline. By default it is removed, except from PEM files and with base64 encoding.",
+      "Whether to keep the file's trailing newline. By default, it is kept for PEM files and base64 encoding, and removed otherwise.",
   }),
 }
 const file = z
@@ -70,8 +70,8 @@ const file = z
     examples: [{ file: './key.pem' }, { file: { path: './keytab', encoding: 'base64' } }],
   })
 /**
- * The shorthand `{ file: …, encoding: … }`. It is not allowed where a mapping with several keys could be a literal
- * value.
+ * The shorthand `{ file: …, encoding: … }`. It is not allowed in values that accept arbitrary mappings, such as
+ * `extra`, because it could be data there.
  */
 const shortFile = z.strictObject({ file: nonEmpty, ...fileForm }).meta({
   id: 'fileWithEncoding',
@@ -123,7 +123,7 @@ const text = z.union([
   ...references,
   z
     .strictObject({ literal: z.string() })
-    .meta({ description: 'Uses this string as is. Use it for a value that looks like a secret but is not one.' }),
+    .meta({ description: 'Stores this string as is. Use literal for a harmless value that looks like a secret.' }),
 ])
 const textOf = (description: string): typeof text => text.meta({ description })
 
@@ -258,7 +258,7 @@ const vaultTarget = z
     }),
     airflow_credentials_dir: nonEmpty.optional().meta({
       description:
-        "Absolute path on Airflow's machines to which you copy or mount the folders with Airflow's role IDs and secret IDs. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
+        "Absolute path on Airflow's machines that contains the folders with Airflow's role IDs and secret IDs. Copy or mount those folders there. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
       examples: ['/etc/plenum'],
     }),
     namespace: nonEmpty.optional().meta({ description: 'Vault namespace, if the server supports namespaces.' }),
@@ -300,12 +300,12 @@ const environment = z
     }),
     listen: nonEmpty.optional().meta({
       description:
-        "Additional address on which the embedded server accepts TLS connections from containers: Docker's bridge address and a port.",
+        "Additional address on which the embedded server accepts TLS connections from containers. Use Docker's bridge address and a port, for example 172.17.0.1:8200.",
       examples: ['172.17.0.1:8200'],
     }),
     containers: z.boolean().optional().meta({
       description:
-        'Set to true if Airflow runs in containers. `plenum up` then writes a credential folder for the containers to mount.',
+        'Set to true if Airflow runs in containers. `plenum up` then writes a folder with Vault credentials for the containers to mount.',
     }),
     agent: AGENT.optional().meta({
       description: 'Makes Airflow read through `plenum agent`, which keeps serving secrets during a Vault outage.',
@@ -340,15 +340,15 @@ const hub = z
           .optional()
           .meta({
             description:
-              'Airflow configuration options to read from Vault. Map each option to a service secret, <project>/<name>, whose `value` field contains the setting.',
+              'Airflow configuration options to read from Vault. Map each option to a service secret, written as <project>/<name>. Airflow reads the `value` field of that secret.',
             examples: [{ 'core.fernet_key': 'platform/fernet_key' }],
           }),
         page: z.boolean().optional().meta({
           description:
-            "Enables Plenum's page in the Airflow UI, which lists connections and variables. Plenum then generates the page's settings and a Vault role that cannot read values.",
+            "Adds a page to the Airflow UI that lists connections and variables. Plenum generates the page's settings and its Vault role. That role cannot read values.",
         }),
         ui_url: nonEmpty.optional().meta({
-          description: "URL of Plenum's web UI, which the page in Airflow links to. Default: http://127.0.0.1:8190.",
+          description: "URL of Plenum's web UI, used for links from the Airflow UI. Default: http://127.0.0.1:8190.",
           examples: ['https://plenum.example.com'],
         }),
       })
@@ -374,7 +374,7 @@ const hub = z
     teams: TEAMS,
     store: nonEmpty.optional().meta({
       description:
-        "Name (not a path) of the embedded server's data store. The data is stored in ~/.local/share/plenum/stores/NAME, where `git clean` cannot delete it. By default, it is stored in .plenum.",
+        "Name (not a path) of the embedded server's data store. If set, the data is stored in ~/.local/share/plenum/stores/NAME, where `git clean` cannot delete it. Otherwise, the data is stored in .plenum.",
       examples: ['analytics-5f3a9c1e'],
     }),
     env_files: z

@@ -1,9 +1,9 @@
 /**
  * Parses the `shared` and `share_with` keys of a connection or variable. Pure.
  *
- * A variable's value can be any mapping, including one that has these keys. In a variable, the keys are therefore
- * treated as sharing settings only if two conditions hold. First, plenum.yaml sets `teams`. Second, the mapping has
- * exactly one other key, which specifies the value.
+ * A variable's value can be any mapping, so these keys could also be data. In a variable, they count as sharing
+ * settings only if plenum.yaml sets `teams` and the mapping has exactly one other key, as in `{ value: 1, shared: true
+ * }`.
  */
 import { z } from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
@@ -32,7 +32,7 @@ export function sharingOf(
 }
 
 interface SharedVariable {
-  /** The variable without its sharing keys. `at` is its path in the document. */
+  /** The variable's declaration without `shared` and `share_with`. `at` is its key path in the YAML document. */
   readonly value: Json
   readonly at: DocPath
   readonly sharing: Sharing

@@ -13,8 +13,9 @@ import { peopleMount, personPolicyPrefix } from './people-policies.ts'
 export const SESSION = { token_ttl: 3600, token_max_ttl: 28_800, token_type: 'service' } as const
 
 /**
- * The auth mount and policy for the administrators that `plenum cluster harden` creates. Administrators do not share a
- * mount with the hub's users, because the `operator` role can modify the users' mount.
+ * The auth mount and policy of the administrator accounts that `plenum cluster harden` creates. The hub's other users
+ * are on a separate mount, which the `operator` role can modify. On a shared mount, an operator could take over an
+ * administrator's account.
  */
 export const ADMINISTRATORS = { mount: 'userpass', policy: 'cluster-admin' } as const
 

@@ -1,8 +1,8 @@
 /**
- * The format of the `plenum status` sections that `plenum apply` publishes for the web UI. They are stored as `{
- * "json": "…" }` next to the catalogs. Pure, and also runs in the browser.
+ * The format in which `plenum apply` publishes sections of the `plenum status` report for the web UI. The sections are
+ * stored in Vault as `{ "json": "…" }`, next to the projects' catalogs. Pure, and also runs in the browser.
  *
- * Invariant: a section is `ok` only if it has no findings, regardless of the state in the stored record.
+ * Invariant: a section with findings is never `ok`, even if the stored JSON says that it is.
  */
 import { fieldsIn, parseRecord } from '../base/json/record.ts'
 import { catalogFolder } from './catalog-format.ts'
@@ -11,7 +11,7 @@ import { WHOLE_HUB } from './entry-index.ts'
 export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
 export type SectionName = (typeof SECTIONS)[number]
 
-/** Finding states, most serious first. A `note` needs no action. */
+/** The states that a finding can have, most serious first. A `note` needs no action. */
 const STATES = ['problem', 'not-checked', 'note'] as const
 
 export interface StatusFinding {
@@ -43,7 +43,7 @@ export function section(
   return { name, state: findings[0]?.state ?? 'ok', summary, findings }
 }
 
-/** Returns the path of the status record, relative to the mount. */
+/** Returns the Vault path of the published status report, relative to the mount. */
 export function statusPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/status`
 }

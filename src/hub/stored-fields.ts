@@ -6,8 +6,8 @@ import { assembleData, flattenData } from './entry-data.ts'
 import type { DeclaredEntry } from './hub.ts'
 
 /**
- * Returns the entry's fields by dotted name. A connection stored as a URI and an `extra` stored as a JSON string are
- * parsed into individual fields.
+ * Returns the entry's fields by dotted name, such as `extra.region`. If a connection is stored as a URI, the URI is
+ * split into fields. The same applies if `extra` is stored as a JSON string.
  */
 export function fieldsOf(
   { kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>,

@@ -1,15 +1,15 @@
 /**
  * The permissions of a team's CI pipeline when teams are isolated.
  *
- * The pipeline cannot write any policy or role, not even its own, because it could then give the team's workers access
- * to other teams' folders.
+ * The pipeline cannot write any policy or role. With that permission, it could give the team's workers access to other
+ * teams' folders.
  *
- * A shared entry is copied into the folders of the teams that use it. The copies of the team's shared entries are the
- * only paths that the pipeline can write outside the team's folders. Each copy is listed by its exact path, so the
- * pipeline cannot plant new ids for other teams to read.
+ * Sharing an entry copies it into the folders of the teams that use it. Outside its team's folders, the pipeline can
+ * write only these copies. The policy lists each copy by its exact path, so the pipeline cannot plant new ids for other
+ * teams to read.
  *
- * If another team shares an entry, the pipeline cannot read it in that team's folder. Vault cannot restrict access by
- * version, so the pipeline would also see the versions from before the entry was shared.
+ * When another team shares an entry, the pipeline can read only the copy. Access to the owner's path would also reveal
+ * the versions from before the entry was shared, because Vault cannot restrict access by version.
  */
 import {
   CI_ON_ENTRIES,
@@ -76,8 +76,8 @@ export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }:
 }
 
 /**
- * Finds the other teams' entries from which a project copies values. Maps each entry's path in its owner's folder to
- * the path of the shared copy that the project can read.
+ * Finds the shared entries of other teams that this project's `vault` references point to. Maps the path in the owner's
+ * folder to the path of the copy that this project can read.
  */
 export function sharedSources(hub: Hub, project: string): Map<string, string> {
   if (hub.teams !== 'apart') return new Map()
@@ -99,9 +99,11 @@ export function sharedSources(hub: Hub, project: string): Map<string, string> {
 }
 
 /**
- * Returns a team's pipeline policy without the rules for reading entries that other teams share. Earlier releases wrote
- * these rules for the owner's path instead of the shared copy. Ignoring the rules lets the pipeline keep working with
- * an older policy until the whole hub is applied.
+ * Removes the rules for reading other teams' shared entries from a pipeline policy, so that a comparison ignores those
+ * rules.
+ *
+ * Earlier releases granted access to the owner's path instead of the shared copy. A pipeline must keep working with
+ * such a policy until `plenum apply` runs for the whole hub.
  */
 export function withoutSharedSources({ vault }: Hub, text: string): { rest: string; hasOriginals: boolean } {
   const blocks = text.trimEnd().split('\n\n')
@@ -113,7 +115,7 @@ export function withoutSharedSources({ vault }: Hub, text: string): { rest: stri
   return { rest: `${rest.join('\n\n')}\n`, hasOriginals: blocks.some(isOnOriginal) }
 }
 
-/** Returns the paths of the shared copies that a team's pipeline policy grants access to. */
+/** Reads a team's pipeline policy and returns the paths that it grants for copies of shared entries. */
 export function grantedCopies({ vault }: Hub, policy: string): ReadonlySet<string> {
   const start = `path "${vault.mount}/delete/`
   return new Set(

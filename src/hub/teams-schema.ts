@@ -8,12 +8,12 @@ export const TEAMS: z.ZodOptional<z.ZodType<WrittenHub['teams']>> = z
   .optional()
   .meta({
     description:
-      "Team isolation. `together` (default): every task can read every connection and variable. `apart`: a project's tasks can read only its own entries and shared ones. `moving`: both layouts work, so that Airflow can be switched to its new settings.",
+      "Team isolation. `together` (default): every task can read every connection and variable. `apart`: a project's tasks can read only that project's entries and shared entries. `moving`: the Vault paths of both modes work, while you switch Airflow from one mode to the other.",
   })
 
 export const VAULT_NAME: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
   description:
-    "Name used for the project's folders, roles and credentials. After renaming a project, set this to the old name so that they stay the same.",
+    "Name used for the project's Vault folders, roles and credentials. To rename a project without changing them, set vault_name to the old project name.",
 })
 
 const patterns = (description: string, example: string): z.ZodDefault<z.ZodArray<z.ZodString>> =>

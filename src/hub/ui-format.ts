@@ -19,18 +19,18 @@ export interface UiHub {
   readonly userpass: string
   readonly oidcRole: string
   /**
-   * The hub's layout in Vault, from plenum.yaml. The declarations stored in Vault are not trusted for this, because
-   * teams can write them. Missing if an earlier release saved hub.json.
+   * The hub's layout in Vault, from plenum.yaml. The UI must not derive the layout from the declarations stored in
+   * Vault, because teams can modify those. Missing if an earlier release saved hub.json.
    */
   readonly layout?: UiLayout
   /**
-   * The origins that serve `POST /local/<env>/<action>`. A boolean would not be enough: a saved copy of hub.json may be
-   * hosted on another web server, which does not have these routes.
+   * The origins that serve `POST /local/<env>/<action>`. This is a list rather than a flag, because hub.json may be
+   * copied to another web server that lacks these routes.
    */
   readonly localOrigins?: readonly string[]
   /**
-   * Set while a local `plenum ui` is writing the entry indexes of the environments that use the embedded server. This
-   * happens right after startup.
+   * Set right after a local `plenum ui` starts, while it writes the index of entries to each environment that uses the
+   * embedded server.
    */
   readonly isPublishing?: true
 }
@@ -49,7 +49,7 @@ export type DeclaredProject = Pick<Catalog, 'project' | 'entries'>
 export const MAX_DECLARATIONS = 20
 
 export interface DeclarationRequest {
-  /** `restore` requires that the declaration was previously removed on this machine. */
+  /** `restore` undoes a `remove`. It works only on the machine where the declaration was removed. */
   readonly change: 'add' | 'remove' | 'restore'
   readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & { readonly project: string })[]
   readonly isDryRun: boolean
@@ -88,8 +88,8 @@ export interface UiEnvironment {
 }
 
 /**
- * The header that carries `UiEnvironment.id`. A browser tab may be left over from an earlier `plenum ui`, and this
- * header prevents such a tab from sending its token to a different Vault.
+ * The header that carries `UiEnvironment.id`. A browser tab may still be open from an earlier run of `plenum ui`. The
+ * header keeps that tab's token from reaching a different Vault.
  */
 export const VAULT_ID_HEADER = 'x-plenum-vault'
 

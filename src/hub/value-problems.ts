@@ -47,8 +47,8 @@ export function problemsOfFields(
 }
 
 /**
- * Returns the problems in the values resolved from the files. If `answers` is passed, checks the answers to the entry's
- * prompts instead.
+ * Checks the format of an entry's resolved values. If `answers` is passed, checks only those values, which the user
+ * entered for `prompt` references.
  */
 export function problemsOfResolved(
   { entry, fields }: ResolvedEntry,
@@ -71,13 +71,13 @@ export function misspeltType(type: string): string[] {
 }
 
 export const FERNET_KEY_WARNINGS: readonly string[] = [
-  "this replaces Airflow's Fernet key: any data in Airflow's database that is still encrypted with a removed key becomes unreadable",
+  "this replaces Airflow's Fernet key: if you drop an old key, Airflow can no longer read the database rows that are encrypted with it",
   'to rotate the key without losing data, set it to NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set it to NEW',
 ]
 
 function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {
   if (kind === 'connection') {
-    // If Airflow cannot parse the connection at all, a different check reports that Airflow will not find it.
+    // Skip a connection that Airflow cannot parse. A separate check reports that problem.
     const reading = readStoredConnection(id, data, 'constructor')
     return reading.kind === 'connection' ? connectionProblems(reading.connection) : []
   }

@@ -6,7 +6,7 @@ import { describeReference, formatPosition } from './messages.ts'
 import { isOverridden } from './override-merge.ts'
 import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
 
-/** Matches the names of sample files, which are meant to be copied and contain no secrets. */
+/** Matches the names of sample files, such as `.env.example`. These files are templates and contain no secrets. */
 export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 
 /**

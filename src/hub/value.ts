@@ -19,8 +19,9 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * Where a value appears, which determines the allowed references. `json` also allows any literal. `credential` is for
- * Vault credentials and a connection's `uri`, and allows only references that can be resolved without Vault.
+ * The kind of field that a value appears in, which determines the allowed references. `json` also allows any literal.
+ * `credential` is for Vault credentials and a connection's `uri`. It allows only references that can be resolved
+ * without Vault.
  */
 export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
@@ -74,8 +75,8 @@ export function readValue(raw: Json, place: ValueContext, folder: string): Value
 }
 
 /**
- * Checks whether a mapping looks like the shorthand `{ file: …, encoding: … }`. Where any JSON is allowed, such a
- * mapping is treated as a literal value, although the author usually meant a file reference.
+ * Checks whether a mapping looks like the shorthand `{ file: …, encoding: … }`. In `extra` and in variables, such a
+ * mapping is stored as data, although the author usually meant a file reference.
  */
 export function isFileShorthand(mapping: Mapping): boolean {
   const { file, encoding, newline, ...rest } = mapping
@@ -112,8 +113,8 @@ export function valueAt(plain: Json | undefined, path: DocPath): Json | undefine
 }
 
 /**
- * Returns the path of the first mapping in a literal that looks like a reference. References inside literals are not
- * resolved.
+ * Searches a literal value for a mapping that looks like a reference, and returns the path of the first match. Such a
+ * mapping is never resolved.
  */
 export function findReference(value: Json): DocPath | undefined {
   if (Array.isArray(value)) return findBelow(value.map((item: Json, index) => [index, item] as const))
@@ -226,8 +227,8 @@ const READERS: Readonly<Record<ReferenceKind, ValueReader>> = {
 const FILE_FORM: readonly string[] = ['encoding', 'newline']
 
 /**
- * Parses a file reference. `form` contains `encoding` and `newline`, and `below` is the path of `form` within the
- * reference, for error messages.
+ * Parses a file reference. `form` is the mapping with the `encoding` and `newline` options. `below` is the key path of
+ * that mapping, for error messages.
  */
 function readFile(path: Json, form: Mapping, below: DocPath, folder: string, hint?: string): ValueReading {
   const { encoding, newline } = form
@@ -259,8 +260,9 @@ function unknownKind(keys: readonly string[], place: ValueContext): ValueReading
 }
 
 /**
- * Returns the reference keyword, such as `env`, that the mapping's key is probably a misspelling of. The key's value is
- * also taken into account. In `extra` and variables, a misspelled reference would otherwise be silently stored as data.
+ * Detects a misspelled keyword, and returns the correct spelling. For example, `{ evn: DB_PASSWORD }` gives `env`. The
+ * value must also fit the keyword. Without this check, such a typo in `extra` or a variable would silently be stored as
+ * data.
  */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')

@@ -1,8 +1,8 @@
 /**
  * Replaces, adds, removes or renames one key in a YAML document without changing any other byte. Pure.
  *
- * Invariant: the result is parsed again and must equal the old data with only the requested change. An edit to a value
- * that an alias reuses is therefore rejected, because it would change both locations.
+ * Invariant: the result is parsed again, and only the requested value may differ. For example, editing an anchored
+ * value is rejected if that would also change an alias.
  */
 import { isCollection, isMap, isPair, isScalar, type Node, type Pair, type YAMLMap } from 'yaml'
 import { isSameJson, type Json } from '../base/sensitive/index.ts'

@@ -2,12 +2,12 @@
  * Adds keys to the mappings of a YAML document without changing anything else. Comments, blank lines, key order,
  * quotes, styles, line endings and the end of the file are preserved.
  *
- * New keys are inserted at positions reported by the parser, and the document is never re-serialized. There are two
- * exceptions to preserving the existing text. An empty `{}` (or `null`) is removed if it must become a block. A flow
- * mapping may be wrapped onto more lines if it gets too long.
+ * New keys are inserted at positions reported by the parser, and the document is never re-serialized. Existing text
+ * changes in only two cases. An empty `{}` (or `null`) is removed if it must become a block. A flow mapping may be
+ * wrapped onto more lines if it gets too long.
  *
- * An alias or an unusual layout can make such an edit impossible. The document is then either rejected here or caught
- * when the caller parses the result again (see `declare.ts`).
+ * An alias or an unusual layout can make a safe edit impossible. This module rejects some of these cases. The caller
+ * detects the rest by parsing the result again (see `declare.ts`).
  */
 import { isAlias, isMap, isScalar, type LineCounter, type Node, type Pair, type YAMLMap } from 'yaml'
 import { keyText } from './node-index.ts'
@@ -72,8 +72,8 @@ class Inserter {
   }
 
   /**
-   * Adds `branch` to a mapping. Existing keys get their new children first, so that those lines come before any new
-   * keys at the end of the mapping.
+   * Adds the keys in `branch` to a mapping. Children of existing keys are added first. Otherwise, they could end up
+   * below a new key at the end of the mapping.
    */
   #edit(map: YAMLMap, branch: Branch): void {
     const pairs = new Map((map.items as Pair<Node, Node | null>[]).map((pair) => [keyText(pair.key), pair] as const))
@@ -169,8 +169,8 @@ class Inserter {
   }
 
   /**
-   * Returns the offset of the next line break. If `offset` directly follows a line break, returns the offset of that
-   * preceding line break instead, because a block scalar includes its final line break.
+   * Returns the offset of the line break that ends a node. This is usually the next one after `offset`. A block scalar
+   * includes its final line break, so a line break directly before `offset` takes precedence.
    */
   #lineEndAfter(offset: number): number {
     const next = this.#text[offset - 1] === '\n' ? offset - 1 : this.#text.indexOf('\n', offset)

@@ -1,6 +1,6 @@
 /**
- * Checks that Airflow's Kubernetes or JWT auth settings are specific enough to prevent arbitrary identities from
- * logging in. Also checks that the declared provider version supports the auth method.
+ * Checks Airflow's Kubernetes or JWT auth settings. They must restrict which identities can log in, and the declared
+ * provider version must support the auth method.
  */
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -43,7 +43,7 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
 function checkLoginMethod(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
   const { document, findings } = context
   if (login === undefined) {
-    // Report only an empty mapping here, because a misspelt key gets its own error.
+    // Report a missing login method only if the mapping is empty. A misspelt key is reported separately.
     if (isEmpty(valueAt(document.plain ?? null, path)))
       findings.error({ path, on: 'key' }, { ...NO_LOGIN_METHOD, text: `${path[3]} does not specify a login method` })
   } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))

@@ -3,11 +3,11 @@
  * case.
  *
  * KV allows a path to be both an entry and a folder, but this is ambiguous in Airflow. Airflow looks up a team's keys
- * at `{base}/{team}/{key}`, so if both `x` and `x/y` exist, `x` would be both an entry and a team.
+ * at `{base}/{team}/{key}`. If both `x` and `x/y` existed, `x` would be both an entry and a team.
  *
- * Ids that differ only in case are two entries in Vault, but map to the same upper-case `AIRFLOW_CONN_…` variable and
- * to the same row in MySQL, which ignores case. External entries are exempt from this check. If DAGs spell the id of
- * one environment variable in two ways, Vault needs an entry for each spelling.
+ * Ids such as `db` and `DB` are two entries in Vault. However, they map to the same `AIRFLOW_CONN_DB` variable, and to
+ * the same row in MySQL. Entries with `external: true` may still differ only in case: if existing DAGs use both
+ * spellings, Vault needs an entry for each.
  */
 import { objectPath } from '../layout.ts'
 import { formatPosition } from '../messages.ts'
@@ -17,8 +17,8 @@ import type { RuleContext } from './rule.ts'
 export function checkCollisions({ draft, findings }: RuleContext): void {
   const byPath = new Map<string, DraftEntry>()
   const byEnvName = new Map<string, DraftEntry>()
-  // Ids must be unique even with `teams: apart`, because Airflow's database stores each id once and the hub may later
-  // switch back to common folders.
+  // Ids must be unique even with `teams: apart`, where each team has its own Vault folders. Airflow's database stores
+  // each id once, and team isolation may be turned off later.
   const commonPath = ({ entry: { kind, id, path } }: DraftEntry): string =>
     kind === 'secret' ? path : objectPath(draft.hub.vault, kind, id)
   for (const one of draft.entries) {

@@ -11,8 +11,8 @@ import type { RuleContext } from './rule.ts'
 export function checkConnections({ draft, document, findings }: RuleContext): void {
   for (const { entry, path, fields } of draft.entries) {
     if (entry.kind !== 'connection') continue
-    // Check the keys as written in the file. The normalised entry omits fields of the wrong type, which are reported
-    // separately and must not also count as missing.
+    // Look for the keys in the YAML document, not in the parsed entry. A field of the wrong type is dropped from the
+    // entry and reported separately. It must not also be reported as missing.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
       if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))

@@ -10,7 +10,7 @@ import type { RuleContext } from './rule.ts'
 export function checkIds({ draft, findings }: RuleContext): void {
   for (const { entry, path } of draft.entries) {
     const spot = { path, on: 'key' } as const
-    // Use the id as written, because a service secret's `entry.id` is prefixed with its project.
+    // Take the id from the YAML key. For a service secret, `entry.id` is prefixed with the project's name.
     const id = String(path.at(-1))
     const finding = entry.kind === 'secret' ? undefined : CHECKS[entry.kind](id)
     const own = finding?.severity === 'error' ? undefined : pathComplaint(entry.kind, id)
@@ -22,8 +22,8 @@ export function checkIds({ draft, findings }: RuleContext): void {
 const CHECKS = { connection: checkConnectionId, variable: checkVariableKey } as const
 
 /**
- * Checks that an id is safe in a Vault path. This is stricter than Vault: `*` and `+` would be wildcards in a policy,
- * `.` and `..` would resolve to other entries, and clients encode characters such as spaces and `%` differently.
+ * Checks that an id is safe in a Vault path. The check is stricter than Vault's. `*` and `+` would be wildcards in a
+ * policy. `.` and `..` would resolve to other entries. Spaces and `%` are encoded differently by different clients.
  */
 function pathComplaint(kind: DraftEntry['entry']['kind'], id: string): Complaint | undefined {
   const parts = kind === 'variable' ? id.split('/') : [id]

@@ -87,7 +87,7 @@ function hubComplaint(name: string): Complaint | undefined {
   if (!/-project(?:-|$)/.test(name)) return undefined
   return {
     code: 'hub-name',
-    text: 'the hub name must not contain "-project", because its policy names could collide with those of another hub',
+    text: 'the hub name must not contain "-project", because the generated policy names could collide with those of another hub',
     hint: `use ${name.replaceAll('-project', '_project')} instead`,
   }
 }

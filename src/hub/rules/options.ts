@@ -1,6 +1,6 @@
 /**
- * Checks `airflow.options`. Each listed option must be one that Airflow can read from Vault, and must map to a secret
- * that has a value.
+ * Checks `airflow.options`. Airflow must be able to read each listed option from Vault. Each option must name a secret
+ * that has a `value` field.
  */
 import { SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import type { Complaint } from '../messages.ts'
@@ -61,6 +61,6 @@ const CIRCULAR: Complaint = {
 
 const UNKNOWN: Complaint = {
   code: 'hub-option',
-  text: 'Airflow may ignore this option: only sensitive options are read from Vault, and Plenum does not recognize this option as sensitive',
+  text: 'Airflow may ignore this option: it reads only sensitive options from Vault, and this option is not known to be sensitive',
   hint: 'run `plenum verify --airflow` to check whether Airflow reads the option',
 }

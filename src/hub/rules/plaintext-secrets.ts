@@ -40,8 +40,8 @@ interface PlaintextSecretFinding {
 }
 
 /**
- * Returns the first value in the field that is certainly a secret, or else the first that may be one. One finding is
- * enough, because the whole field must be changed anyway.
+ * Finds a plaintext secret in the field, and prefers a certain match to a possible match. One finding is enough,
+ * because the whole field must be changed anyway.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
   const isVariable = entry.kind === 'variable'
@@ -58,8 +58,8 @@ function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json)
   if (found === undefined) return undefined
   const below = isVariable && typeof literal === 'string' ? [] : found.path
   const at = [...path, ...(isVariable ? [] : [name]), ...below]
-  // The hint suggests a reference such as `{ env: NAME }`, so point at a key that accepts one. References are not
-  // allowed inside a list, or inside a variable's value, which is stored as a single string.
+  // The hint suggests a reference such as `{ env: NAME }`, so report the problem at a key that accepts references. They
+  // are not allowed inside a list or inside a variable's value.
   const place = at.length < field.path.length ? at : field.path
   return { path: at, isCertain: certain !== undefined, complaint: complaintOf(found, place, isMasked(found)) }
 }

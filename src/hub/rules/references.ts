@@ -42,9 +42,10 @@ export function checkReferences(context: RuleContext): void {
 }
 
 /**
- * Checks one reference, and returns false if it refers to an unset variable. A forbidden reference is an error only if
- * the command needs its value. Otherwise, a team could block `plenum revoke` by adding such a reference to its project
- * file.
+ * Checks one reference, and returns false if it refers to an unset environment variable.
+ *
+ * A reference that the project may not use is an error only for commands that need the value. If it were always an
+ * error, a team could block `plenum revoke` by adding one to its project file.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -132,8 +133,8 @@ function checkFile(
 }
 
 /**
- * Resolves a path as if it were relative to the project file. Paths are really relative to plenum.yaml; this is used
- * only to detect that mistake.
+ * Resolves a path relative to the project file. This only serves to detect a common mistake: paths must be relative to
+ * plenum.yaml, even in a project file.
  */
 function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
@@ -144,7 +145,7 @@ function yamlPath(path: string): string {
   return /^[\w./-]+$/.test(path) ? path : JSON.stringify(path)
 }
 
-/** Validates a resolved value. `what` describes its source file or variable in messages. */
+/** Validates a resolved value. In messages, `what` names the file or environment variable that the value came from. */
 function checkValue(
   findings: Findings,
   value: Sensitive<string>,
@@ -231,7 +232,7 @@ function checkVaultReference(
     return findings.error(spot, {
       code: 'hub-reference',
       text: 'an entry cannot reference its own Vault path',
-      hint: 'use `external: true` if the value is set outside Plenum, or `generate`, which keeps a value that is already in Vault',
+      hint: 'if the value is set outside Plenum, use `external: true`; to keep the value that is already in Vault, you can also use `generate`',
     })
   }
   const { mount } = draft.hub.vault

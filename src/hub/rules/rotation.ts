@@ -1,9 +1,9 @@
 /**
- * Checks rotation rules. A rotated value must be stored only in Vault, so that `plenum apply` cannot restore the old
- * value.
+ * Checks rotation rules. A rotated value must be stored only in Vault. If it came from a file or environment variable,
+ * `plenum apply` would restore the old value.
  *
- * A project file may not set `rotate.command` or `rotate.admin`. Teams write those files, but rotations run in the
- * scheduled job of the hub's operator.
+ * A project file may not set `rotate.command` or `rotate.admin`. Rotations run in the scheduled job of the hub's
+ * operator, so these keys would let a team act with that job's permissions.
  */
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
@@ -29,15 +29,15 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
   // Use `covers`, not `isOverridden`. An override of `uri` replaces every field of the connection, but leaves the
   // rotation rule in place.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
-  // When a rotation logs in to the database, it sends these fields to a host that the team controls. A reference in one
-  // of the fields could therefore leak another project's secret to the team.
+  // A rotation sends these fields to the database host, which the team controls. If one of the fields referenced
+  // another project's secret, the team could capture that secret.
   const sent = by === 'postgres' || by === 'mysql' ? ['host', 'login', 'schema'] : []
   const borrowed = sent.find(
     (one) => ['env', 'file', 'vault'].includes(entry.fields.get(one)?.kind ?? '') && !isOverridden(entry, one),
   )
   if (borrowed !== undefined)
     return [
-      `the ${borrowed} field of a rotated connection cannot be an env, file or vault reference in a project file`,
+      `in a project file, a connection with a rotate rule cannot use an env, file or vault reference for its ${borrowed} field`,
       'use a literal value',
     ]
   if (admin === undefined && command.length === 0) return undefined
@@ -105,8 +105,8 @@ function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, com
 function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): RotationProblem {
   if (admin === undefined) return undefined
   const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
-  // The `rotate.admin` connection may be declared in a project file that was not read. In that case it is checked
-  // during the rotation.
+  // The `rotate.admin` connection may be declared in a project file that this command did not read. If the hub has
+  // project files, leave the check until the rotation runs.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
     return [
       'rotate.admin must be the id of another declared connection',

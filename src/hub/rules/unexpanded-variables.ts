@@ -18,8 +18,8 @@ export function checkUnexpandedVariables({ draft, findings }: RuleContext): void
 }
 
 /**
- * Builds the hint. The hint shows the variable name only if the name is upper-case, because any other name may be part
- * of a secret.
+ * Builds the hint for a string that contains `${NAME}`. The hint shows NAME only if it is upper-case. Any other text in
+ * the braces may be part of a secret.
  */
 function hintFor({ name: field, literal }: DraftField, name: string): string | undefined {
   if (field === 'conn_type') return undefined

@@ -1,7 +1,7 @@
 /**
- * Checks connections that have a `uri`. The URI must be one that Airflow can parse, and must contain no plaintext
- * secret. The connection must have no other fields, because Airflow would not combine them with the URI. URIs from
- * references are checked in `references.ts`.
+ * Checks connections that have a `uri`. Airflow must be able to parse the URI, and the URI must not contain a plaintext
+ * secret. Fields such as `host` are rejected, because Airflow would not combine them with the URI. If the URI comes
+ * from a reference, `references.ts` checks it.
  */
 import { findSecrets } from '../../airflow/detect/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -18,7 +18,7 @@ export function checkUris({ draft, findings }: RuleContext): void {
     if (uri === undefined) continue
     const beside = fields.find(({ name }) => !FIELDS_ALLOWED_WITH_URI.includes(name))
     if (beside !== undefined) {
-      const text = 'a connection with a uri cannot have other fields except description'
+      const text = 'uri can only be combined with description, not with other connection fields'
       const hint = 'move this field into the URI, or replace the URI with separate fields'
       findings.error({ path: beside.path, on: 'key' }, { code: 'hub-uri', text, hint })
     }

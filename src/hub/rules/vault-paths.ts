@@ -1,9 +1,12 @@
 /**
- * Checks that the mount and its three folders (`vault` in plenum.yaml) are valid paths that do not overlap.
+ * Checks the mount and the three folders under `vault` in plenum.yaml. Each must be a valid path, and the folders must
+ * not overlap.
  *
- * The most common mistakes are starting a folder path with the mount, and including `data/` in the path. Clients add
- * the mount and `data/` themselves, so Plenum and Airflow would use different paths. Overlapping folders would let a
- * connection and a variable share a path, and a policy for one would grant access to the other.
+ * A common mistake is to include the mount or `data/` in a folder path. Vault clients add both themselves, so Plenum
+ * and Airflow would use different paths.
+ *
+ * If folders overlapped, a connection and a variable could share a path. A policy for one folder would also grant
+ * access to the other folder.
  */
 import type { Hub } from '../hub.ts'
 import { OWN_ROOT } from '../layout.ts'

@@ -2,12 +2,12 @@
  * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
  * piece, so that audit entries can still be written while the operator frees space.
  *
- * It releases only as much space as an entry needs, so another process that is filling the disk cannot take the whole
- * reserve at once.
+ * The ballast releases only as much space as an entry needs. If another process is filling the disk, that process
+ * cannot take the whole reserve at once.
  *
- * It never causes a shortage itself: it grows only if at least its full size would remain free afterwards.
+ * The ballast must not fill the disk itself. A ballast of N bytes grows only if another N bytes would remain free.
  *
- * If anything other than a file owned by this user is at the ballast's path, it is left untouched.
+ * An existing file at the ballast's path is modified only if it is a regular file owned by this user.
  */
 import { closeSync, constants, ftruncateSync, lstatSync, openSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
@@ -20,7 +20,10 @@ export const BALLAST_NAME = '.plenum-audit-reserve'
 export const BALLAST_PIECE: number = 256 * 1024
 
 export interface BallastFile {
-  /** Returns the disk space that the file uses, in bytes. @throws if something else occupies its path. */
+  /**
+   * Returns the disk space that the file uses, in bytes.
+   * @throws if the path holds something that is unsafe to modify, such as a link or another user's file.
+   */
   size(): number
   /** Grows the file by `bytes`. */
   append(bytes: number): Promise<void>
@@ -95,21 +98,21 @@ const FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW
 const UNIT = 512
 
 /**
- * Returns the ballast file in `folder`. It is filled with bytes from `random`, so that the file system cannot compress
- * it.
+ * Returns the file that reserves disk space in `folder`. Its content comes from `random`, so that the file system
+ * cannot compress it.
  */
 export function ballastFile(folder: string, random: (bytes: number) => Buffer): BallastFile {
   const path = join(folder, BALLAST_NAME)
 
   /**
-   * Returns the bytes that the file uses on disk, which is less than its length if it is sparse. Returns undefined if
-   * it does not exist.
+   * Returns the file's disk usage in bytes, or undefined if the file does not exist. A sparse file uses less than its
+   * length.
    */
   function taken(): number | undefined {
     const found = lstatSync(path, { throwIfNoEntry: false })
     if (found === undefined) return undefined
     const user = process.getuid?.()
-    // Reject a file with another hard link, because it might be someone's log.
+    // Reject a file that has a second hard link. It might be a log under another name, and must not be truncated.
     if (!found.isFile() || found.nlink > 1 || (user !== undefined && found.uid !== user))
       throw new Error(
         `${path} must be a regular file owned by this user, with no other hard links: remove what is at that path`,

@@ -99,8 +99,8 @@ export class AuditBroker {
   }
 
   /**
-   * Adds a placeholder for a device that cannot be created. It rejects every entry but counts as enabled, so a server
-   * with no working device rejects requests.
+   * Adds a placeholder for a device that cannot be created. The placeholder counts as enabled but fails every write. If
+   * no other device works, the server therefore rejects requests instead of serving them unaudited.
    */
   addRefusing(name: string, error: Error): void {
     const sink: AuditSink = {

@@ -1,6 +1,6 @@
 /**
- * Parses and validates the `sys/audit` options of an audit device. Pure. The caller decides whether a path or prefix is
- * allowed, because that depends on how the server was started.
+ * Parses and validates the `sys/audit` options of an audit device. Pure. The caller must check that the log's path and
+ * line prefix are allowed, because that depends on how the server was started.
  */
 import { boolField } from '../logical/fields.ts'
 import { invalidRequest } from '../logical/index.ts'

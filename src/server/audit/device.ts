@@ -1,6 +1,6 @@
 /**
- * Creates an audit device from its settings. The device is opened later: by `reopen`, which detects failures early, or
- * by the first write.
+ * Creates an audit device from its settings, without opening it. The first write opens the device. To detect a failure
+ * sooner, call `reopen`.
  */
 import { dirname } from 'node:path'
 import type { DeviceTarget } from './device-settings.ts'

@@ -3,11 +3,10 @@
  * so this module warns early. It reports once when the free space falls below a threshold (the reserve), and once when
  * it recovers.
  *
- * That much space can also be preallocated in a placeholder file (`ballast.ts`). If the disk then fills up, the module
+ * The reserve can also be preallocated in a placeholder file (`ballast.ts`). If the disk then fills up, the module
  * shrinks the file to make room for new entries and reports an error to the operator.
  *
- * Entries are written until the disk is completely full, because rejecting them earlier would cause the very outage
- * that the warning is meant to prevent.
+ * Entries are written until the disk is completely full. Rejecting them sooner would only start the outage sooner.
  */
 import { freeBytes } from '../storage/index.ts'
 import { type Ballast, BALLAST_NAME, ballastFile, createBallast } from './ballast.ts'
@@ -37,7 +36,7 @@ export interface DiskReserve {
   /** Checks the free space, at most once per second. Never throws. */
   look(): void
   /**
-   * Runs `work`, releasing part of the reserve and retrying each time the disk is full.
+   * Runs `work`. Each time it fails because the disk is full, frees some of the reserved space and retries.
    * @throws the last error from `work`.
    */
   giveWay<T>(work: () => T): T
@@ -48,8 +47,8 @@ export interface DiskReserve {
 }
 
 /**
- * The minimum time between two checks of the free space. A server cannot come close to using up the reserve in this
- * time.
+ * The minimum time between two checks of the free space. In this interval, the server writes far less than the reserved
+ * space.
  */
 const CHECK_INTERVAL_MS = 1000
 
@@ -104,7 +103,7 @@ export function createDiskReserve(
     }
   }
 
-  /** Shrinks the file that reserves disk space by one step. Returns whether any space was freed. */
+  /** Frees one chunk of the reserved disk space. Returns whether any space was freed. */
   function release(): boolean {
     if (ballast === undefined) return false
     try {
@@ -161,7 +160,7 @@ export function createDiskReserve(
   }
 }
 
-/** One reserve per folder, created when the first audit log in that folder needs it. */
+/** Tracks the reserved disk space of each folder that has audit logs. A folder's reserve is created on first use. */
 export interface DiskReserves {
   of(folder: string): DiskReserve
   /** Releases the reserves of all folders that are not in `folders`. */
@@ -203,7 +202,7 @@ function isDiskFull(error: unknown): boolean {
   return error instanceof Error && 'code' in error && DISK_FULL_CODES.has(error.code)
 }
 
-/** Returns `undefined` instead of throwing, so that a status display omits a value that is unavailable. */
+/** Calls `ask`, and returns `undefined` if it throws. The status output then omits that value instead of failing. */
 function undefinedOnError<T>(ask: () => T | undefined): T | undefined {
   try {
     return ask()

@@ -62,8 +62,8 @@ export interface EntryOptions {
 }
 
 /**
- * Creates the line formatter for one device. The JSON for a token, a mount or a list of granting policies is built
- * once. The JSON is then cached for as long as the token, mount or list exists in memory.
+ * Creates the line formatter for one device. The formatter caches the JSON for each token, mount and list of policies
+ * until that object is garbage-collected.
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options
@@ -71,7 +71,9 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const callers = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
   const grants = new WeakMap<readonly string[], string>()
-  /** Cached `auth` and `request` members of in-flight requests, reused for their response line. */
+  /**
+   * Caches the `auth` and `request` JSON of each request's audit line, so that the line for the response can reuse it.
+   */
   const subjects = new WeakMap<AuditedRequest, string>()
   const accessor = (value: string) => (options.hmacAccessor ? hasher.text(value) : value)
 
@@ -127,7 +129,8 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
       'request',
       `{${members(
         member('id', text(request.id)),
-        // Omitted for a token without an entity. Vault would compute a client ID from the token's policies.
+        // Omit `client_id` if the token has no entity. Vault differs here: it derives a client ID from the token's
+        // policies.
         caller === undefined ? '' : optional('client_id', caller.entityId),
         member('operation', text(request.operation)),
         mount === undefined ? '' : mountMembers(mount),
@@ -260,7 +263,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
 
 export type Entries = ReturnType<typeof createEntries>
 
-/** Replaces the contents of a list response with their counts. */
+/** Replaces the items of a list response with the number of items. */
 function elided(data: JsonObject): JsonObject {
   const { keys, key_info: info } = data
   const out = Object.assign(Object.create(null) as JsonObject, data)

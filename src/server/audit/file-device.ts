@@ -2,10 +2,10 @@
  * The file audit device: appends to one regular file.
  *
  * The file has the configured mode (0600 by default) regardless of the umask, and is never executable. A symlink, pipe
- * or device at the path is rejected, because the server approved only the folder, and a link could point outside it.
+ * or device at the path is rejected. The server allows logs only in certain folders, and a link could lead elsewhere.
  *
- * The path is checked before each batch of writes, so that requests are never logged to a file that is no longer there.
- * If the file was deleted, rotated or replaced, the device switches to the file now at the path, creating it if needed.
+ * Before each batch of writes, the device checks whether the file was deleted, rotated or replaced. If so, it reopens
+ * the path, and creates a new file if needed.
  *
  * Lines are not fsynced individually. As in Vault, the log survives a crash of the process but not of the host.
  */
@@ -17,7 +17,7 @@ interface FileDeviceOptions {
   readonly path: string
   /** The file's permission bits (default 0600). Execute bits are ignored. 0 keeps the mode of an existing file. */
   readonly mode?: number
-  /** The disk reserve of the file's folder. If omitted, free space is not monitored. */
+  /** Monitors and reserves disk space in the file's folder. If omitted, free space is not monitored. */
   readonly reserve?: DiskReserve
 }
 
@@ -53,8 +53,8 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
   let fresh = false
 
   function reopen(): void {
-    // Open the new file before closing the old one. If the new file cannot be opened, the old file keeps receiving
-    // entries provided that it has not been moved from the path.
+    // Open the new file before closing the old one. If opening fails and the old file is still at the path, logging to
+    // the old file continues.
     const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
     const last = file
     file = next
@@ -97,7 +97,7 @@ function openLog(path: string, name: string, mode: number, withRoom: (work: () =
     // Creating the file also needs disk space.
     descriptor = withRoom(() => openSync(path, FLAGS, mode === 0 ? DEFAULT_MODE : mode))
     const found = fstatSync(descriptor, { bigint: true })
-    if (!found.isFile()) throw new Error('it is not a regular file')
+    if (!found.isFile()) throw new Error('the path is not a regular file')
     if (mode !== 0) fchmodSync(descriptor, mode)
     const torn = found.size > 0n && lastByte(descriptor, found.size) !== 0x0a
     return { descriptor, device: found.dev, inode: found.ino, torn }

@@ -16,8 +16,8 @@ export interface Hasher {
   /** Serializes a JSON value with its strings hashed. */
   json(value: JsonValue): string
   /**
-   * Hashes the large members of `documents` ahead of time, in slices that yield to the event loop, so that `json` can
-   * later return immediately. Returns `undefined` if no member is large.
+   * Hashes the large fields of `documents` in advance, so that a later call to `json` does not block. Yields to the
+   * event loop while it works. Returns `undefined` if no field is large.
    */
   prepare(...documents: readonly (JsonObject | undefined)[]): Promise<void> | undefined
 }
@@ -33,8 +33,8 @@ const HASH_CACHE_SIZE = 4096
 const MAX_CACHED_LENGTH = 64
 
 /**
- * A member counts as large if it contains at least this many values. Hashing this many values takes a millisecond or
- * two.
+ * A field of a JSON document counts as large if it contains at least this many values. Hashing them takes a millisecond
+ * or two.
  */
 const LARGE_VALUE_COUNT = 500
 /** The approximate length, in characters, of a JSON document that contains `LARGE_VALUE_COUNT` values. */
@@ -42,9 +42,8 @@ const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
-  // Caches the hashed JSON of an object for as long as the object exists. This is safe only for objects that do not
-  // change. Documents from the engines' caches are immutable, and large members are not modified after `prepare` has
-  // hashed them.
+  // Caches the hashed JSON of each object, so cached objects must never change. Two kinds of object qualify: documents
+  // from the engines' caches, and the large fields that `prepare` has hashed.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {
@@ -131,7 +130,10 @@ function isContainer(value: JsonValue): value is JsonObject | JsonValue[] {
   return typeof value === 'object' && value !== null && !(value instanceof ExactNumber) && !(value instanceof RawJson)
 }
 
-/** Returns `left` minus the number of values in `value`. Stops counting once the result reaches zero. */
+/**
+ * Measures a JSON value against a size budget. Subtracts 1 from the budget `left` for each leaf value, and returns the
+ * remainder. Stops early when the budget runs out.
+ */
 function remainingBudget(left: number, value: JsonValue): number {
   if (value instanceof RawJson) return value.text.length > LARGE_TEXT_LENGTH ? 0 : left - 1
   if (!isContainer(value)) return left - 1

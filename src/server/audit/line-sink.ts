@@ -2,9 +2,11 @@
  * Writes audit lines to a device, combining many lines into one write.
  *
  * Invariant: `write` resolves only after the device has accepted the line. All lines from one event loop turn are
- * written together, in order, so a busy server makes one write instead of dozens. If the device fails partway, every
- * line of that turn is rejected, even those already written: an extra entry is better than a response without an entry.
- * A partly written line is terminated with a newline, so that it does not corrupt the next entry.
+ * written as one batch, in order.
+ *
+ * If the device fails partway, `write` rejects for the whole batch, even for lines that were already written. This errs
+ * on the safe side: no response is sent without an audit entry. A partly written line is terminated with a newline, so
+ * that it does not corrupt the next entry.
  */
 export interface AuditSink {
   /** Writes a line. Rejects with `AuditWriteError` if the device did not accept it. */
@@ -38,9 +40,9 @@ export interface LineDevice {
   /** The device's name in messages, such as `the audit log /var/log/audit.log`. */
   readonly name: string
   /**
-   * Called before each batch to open the output if needed. Returns `same` if the output is still the one used for the
-   * previous batch. For a newly opened output, the result describes the last line: `whole` means complete, and `torn`
-   * means incomplete. Throws if the output cannot be opened.
+   * Opens the output if needed. Called before each batch. Returns `same` if the output has not changed since the
+   * previous batch. Otherwise, returns `whole` if the new output ends with a complete line, or `torn` if it ends
+   * mid-line. Throws if the output cannot be opened.
    */
   begin(): 'same' | 'whole' | 'torn'
   /**

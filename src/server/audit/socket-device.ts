@@ -1,9 +1,9 @@
 /**
  * The socket audit device: sends lines to a TCP, UDP or Unix stream socket, as Vault's socket device does.
  *
- * Invariants: every delivery has a timeout, so a hung collector makes this device fail instead of blocking the server.
- * If the connection broke since the last delivery, the device reconnects once and resends the lines, because a
- * duplicate entry is better than a missing one.
+ * Every delivery has a timeout, so a hung log collector cannot block the server. If the connection broke since the last
+ * delivery, the device reconnects once and resends the lines. This can duplicate an entry, which is better than losing
+ * it.
  *
  * A line counts as delivered once the kernel accepts it. UDP cannot detect a missing receiver.
  */
@@ -85,8 +85,8 @@ function stream(to: NetConnectOpts): Channel {
       reject(failed)
     })
   })
-  // `send` reports this error. The empty handler prevents an unhandled rejection from crashing the process between
-  // deliveries.
+  // `send` reports a failure to connect. This empty handler only keeps an unhandled rejection from crashing the process
+  // in the meantime.
   opened.catch(() => undefined)
   // Data from the collector is ignored, but the socket must be read to notice when the collector closes it.
   socket.on('end', () => {

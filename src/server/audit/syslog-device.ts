@@ -1,8 +1,8 @@
 /**
  * The syslog audit device: sends lines to the system log with priority `info`.
  *
- * `/dev/log` is a Unix datagram socket on nearly every system, and Node does not support those. Each delivery therefore
- * runs `logger` from util-linux, which is present wherever syslog is, and passes the lines on its standard input.
+ * On nearly every system, `/dev/log` is a Unix datagram socket, which Node cannot write to. The device therefore pipes
+ * each batch of lines to the `logger` program from util-linux. That program is present wherever syslog is.
  *
  * Invariant: a delivery succeeds only if `logger` exits with status 0 and writes nothing to stderr. When a line is too
  * long or the log is unavailable, `logger` reports the problem on stderr but still exits with status 0.
@@ -45,8 +45,8 @@ export interface SyslogDeviceOptions {
 }
 
 /**
- * `logger` truncates lines to this length. It is deliberately larger than any datagram that the socket accepts, so that
- * an oversized entry fails instead of being truncated.
+ * The length at which `logger` would truncate a line. This limit is deliberately higher than the socket's datagram
+ * limit. An oversized entry then causes an error instead of being silently truncated.
  */
 const MAX_LINE_LENGTH = 1 << 20
 const TIMEOUT_MS = 5000

@@ -1,13 +1,13 @@
 /**
  * User lockout: after too many failed logins, a user is rejected for a while, even with the correct credentials.
  *
- * Invariant: failures are counted per mount accessor and per name, as normalized by the auth method (S2). Concurrent
- * logins share the counter. Once the counter reaches the threshold, logins still in progress are rejected too
- * (`core/login.ts`).
+ * Invariant: there is one failure counter per mount accessor and login name. The auth method normalizes the name first
+ * (security statement S2). Concurrent logins share the counter. Once the counter reaches the threshold, logins still in
+ * progress are rejected too (`core/login.ts`).
  *
  * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
- * evicted. An attacker cannot end a lockout early by flooding the table with made-up names: each attempt runs a slow
- * password hash, so the lockout expires before the table is full.
+ * evicted. Flooding the table with made-up names cannot end a lockout early. Each attempt runs a slow password hash, so
+ * the lockout expires before the table is full.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'
@@ -61,7 +61,8 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // A count that is already at the threshold belongs to a lockout that has expired, so start counting again.
+  // If the count is already at the threshold, the user was locked out and that lockout has expired. Start counting
+  // again.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

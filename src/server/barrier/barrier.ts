@@ -1,13 +1,14 @@
 /**
- * The encryption barrier. It encrypts all stored values and paths, and verifies on read that each value was written by
- * the barrier at that path.
+ * The encryption barrier. It encrypts all stored values and paths. On every read, it verifies that the value is
+ * authentic and belongs at that path.
  *
- * Invariant: an altered entry causes an error. It is never treated as absent or returned as other data (S46). The
- * barrier cannot detect that an entry was deleted or rolled back to an older value of the same path. Code that must
- * detect such changes stores a revision in a second entry, as KV does. A rollback of the whole store is not detectable
- * either.
+ * Invariant: an altered entry causes an error. It is never treated as absent or returned as other data (security
+ * statement S46).
  *
- * While sealed, the barrier has no keys or plaintext values in memory (S45).
+ * The barrier cannot detect that an entry was deleted or rolled back to an older value. To detect that, a caller must
+ * store a revision in a second entry, as the KV engine does. A rollback of the whole store is not detectable either.
+ *
+ * While sealed, the barrier has no keys or plaintext values in memory (security statement S45).
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { keyCopy } from './key-bytes.ts'
@@ -24,9 +25,10 @@ export interface Barrier {
    */
   unseal(rootKey: Buffer): void
   /**
-   * Resolves when `encrypt` can be called. Each key has a usage limit, so after unsealing, the barrier must first store
-   * an increased usage counter in the keyring. The promise resolves even if that write fails. Reads then still work,
-   * but writes fail with the same error.
+   * Waits until `encrypt` can be called after unsealing. Each key has a usage limit, and uses are counted in advance.
+   * The barrier must therefore save a higher count in the keyring before it encrypts anything.
+   *
+   * The promise resolves even if saving fails. Reads then still work, but writes throw the error from that failure.
    */
   ready(): Promise<void>
   /** Overwrites the keys and drops all caches. */
@@ -74,7 +76,7 @@ export interface BarrierOptions {
   readonly now: () => number
   /** Hard limit on encryptions per key, regardless of `rotation`. Default: 3,865,470,566, as in Vault. */
   readonly maxEncryptions?: number
-  /** How many encryptions to count in advance each time the key's usage counter is stored. Default: 65,536. */
+  /** The key's stored usage counter is raised in advance, by this many encryptions at a time. Default: 65,536. */
   readonly reserveAtOnce?: number
 }
 
@@ -123,8 +125,8 @@ export function createBarrier(options: BarrierOptions): Barrier {
       return unsealed().activeKey
     },
     changeRootKey: async (rootKey, alongside) => unsealed().changeRootKey(rootKey, alongside),
-    // Prefix the context with NUL. Storage paths never contain NUL, so these ciphertexts cannot be swapped with the
-    // ciphertexts of stored entries.
+    // Prefix the context with NUL. A stored entry uses its path as the context, and paths never contain NUL. This
+    // ciphertext therefore cannot be swapped with that of a stored entry.
     encrypt: (context, plain) => unsealed().encrypt(`\0${context}`, plain),
     decrypt: (context, bytes) => unsealed().decrypt(`\0${context}`, bytes),
     encryptUnderRoot: (context, plain) => unsealed().encryptUnderRoot(`\0${context}`, plain),

@@ -1,15 +1,14 @@
 /**
  * Cache of recently read or written entries, in plaintext.
  *
- * Invariant: the cache always matches the underlying storage. While a batch is being written, its paths are evicted and
- * cannot be cached. Reads of those paths go to the underlying storage, which applies batches atomically, so a partly
- * applied batch is never visible.
+ * Invariant: the cache always matches the underlying storage. While a batch is being written, reads of its paths bypass
+ * the cache. The storage applies each batch atomically, so a read never sees part of a batch.
  */
 import { LRUCache } from 'lru-cache'
 
 /**
- * The cache size in estimated bytes. Engines keep their own caches of parsed entries. This cache avoids repeated
- * decryption of the entries that those caches do not hold.
+ * The approximate size limit of the cache, in bytes. Secrets engines also cache parsed entries. This cache saves a
+ * decryption when an engine's cache misses.
  */
 const CACHE_BYTES = 16 * 1024 * 1024
 const MAX_BYTES = 1024 * 1024
@@ -53,8 +52,8 @@ export class Entries {
         continue
       }
       this.#changing.delete(path)
-      // If two batches wrote this path concurrently, only the underlying storage knows which write won, so do not cache
-      // the value.
+      // Do not cache the value if two batches wrote this path concurrently. Only the underlying storage knows which
+      // write won.
       if (written && plain !== undefined && change?.contended === false) this.#cache.set(path, plain)
     }
   }

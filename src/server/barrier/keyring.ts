@@ -13,7 +13,7 @@
  * raised in blocks and stored before the encryptions happen. After a crash it may therefore be too large, but never too
  * small.
  *
- * Keys are held in Buffers, never in strings, so that `wipe` can erase them (S45).
+ * Keys are held in Buffers, never in strings, so that `wipe` can erase them (security statement S45).
  */
 import { keyCopy } from './key-bytes.ts'
 
@@ -26,7 +26,10 @@ export interface TermKey {
 
 /** Automatic key rotation settings (`sys/rotate/config`). */
 export interface Rotation {
-  /** If false, a key is replaced only when it reaches the safe limit for random nonces. */
+  /**
+   * Whether keys are rotated automatically. Even if false, a key is replaced before it has been used so often that
+   * random nonces could collide.
+   */
   readonly enabled: boolean
   /** Maximum number of encryptions per key. */
   readonly maxOperations: number
@@ -75,7 +78,10 @@ export function withNewTerm(keyring: Keyring, key: Buffer, reserved: number, now
   return { ...keyring, terms: [...keyring.terms, { term: term + 1, installed: now, reserved, key }] }
 }
 
-/** Returns a keyring with the same keys, in which the active key's `reserved` count of encryptions is raised. */
+/**
+ * Returns a copy of the keyring with a new `reserved` value for the active key. That value is an upper bound on the
+ * key's number of encryptions.
+ */
 export function withReserved(keyring: Keyring, reserved: number): Keyring {
   const [first, ...rest] = keyring.terms
   const last = rest.pop()

@@ -20,8 +20,8 @@ import type { Keyring } from './keyring.ts'
 const ROOT = 'entries'
 const IV_BYTES = 16
 /**
- * The size of each name cache. A cache holds between one and two times this number of recent names. An exact,
- * size-weighted LRU cache was too slow: it took a sixth of the server's time when many entries were each used once.
+ * Each cache of path names keeps at least this many recent names, and at most twice as many. An exact LRU cache was too
+ * slow: it took a sixth of the server's time when many entries were each used once.
  */
 const NAME_CACHE_SIZE = 8192
 /** Maximum length of a cached path, in characters. Longer paths are rare and are encrypted on every use. */

@@ -4,11 +4,11 @@
  * With random nonces, a key can safely encrypt only a limited number of times. Uses are counted in advance: the barrier
  * "reserves" a block of encryptions by raising a counter in the stored keyring.
  *
- * Invariant: a key never encrypts more often than was reserved. If a reservation would exceed the key's limit, the key
- * is rotated automatically. If a reservation cannot be stored, encryption fails (with `barrier-exhausted` or the
+ * Invariant: a key's actual uses never exceed the stored counter. If the counter would exceed the key's limit, the key
+ * is rotated automatically. If the counter cannot be stored, encryption fails (with `barrier-exhausted` or the
  * underlying error), but reads continue.
  *
- * After unsealing, a new block must be reserved, because the rest of the previous block counts as used.
+ * After unsealing, the barrier does not know how much of the last block was used, so it reserves a new block.
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
@@ -51,8 +51,8 @@ export interface ActiveKey {
   /** When the key was installed, in Unix milliseconds. */
   readonly installed: number
   /**
-   * An upper bound on the number of encryptions with this key. They are counted in advance, so a crash leaves the count
-   * too high.
+   * An upper bound on the number of encryptions with this key. The count is stored before the encryptions happen, so it
+   * may be too high after a crash.
    */
   readonly encryptions: number
 }
@@ -67,7 +67,7 @@ export class Unsealed {
   /** The active term and its key, cached for speed. */
   #active: TermKey
   readonly #keys = new Map<number, Buffer>()
-  /** Number of encryptions with the active key, including those before this unseal. */
+  /** Total number of encryptions with the active key. Sealing does not reset the count. */
   #used: number
   /** The promise chain that serializes keyring changes. */
   #changes: Promise<unknown> = Promise.resolve()
@@ -94,7 +94,10 @@ export class Unsealed {
     return this.#keyring.rotation
   }
 
-  /** @throws {BarrierError} `barrier-exhausted` if no encryptions are reserved. Call `reserve` first. */
+  /**
+   * Encrypts data with the active key. Call `reserve` first, to count the encryption against the key's usage limit.
+   * @throws {BarrierError} `barrier-exhausted` if all reserved encryptions have been used.
+   */
   encrypt(context: string, plain: Uint8Array): Buffer {
     if (this.#used >= this.#active.reserved) {
       this.#reserveAhead()
@@ -141,8 +144,8 @@ export class Unsealed {
   }
 
   /**
-   * Raises the key's stored usage counter to allow another block of encryptions. Rejects if the counter cannot be
-   * stored. Check `has` again afterwards, because other callers may have used up the block.
+   * Reserves more encryptions by raising the key's stored usage counter. Rejects if the counter cannot be stored. Call
+   * `has` again afterwards, because other callers may already have used the reserved encryptions.
    */
   reserve(count: number): Promise<void> {
     this.#reserving ??= this.#change(() => this.#withMore(count)).finally(() => {
@@ -178,7 +181,8 @@ export class Unsealed {
   }
 
   #reserveAhead(): void {
-    // A failure can be ignored here. A caller that needs the reservation calls `reserve` again and gets the error then.
+    // Raise the key's usage counter in the background, and ignore a failure. A write that later needs the higher count
+    // calls `reserve` itself and gets the error.
     this.reserve(1).catch(() => undefined)
   }
 
@@ -188,7 +192,7 @@ export class Unsealed {
     if (count > most)
       throw new BarrierError(
         'barrier-exhausted',
-        'cannot encrypt this batch: its number of writes exceeds the usage limit of an encryption key',
+        'cannot encrypt this batch: it has more writes than one encryption key is allowed to encrypt',
       )
     const block = Math.max(count, reserveAtOnce)
     const reserved = this.#active.reserved + block
@@ -217,8 +221,8 @@ export class Unsealed {
     const { rootKey = this.#rootKey, alongside = [] } = newRoot ?? {}
     try {
       await storeKeyring(keyring, rootKey, this.#nonces.take(), this.#options.lower, alongside)
-      // The barrier may have been sealed during the write. A root key change still succeeds in that case. The new root
-      // key is already stored, so the caller must learn that the change has taken effect.
+      // Fail if the barrier was sealed during the write, unless the write changed the root key. The new root key is
+      // already in effect, and an error would make the caller keep the old key.
       if (this.#wiped && newRoot === undefined) throw sealed()
     } catch (error) {
       newRoot?.rootKey.fill(0)

@@ -2,8 +2,8 @@
  * Parses the server's configuration file (Vault's HCL or JSON format) into a `ServerConfig`. Pure.
  *
  * Invariant: the result is either a complete configuration or a list of all problems with their line and column.
- * Unknown keys are reported, never ignored. The Vault keys that apply to a single node are supported. Some are accepted
- * but have no effect, because this server lacks the feature (memory locking, clustering, a UI).
+ * Unknown settings are reported, never ignored. Vault's settings for a single node are supported. Settings for memory
+ * locking, clustering and the UI are accepted but have no effect.
  *
  * `audit_folders` and `audit_reserve` are Plenum extensions. They set where audit files may be written and how much
  * disk space to reserve for them.
@@ -48,7 +48,7 @@ export type ReadConfig =
   | { readonly kind: 'config'; readonly config: ServerConfig }
   | { readonly kind: 'problems'; readonly problems: readonly [ConfigProblem, ...ConfigProblem[]] }
 
-/** Parses a configuration file. Invalid content is returned as problems, never thrown. */
+/** Parses a configuration file. If the file is invalid, returns a list of problems instead of throwing. */
 export function readServerConfig(text: string): ReadConfig {
   let document: SyntaxObject
   try {

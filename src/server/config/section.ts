@@ -96,7 +96,7 @@ export class Section {
     for (const key of keys) this.#asked.add(key)
   }
 
-  /** Rejects a Vault key for a feature that this server does not have. */
+  /** Reports a problem if `key` is set. Use it for Vault settings that this server does not support. */
   deny(key: string, reason: string): void {
     if (this.#one(key) !== undefined) this.refuse(`${key}: ${reason}`, this.placeOf(key))
   }

@@ -41,6 +41,7 @@ export function mergeUserLockouts(files: readonly UserLockoutSettings[]): UserLo
 
 function readUserLockout(section: Section): ConfiguredUserLockout {
   const read = {
+    // Reject 0. Vault accepts it, but then locks users out after their first failed login.
     threshold: section.whole('lockout_threshold', { least: 1, most: MAX_FAILURES }),
     duration: positive(section, 'lockout_duration'),
     counterReset: positive(section, 'lockout_counter_reset'),
@@ -51,8 +52,8 @@ function readUserLockout(section: Section): ConfiguredUserLockout {
 }
 
 /**
- * Reads a duration that must not be 0. In Vault, a duration of 0 means that users are never locked out, and a threshold
- * of 0 locks them out after the first failure. Neither is likely to be intended.
+ * Reads a lockout duration and rejects 0. Vault accepts 0, but then never locks anyone out, which is unlikely to be
+ * intended.
  */
 function positive(section: Section, key: string): number | undefined {
   const seconds = section.duration(key)

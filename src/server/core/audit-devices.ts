@@ -1,17 +1,16 @@
 /**
  * The persisted table of enabled audit devices. Each device has its own salt.
  *
- * Invariant: a test entry is written to a device before the device is enabled. The caller may skip this test. If none
- * of the enabled devices can be opened, the server does not unseal. A missing disk therefore cannot make the server run
- * unaudited. If at least one device opens, the server reports the other devices and retries them for every entry, as in
- * Vault.
+ * A device must accept a test entry before it is enabled, unless the caller skips the test. If all enabled devices fail
+ * to open, the server stays sealed. A missing disk therefore cannot make the server run unaudited. If only some fail,
+ * the server reports them and retries them for every entry, as in Vault.
  *
- * Files and Unix sockets must be inside the audit folders configured at startup, and a line prefix can be used only if
- * the startup settings allow prefixes. Without these limits, a caller could write arbitrary content to arbitrary files
- * (S13).
+ * Files and Unix sockets must be inside the audit folders configured at startup. The `prefix` option must also be
+ * allowed at startup. Without these limits, a caller could write arbitrary content to arbitrary files (security
+ * statement S13).
  *
- * Relative paths are resolved against the current location of the first audit folder, so the store and that folder can
- * be moved together.
+ * Relative paths are resolved against the first audit folder each time. They keep working if that folder is moved along
+ * with the store.
  */
 import { basename, dirname, isAbsolute, relative, resolve } from 'node:path'
 import {
@@ -43,8 +42,8 @@ export interface AuditEnvironment {
   /** Standard output, for `file_path=stdout`. If omitted, stdout devices are unavailable. */
   readonly stdout?: AuditDeviceContext['stdout']
   /**
-   * Folders that must not contain audit files even if they are inside an audit folder, such as the store's folder.
-   * Default: none.
+   * Folders in which audit files are forbidden, such as the server's data folder. Takes precedence over the allowed
+   * audit folders. Default: none.
    */
   readonly keepOut?: readonly string[]
   /** Whether a device may be enabled with a `prefix`. Default false. */
@@ -104,7 +103,7 @@ export function createAuditDevices({
   })
   const surroundings: AuditDeviceContext = { stdout, reserves }
   const devices = new Map<string, StoredDevice>()
-  // The table is stored as one document, so changes are serialized.
+  // Changes run one at a time, because all audit devices are stored in a single document.
   const turns = new KeyedMutex()
 
   /**
@@ -125,15 +124,18 @@ export function createAuditDevices({
     return settings
   }
 
-  /** Registers a stored device even if it fails to open, and returns the error, if any. */
+  /**
+   * Registers and opens a previously enabled device. If opening fails, the device stays registered and the error is
+   * returned.
+   */
   function restart(device: StoredDevice): AuditWriteError | undefined {
     try {
       start(device, settingsOf(device))
       return undefined
     } catch (cause) {
       const error = cause instanceof AuditWriteError ? cause : unusable(device.path, cause)
-      // If a device has invalid settings, retrying cannot open it. The device is still in the table, so register a
-      // placeholder that rejects every entry.
+      // A device with invalid settings cannot be created, but it must still count as enabled. Register a placeholder
+      // that fails every write.
       if (!broker.has(device.path)) broker.addRefusing(device.path, error)
       return error
     }
@@ -231,7 +233,7 @@ export function createAuditDevices({
     try {
       await save()
     } catch (error) {
-      // The device is still in the stored table, so keep it enabled.
+      // The removal could not be saved, so keep the device enabled.
       devices.set(path, device)
       throw error
     }

@@ -1,11 +1,10 @@
 /**
- * The server's clock. It follows the system clock, but never goes backwards and never runs slower than real time.
+ * The server's clock. It follows the system clock, but never goes backwards. Setting the system clock back therefore
+ * cannot extend the life of a token, secret ID or wrapped response, or restore a deleted version.
  *
- * Invariant: between two readings, this clock advances at least as much as the monotonic clock. The one exception is
- * when the system clock steps back by less than a second: this clock then pauses until the system clock catches up.
- * Setting the system clock back therefore cannot extend the life of a token, secret ID or wrapped response, or restore
- * a deleted version. If the system clock is set forward, this clock follows immediately. Anything that expires as a
- * result stays expired.
+ * If the system clock jumps back by a second or more, this clock keeps running at the pace of the monotonic clock.
+ * After a smaller jump back, this clock pauses until the system clock catches up. If the system clock jumps ahead of
+ * this clock, this clock follows immediately. Anything that expires as a result stays expired.
  *
  * No state is persisted, so after a restart this clock matches the system clock again.
  */
@@ -24,7 +23,7 @@ export function createSteadyClock(wall: () => number, elapsed: () => number): ()
     const wallNow = wall()
     const elapsedNow = elapsed()
     const step = wallNow - seenWall - (elapsedNow - seenElapsed)
-    // If the system clock jumps back, this clock gets further ahead of it. A jump forward narrows the gap.
+    // When the system clock jumps back, increase the offset to compensate. When it jumps forward, reduce the offset.
     if (Math.abs(step) >= STEP_MS) ahead = Math.max(0, Math.round(ahead - step))
     seenWall = wallNow
     seenElapsed = elapsedNow

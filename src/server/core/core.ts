@@ -1,8 +1,9 @@
 /**
- * The server core: storage, barrier, seal and, while unsealed, a session. All requests enter through `handle`.
+ * The server core. It owns the storage, the barrier and the seal. While the server is unsealed, it also owns a
+ * `Session` with the mounts and tokens.
  *
- * The core wires together every server module except http. It contains none of the modules' logic. Requests go to
- * `handle.ts` and the pipeline. Endpoints that work while sealed are in `status.ts`.
+ * The core only wires the server's modules together, except for `http`. All requests enter through `handle`, and go on
+ * to `handle.ts` and the pipeline. Endpoints that work while sealed are in `status.ts`.
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
@@ -44,7 +45,7 @@ export interface CoreOptions {
   readonly configState?: JsonObject
   /** Receives server events. By default they are discarded. */
   readonly report?: Report
-  /** Controls the host program's log levels. If omitted, `sys/loggers` is unavailable. */
+  /** Controls the log levels of the program that embeds this server. If omitted, `sys/loggers` is unavailable. */
   readonly loggers?: LoggersPort | undefined
   /** The host program's version, for `sys/plenum/status`. */
   readonly version?: string
@@ -95,17 +96,16 @@ export interface Core {
   /** Number of key shares required to unseal. 0 while uninitialised. */
   readonly threshold: number
   /**
-   * Creates a root token for the holder of the unseal key. Over HTTP, `sys/generate-root` does the same but requires a
-   * quorum and a sudo token. The audit log records a call to this method as a request to `sys/generate-root` with no
-   * caller.
+   * Creates a root token, given the unseal key. The HTTP equivalent, `sys/generate-root`, requires a quorum of key
+   * shares and a sudo token. In the audit log, this call appears as an anonymous request to that path.
    */
   generateRootToken(key: Buffer): Promise<string>
   seal(): Promise<void>
   /** Reopens all audit devices, as Vault does on SIGHUP. Failures are reported as events. */
   reopenAudit(): void
   /**
-   * Runs the periodic sweep immediately: purges expired tokens and rotates the key if due. Intended for callers that
-   * advance the clock themselves. Does nothing while sealed.
+   * Runs the periodic cleanup now: purges expired tokens and rotates the encryption key if due. Useful with a fake
+   * clock. Does nothing while sealed.
    */
   tidyUp(): Promise<void>
   /** Returns the status of each audit device since the last unseal. Empty while sealed. */

@@ -1,11 +1,11 @@
 /**
- * Server events for the operator. Events are structured data, and the host program decides how to present them (in a
- * log, on screen, or not at all).
+ * Server events for the operator. Events are structured data. The program that embeds the server decides whether to log
+ * or display them.
  *
- * Invariant (S10): events contain no client input except names that an administrator chose: mount paths, audit device
- * paths and role names. Logs therefore cannot reveal a value, a token or a path under a mount.
+ * Invariant (security statement S10): the only client input in events is names that an administrator chose: mount
+ * paths, audit device paths and role names. Logs therefore cannot reveal a value, a token or a path under a mount.
  *
- * This does not hold for the `error` field. Its message may contain anything, and must be filtered through
+ * The `error` field is an exception. Its message may contain anything, and must be filtered through
  * `terminal/error-reason.ts`.
  */
 import type { AuditEvent, Notice } from '../audit/index.ts'
@@ -41,7 +41,7 @@ export interface MalformedRequest {
   readonly code: string
   /** The socket's remote address. Empty for a Unix socket or a closed connection. */
   readonly address: string
-  /** Number of malformed requests that were not reported since the previous event. */
+  /** The number of other malformed requests since the previous event. Their events were suppressed. */
   readonly untold: number
 }
 

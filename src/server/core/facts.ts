@@ -30,7 +30,7 @@ export interface InstalledVersion {
   readonly installed: number
 }
 
-/** Counting tokens scans every token key, so monitoring endpoints recount at most this often. */
+/** Monitoring endpoints cache the token count for this long, because counting requires a scan of all tokens. */
 const COUNT_EVERY_MS = 60_000
 
 export function createFacts({

@@ -1,6 +1,7 @@
 /**
- * Runs one request through the pipeline. Rejects some requests before authentication, and builds the `Exchange` for the
- * others. Also tracks the request while it is in flight, and records its status and whether it was slow.
+ * Runs one request through the pipeline. First rejects a request that is invalid for any caller, such as one for an
+ * unknown namespace. Then builds the request's state (`Exchange`). Also tracks in-flight requests, response statuses
+ * and slow requests.
  */
 import { randomUUID } from 'node:crypto'
 import type { JsonObject } from '../../base/json/index.ts'
@@ -115,7 +116,8 @@ function refuseEarly({ method, namespace, contentType, body }: CoreRequest): Cor
     body: `${JSON.stringify({ errors: texts })}\n`,
   })
   if (method === 'HEAD') return errors(405)
-  // This server has no namespaces. Falling back to the root namespace would read or write the wrong secret.
+  // This server has no namespaces, so reject a request that names one. Ignoring the namespace would read or write the
+  // wrong secret.
   if (!ROOT_NAMESPACE.test(namespace)) return errors(404, 'namespace not found')
   if (method === 'PATCH') return refusePatch(contentType, body, errors)
   return undefined

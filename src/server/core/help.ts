@@ -1,5 +1,5 @@
 /**
- * Generates the help text for `?help=1` and HELP requests from the routing tables (S50).
+ * Generates the help text for `?help=1` and HELP requests from the routing tables (security statement S50).
  *
  * Pure: takes a mount and a path, and returns the response. `openapi.ts` generates the machine-readable equivalent.
  */

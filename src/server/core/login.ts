@@ -1,9 +1,9 @@
 /**
  * Runs a login through its auth method and counts failures for user lockout.
  *
- * Invariant: the lockout is checked twice. The first check happens before the auth method runs, so that a login by a
- * locked-out user costs no work. The second check happens afterwards, so that concurrent guesses cannot test more
- * passwords than sequential guesses could (S2).
+ * Invariant: the lockout is checked both before and after the auth method runs. The first check avoids wasted work for
+ * a locked-out user. The second keeps an attacker from exceeding the limit by sending many guesses at once (security
+ * statement S2).
  */
 import { LogicalError, type LogicalResponse, type LoginName, permissionDenied } from '../logical/index.ts'
 import type { Exchange } from './exchange.ts'

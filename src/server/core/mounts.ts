@@ -3,7 +3,7 @@
  *
  * Invariant: a mount is persisted before it is served. A mount is removed from the table before its data is deleted. At
  * worst, a crash leaves unreachable data. Mount paths end in `/` and never overlap each other or the built-in mounts
- * (S41).
+ * (security statement S41).
  */
 import { invalidRequest, LogicalError } from '../logical/index.ts'
 import type { Backend } from '../logical/index.ts'
@@ -56,7 +56,7 @@ type Changes = Partial<Pick<MountEntry, 'description' | 'config' | 'options'>>
 type StoredEntry = Omit<MountEntry, 'local' | 'sealWrap' | 'externalEntropyAccess' | 'config'> &
   Partial<Pick<MountEntry, 'local' | 'sealWrap' | 'externalEntropyAccess'>> & { readonly config: Partial<MountConfig> }
 
-/** This server cannot load the stored mount table, so it stays sealed. */
+/** Thrown if the stored mount table cannot be loaded. The server then stays sealed. */
 export class MountTableError extends Error {
   readonly code = 'mount-table'
 }
@@ -76,7 +76,7 @@ export interface MountTableOptions {
 export class MountTable {
   readonly #options: MountTableOptions
   readonly #mounts = new Map<string, Mounted>()
-  /** The table is stored as one document, so changes are serialized. */
+  /** Changes run one at a time, because all mounts are stored in a single document. */
   readonly #turns = new KeyedMutex()
   /** Paths of the built-in mounts that have been tuned. */
   readonly #tuned = new Set<string>()
@@ -124,7 +124,7 @@ export class MountTable {
     this.#serve({ entry, backend })
   }
 
-  /** Finds the mount with the longest prefix of `path`. A bare `secret` matches the mount `secret/`. */
+  /** Finds the mount whose path is the longest prefix of `path`. A bare `secret` matches the mount `secret/`. */
   route(path: string): { readonly mounted: Mounted; readonly rest: string } | undefined {
     let end = Math.min(path.length, this.#longest)
     while (end > 0) {
@@ -216,8 +216,8 @@ export class MountTable {
   }
 
   /**
-   * Removes a mount and its data, if the mount exists. `before` runs after the mount stops serving requests and before
-   * it is removed from the stored table.
+   * Removes a mount and its data, if the mount exists. The mount first stops serving requests. Then the `before`
+   * callback runs, and finally the mount is removed from the stored table.
    * @throws {LogicalError} if the mount is built in.
    */
   disable(path: string, refusal: string, before: () => Promise<void> = nothing): Promise<void> {
@@ -230,7 +230,7 @@ export class MountTable {
         await before()
         await this.#store(this.#stored())
       } catch (error) {
-        // The mount is still in the stored table, so resume serving it.
+        // The removal failed, so resume serving the mount.
         this.#mounts.set(path, mounted)
         throw error
       }
@@ -265,8 +265,8 @@ export class MountTable {
       await before.backend.retire?.()
       await this.#storeChanged(entry)
     } catch (error) {
-      // The upgrade failed, but the old backend may already have stopped accepting requests. Serve a new instance of
-      // the old version.
+      // The upgrade failed, and the old backend may already have stopped accepting requests. Recreate that backend to
+      // keep the mount working.
       this.#serve({ entry: before.entry, backend: create(before.entry) ?? before.backend })
       throw error
     }

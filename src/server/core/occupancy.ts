@@ -1,6 +1,6 @@
 /**
- * Counts in-flight requests, so that sealing closes the audit devices only after the last entry is written. For
- * example, the request that seals the server must still log its own response.
+ * Counts in-flight requests, so that sealing can wait for them before it closes the audit devices. For example, the
+ * request that seals the server must still log its response.
  */
 export class Occupancy {
   readonly #onEmpty: () => void

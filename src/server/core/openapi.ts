@@ -1,5 +1,5 @@
 /**
- * Generates an OpenAPI 3.0.2 document from the routing tables (S50).
+ * Generates an OpenAPI 3.0.2 document from the routing tables (security statement S50).
  *
  * Pure: takes mounts and returns a document. The caller decides which mounts the client may see. The document describes
  * request parameters, but not response bodies.

@@ -1,4 +1,7 @@
-/** Executes an authorized request: calls the backend, issues the token for a login, and revokes a used-up token. */
+/**
+ * Executes an authorized request by calling its backend. Also issues a token after a successful login, and revokes the
+ * caller's token if it has no uses left.
+ */
 import { type AuthBlock, invalidRequest, type LogicalResponse } from '../logical/index.ts'
 import { helpFor } from './help.ts'
 import type { Exchange } from './exchange.ts'
@@ -35,8 +38,8 @@ export async function issueToken(
   { grant, warnings = [] }: Extract<LogicalResponse, { kind: 'grant' }>,
 ): Promise<Outcome> {
   const mount = exchange.mounted?.entry
-  // A login is valid only on an unauthenticated path of an auth mount. If a backend approves a login on any other path,
-  // that is a bug, and no token is issued (S19).
+  // Issue a token only on an unauthenticated path of an auth mount. A backend that approves a login anywhere else has a
+  // bug (security statement S19).
   if (mount?.class !== 'auth' || !exchange.open) throw invalidRequest('this path is not a login endpoint')
   const name = loginNameOf(exchange)
   const login: { auth: AuthBlock; warnings: readonly string[] } = await session.tokens.login(grant, {

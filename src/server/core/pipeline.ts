@@ -33,7 +33,9 @@ interface Refused {
   readonly error: unknown
 }
 
-/** The checks that can reject a request. Their only side effect is to consume a use of a limited-use token. */
+/**
+ * The checks that can reject a request. Their only side effect is to count the request against the token's use limit.
+ */
 export const REQUEST_CHECKS: readonly Step[] = [
   { name: 'find-mount', run: findMount },
   { name: 'limit-rate', run: limitRate },
@@ -58,16 +60,16 @@ export async function runPipeline(exchange: Exchange, session: Session): Promise
 async function execute(exchange: Exchange, session: Session, refusal: Refused | undefined): Promise<Outcome | Refused> {
   const { audit } = session
   if (!audit.enabled) return refusal ?? perform(exchange, session)
-  // Rate-limited requests are audited only if the quota configuration asks for it, so that a flood cannot fill the
-  // audit log's disk.
+  // Skip the audit log for a rate-limited request, because a flood could fill the disk. The quota configuration can
+  // turn this logging on.
   if (exchange.limit?.kind === 'exceeded' && refusal !== undefined && !session.rateLimits.config.auditRefusals)
     return refusal
 
   const audited = auditedRequest(exchange, session)
   const refused = refusal === undefined ? undefined : errorText(refusal.error)
   if (refusal !== undefined || hasNoEffect(exchange)) {
-    // The request changes nothing, so both audit entries can be written together after it runs. They are still written
-    // before the response is sent.
+    // This request has no side effects, so it can run before it is audited. The request and response entries are then
+    // stored in one write, before the response is sent.
     const outcome = refusal ?? (await perform(exchange, session))
     const { response, error } = auditedResponse(outcome, session.now())
     await audit.exchange(audited, refused, response, error)

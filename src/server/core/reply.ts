@@ -10,7 +10,7 @@ import type { Verdict } from '../quota/index.ts'
 import { StorageKeyError, StoreError } from '../storage/index.ts'
 import type { CoreReply } from './request.ts'
 
-/** A backend's response, after the pipeline has turned any login grant into a token. */
+/** A backend's response. For a successful login, it contains the token that the pipeline issued. */
 export type Outcome = Exclude<LogicalResponse, { kind: 'grant' }>
 
 const EMPTY_ERRORS = '{"errors":[]}\n'
@@ -79,8 +79,7 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
     case 'list':
       return Object.assign(Object.create(null) as JsonObject, outcome.more, { keys: [...outcome.keys] })
     case 'raw':
-      // The body is a single string, so the audit log hashes the whole body and no part of it appears in plaintext
-      // (S11).
+      // Return the body as a single string, so that the audit log hashes all of it (security statement S11).
       return {
         http_content_type: outcome.contentType ?? 'application/json',
         http_raw_body: outcome.body,

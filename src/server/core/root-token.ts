@@ -2,8 +2,8 @@
  * Creates a root token for in-process code that holds the unseal key. No HTTP request is involved, so there is no
  * calling token or policy check.
  *
- * Invariant: as in the pipeline, one audit entry is written before the token is created and another is written before
- * the token is returned. The second entry has the same token hash as the entries for later uses of the token.
+ * Invariant: the call is audited like a request. One entry is written before the token is created, and another before
+ * it is returned. The second entry contains the token's hash, so later uses of the token can be traced to it.
  */
 import { randomUUID } from 'node:crypto'
 import type { AuditedRequest } from '../audit/index.ts'

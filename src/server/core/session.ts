@@ -1,6 +1,6 @@
 /**
  * The state that exists only while the server is unsealed: mounts, policies, tokens and audit devices. Sealing discards
- * the whole session, so none of it stays reachable or cached after the keys are wiped (S45).
+ * the whole session, so none of it stays reachable or cached after the keys are wiped (security statement S45).
  */
 import { randomUUID } from 'node:crypto'
 import { AuditBroker } from '../audit/index.ts'
@@ -64,7 +64,7 @@ export interface Session {
   readonly now: () => number
   readonly occupancy: Occupancy
   readonly rekey: Rekey
-  /** The PGP-encrypted key shares that the last rekey backed up. */
+  /** A PGP-encrypted backup of the key shares, made during the last rekey. */
   readonly shareBackup: Setting<ShareBackup | null>
   readonly rootGeneration: RootGeneration
   /** Effective lease TTLs of a mount, in seconds. */
@@ -92,7 +92,7 @@ export interface SessionOptions {
   /** The startup configuration, for `sys/config/state/sanitized`. */
   readonly configState: JsonObject
   readonly about: EmbeddedServerInfo
-  /** Controls the host program's log levels, if it has a log. */
+  /** Controls the log levels of the program that embeds this server. Omitted if that program has no log. */
   readonly loggers?: LoggersPort | undefined
   /** Seals the server that this session belongs to. */
   readonly sealServer: () => Promise<void>
@@ -124,8 +124,8 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     report,
   })
   /**
-   * Returns a mount's effective lease TTLs. `currentTtl` does the same but first reloads the mount's settings, which
-   * may have been tuned since its backend was created.
+   * Returns a mount's effective lease TTLs. Use `currentTtl` instead if the mount may have been tuned since `entry` was
+   * read.
    */
   const leaseTtl = (entry: MountEntry): LeaseTtl => leaseTtlOf(entry, options.leaseTtl)
   const currentTtl = (entry: MountEntry): LeaseTtl =>

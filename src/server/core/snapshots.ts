@@ -18,7 +18,7 @@ import { type FrozenStore, type PhysicalStorage, type Replacement, StoreError } 
 import { clientErrorOf } from './reply.ts'
 
 export interface Snapshots extends SnapshotsPort {
-  /** Resolves when no restore is replacing the store. Never rejects. */
+  /** Waits until any running restore has finished replacing the store. Never rejects. */
   settled(): Promise<void>
 }
 
@@ -33,8 +33,8 @@ export interface SnapshotsOptions {
 /** The encryption context for the snapshot checksums, which are encrypted with the root key. */
 const CONTEXT = 'snapshot'
 /**
- * Maximum number of concurrent saves. Each uses one of LMDB's 126 reader slots, and all reads and writes fail if none
- * is free.
+ * Maximum number of snapshots that can be saved at once. Each save occupies one of LMDB's 126 reader slots. If the
+ * slots run out, all reads and writes fail.
  */
 const MAX_SAVES = 4
 
@@ -53,7 +53,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
   }
 
   function freeze(): FrozenStore {
-    // Check again, because concurrent requests may all have passed the first check in `save`.
+    // Check the limit on concurrent saves again. Several requests may have passed the check in `save` at the same time.
     refuseCrowd()
     const frozen = storage.freeze()
     saving += 1
@@ -84,7 +84,7 @@ export function createSnapshots({ storage, barrier, seal, now, sealServer }: Sna
       installing = done.catch(() => undefined)
       await done
     } finally {
-      // Does nothing if the new contents have already been installed in the store.
+      // Discard the temporary copy of the snapshot's data. This does nothing after a successful restore.
       await next.discard()
     }
   }

@@ -102,8 +102,8 @@ async function init({ body = {} }: CoreRequest, host: StatusHost): Promise<CoreR
   const made = await host.initialize({
     shares,
     threshold,
-    // Encrypt the key shares and the root token before anything is stored. Otherwise, a failed encryption would leave
-    // an initialised store whose shares no one has, and that can never be unsealed.
+    // Encrypt the key shares and the root token before anything is stored. If encryption failed afterwards, no one
+    // would receive the shares, and the new store could never be unsealed.
     beforeCommit: async (keys, _, rootToken) => {
       encrypted = await encryptFor(recipients, keys, rootToken)
     },
@@ -184,8 +184,8 @@ async function unseal({ body = {} }: CoreRequest, host: StatusHost): Promise<Cor
     return rawReply(200, sealStatus(await host.submitKey(key), host))
   } catch (error) {
     if (error instanceof LogicalError) throw error
-    // An audit device that cannot be opened keeps the server sealed. Pass the message on, so that the operator knows
-    // which device to fix.
+    // The server stays sealed if it cannot open its audit devices. Return that error's message to the client, so that
+    // the operator knows which device to fix.
     throw new LogicalError('internal', error instanceof Error ? error.message : 'unseal failed', 'wrapped', {
       cause: error,
     })

@@ -11,7 +11,8 @@ export function findMount(exchange: Exchange, session: Session): void {
   if (found === undefined) return
   exchange.mounted = found.mounted
   exchange.rest = found.rest
-  // Help reveals which paths exist, so it requires a token on every path (S50).
+  // A help request always needs a token, even on an unauthenticated path, because help reveals which paths exist
+  // (security statement S50).
   const { operation, path, request } = exchange
   const openHere = path === 'sys/metrics' && request.openMetrics === true && operation === 'read'
   exchange.open = operation !== 'help' && (openHere || found.mounted.backend.isUnauthenticated(found.rest))
@@ -42,8 +43,8 @@ export function authenticate(exchange: Exchange, session: Session): void {
 
 export function consumeUse(exchange: Exchange, session: Session): Promise<void> | undefined {
   const { caller } = exchange
-  // Most tokens have unlimited uses, so there is no use to record. Return no promise for those tokens, to avoid the
-  // cost of awaiting one.
+  // Most tokens have no use limit, so there is nothing to count. Return synchronously for them, to avoid the cost of an
+  // `await`.
   return caller === undefined || caller.numUses === 0 ? undefined : spendUse(caller, exchange, session)
 }
 
@@ -60,7 +61,9 @@ export function decideCreateOrUpdate(exchange: Exchange): void {
   if (mounted.backend.exists(rest, caller) === false) exchange.operation = 'create'
 }
 
-/** Returns a token's ACL: its policies, with templates filled in from its entity. */
+/**
+ * Compiles a token's policies into an ACL. Templates in the policies are filled in from the token's identity entity.
+ */
 export function aclOf(token: TokenEntry, { policies, entities }: Pick<Session, 'policies' | 'entities'>): Acl {
   return policies.acl(token.policies, () => entities.byId(token.entityId))
 }
@@ -95,8 +98,8 @@ export function requireMount({ mounted, path }: Exchange): void {
 }
 
 /**
- * Builds the error that Vault 1.16 returns for an invalid token. Clients recognize the error by either of two phrases,
- * so the message contains both.
+ * Builds the error that Vault 1.16 returns for an invalid token. Some clients look for "permission denied" and others
+ * for "invalid token", so the message contains both.
  */
 function badToken(): LogicalError {
   return new LogicalError(

@@ -63,7 +63,7 @@ interface ServerControls {
 export interface EmbeddedServerInfo {
   /** The server's start time, in Unix milliseconds. */
   readonly started: number
-  /** The host program's version, or empty if none was provided. */
+  /** The version of the program that embeds this server, or empty if none was provided. */
   readonly version: string
   readonly storageType: string
   /** Returns the current listener addresses. */

@@ -1,8 +1,8 @@
 /**
  * Response wrapping: stores the response under a wrapping token and returns only that token.
  *
- * Invariant: if wrapping was requested, only errors and empty responses (204, an empty 404) are sent unwrapped. The
- * request has been fully executed and recorded before its response is wrapped.
+ * Invariant: if the client requests wrapping, every response is wrapped except errors and empty responses (204, an
+ * empty 404). The request has been fully executed and recorded before its response is wrapped.
  */
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'
@@ -42,8 +42,8 @@ export async function wrapOutcome(exchange: Exchange, session: Session, outcome:
   // A rewrap response is already wrapped.
   if (outcome.kind === 'wrapped') return outcome
   if (outcome.kind === 'stream') throw invalidRequest('this response is too large to be wrapped')
-  // On an unauthenticated path, a response can be wrapped only if it is a login response. Otherwise anyone could fill
-  // the store with wrapped public responses.
+  // On unauthenticated paths, wrap only login responses. Wrapped responses are stored, so anonymous clients could
+  // otherwise fill the store.
   if (exchange.open && outcome.kind !== 'auth')
     throw invalidRequest(
       'responses from this unauthenticated endpoint cannot be wrapped: remove the X-Vault-Wrap-TTL header',

@@ -1,8 +1,8 @@
 /**
  * The `approle` auth method: machines log in with a role ID and a secret ID.
  *
- * This backend does not issue tokens. It approves a login, and the request pipeline creates the token (S19). Secret IDs
- * are stored only as HMACs. Token renewal uses the role's current settings.
+ * This backend does not issue tokens. It approves a login, and the request pipeline creates the token (security
+ * statement S19). Secret IDs are stored only as HMACs. Token renewal uses the role's current settings.
  */
 import { type Backend, internalError, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'
@@ -47,8 +47,8 @@ export function createAppRole({ storage, now, random, leaseTtl, tokens, mountPoi
     isUnauthenticated: (path) => path === 'login',
     needsSudo: () => false,
     exists: (path) => roleExists(roles, path),
-    // A failed login counts toward a lockout only if its role exists. An unknown role ID has no secret ID to guess, and
-    // clients could submit an unlimited number of made-up IDs to track.
+    // Count a failed login toward a lockout only if the role exists. Tracking made-up role IDs would take unlimited
+    // memory and protect nothing.
     aliasOf: (path, data) => (path === 'login' ? roles.byRoleId(roleIdOf(data))?.roleId : undefined),
     handle: router([
       {

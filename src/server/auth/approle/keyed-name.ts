@@ -1,4 +1,7 @@
-/** Derives a storage key that does not reveal the secret ID: its HMAC under the role's key (S27). */
+/**
+ * Derives the storage key of a secret ID: an HMAC, computed with the role's HMAC key. The result does not reveal the
+ * secret ID (security statement S27).
+ */
 import { createHmac } from 'node:crypto'
 
 export function keyedName(key: Buffer, text: string): string {

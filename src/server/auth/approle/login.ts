@@ -1,9 +1,9 @@
 /**
  * Login with a role ID and a secret ID.
  *
- * Invariant: all invalid credentials get the same error message (unknown role ID, or an unknown, expired or used-up
- * secret ID). If a login is rejected because of its source address, the login does not count against the secret ID's
- * use limit. If the secret ID has unlimited uses, the login is synchronous and writes nothing.
+ * Invariant: the error message is the same for an unknown role ID and for an unknown, expired or used-up secret ID. A
+ * login from a disallowed IP address does not count against the secret ID's use limit. If the secret ID has unlimited
+ * uses, the login is synchronous and writes nothing.
  */
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'

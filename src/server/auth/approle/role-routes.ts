@@ -163,7 +163,10 @@ function shown(role: Role, field: string): JsonObject {
   return { [field]: showRole(role)[field] ?? null }
 }
 
-/** Builds a setting backed by a single field. Its path is the field name with hyphens. */
+/**
+ * Defines the endpoint for a role setting that has a single field. For example, the field `token_ttl` gets the path
+ * `token-ttl`.
+ */
 function plain(field: string, reset: number | boolean | []): Setting {
   return { fields: [field], missing: field, show: (role) => shown(role, field), reset: { [field]: reset } }
 }

@@ -1,8 +1,8 @@
 /**
  * Stores the roles of one mount, indexed by name and by role ID.
  *
- * Invariant: each role ID belongs to exactly one role. A role and its index entry change in one commit. Changes are
- * serialized, so a check of the old state is still valid at commit time. The caches are updated after each commit.
+ * Invariant: each role ID belongs to exactly one role. A role and its index entry change in one commit. Changes run one
+ * at a time, so nothing can modify a role between validation and commit. The caches are updated after each commit.
  */
 import { LRUCache } from 'lru-cache'
 import { invalidRequest } from '../../logical/index.ts'

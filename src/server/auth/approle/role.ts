@@ -34,7 +34,7 @@ import { keyedName } from './keyed-name.ts'
 export interface Role {
   readonly name: string
   readonly key: Buffer
-  /** The storage folder of the role's secret IDs: `h` + the HMAC of the name under `key`. */
+  /** The storage folder of the role's secret IDs. Its name is `h` + HMAC(`key`, role name). */
   readonly folder: string
   readonly roleId: string
   readonly bindSecretId: boolean

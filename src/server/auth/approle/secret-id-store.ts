@@ -1,9 +1,9 @@
 /**
  * Stores the secret IDs of one mount, indexed by value and by accessor.
  *
- * Invariant: a secret ID and its accessor index entry change in one commit. Use counts are updated serially and stored
- * before the login continues, so two logins cannot consume the same use (S37). An expired secret ID is treated as
- * absent even before it is tidied.
+ * Invariant: a secret ID and its accessor index entry change in one commit. Logins update a secret ID's use count one
+ * at a time, and each waits until the new count is stored. Concurrent logins therefore cannot exceed the use limit
+ * (security statement S37). An expired secret ID is treated as absent even before `tidy` deletes it.
  */
 import { LRUCache } from 'lru-cache'
 import { internalError } from '../../logical/index.ts'
@@ -79,8 +79,8 @@ export class SecretIdStore {
   }
 
   /**
-   * Consumes one use, and deletes the secret ID after its last use. Returns `undefined` if the secret ID no longer
-   * exists or has no uses left.
+   * Decrements the secret ID's remaining uses, and deletes the secret ID when they reach 0. Returns `undefined` if the
+   * secret ID no longer exists or has no uses left.
    */
   useOnce(key: string): Promise<SecretId | undefined> {
     return this.#turns.run(key, async () => {
@@ -136,8 +136,8 @@ export class SecretIdStore {
   }
 
   /**
-   * Deletes the matching secret IDs in a folder. Each secret ID is locked while it is checked. This prevents the
-   * deletion of a secret ID that a concurrent request has registered again.
+   * Deletes the secret IDs in a folder for which `shouldRemove` returns true. Each is locked from the check until the
+   * deletion. Otherwise, a concurrent request could register the same secret ID again and have it deleted.
    */
   async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {

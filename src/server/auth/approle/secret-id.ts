@@ -1,7 +1,7 @@
 /**
  * Secret IDs: the storage format, validation of creation requests, and API representation. Pure.
  *
- *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret ID>, both under the role's key
+ *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret ID>, both keyed with the role's key
  *         { "version": 1, "accessor", "numUses", "ttl", "creationTime", "expirationTime", "lastUpdatedTime",
  *           "metadata", "cidrs", "tokenCidrs" }       times in Unix milliseconds, ttl in seconds, numUses 0: no limit
  *     accessor/<h + HMAC of the accessor under the mount's salt>     the last two segments of the key above
@@ -99,8 +99,8 @@ function exceedsLimit(wanted: number, limit: number): boolean {
 }
 
 /**
- * Parses a JSON object of strings or `key=value,key=value`. The result has no prototype, so every key is treated as
- * plain data (S55).
+ * Parses a JSON object of strings or `key=value,key=value`. The result has no prototype, so even a key such as
+ * `__proto__` is plain data (security statement S55).
  */
 function parseMetadata(text: string): Record<string, string> {
   const metadata = Object.create(null) as Record<string, string>

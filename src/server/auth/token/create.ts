@@ -2,8 +2,8 @@
  * Validates token creation requests: `auth/token/create`, `create-orphan` and `create/:role`.
  *
  * Pure: takes the request and the caller's token, and returns the token to create. Checks run in Vault's order, and the
- * first failure is returned. A child token normally has no more privileges than its parent. It can have more only if
- * the caller has sudo on the path, or uses a token role that allows the extra privileges (S39).
+ * first failure is returned. A child token normally has no more privileges than its parent. Extra privileges require
+ * either sudo on the path or a token role that allows them (security statement S39).
  */
 import { type Fields, invalidRequest, type JsonObject, type TokenEntry } from '../../logical/index.ts'
 import {
@@ -143,7 +143,7 @@ function findRole({ roleName }: CreationRequest, { roleNamed }: TokenCreationCon
   return role
 }
 
-/** Maps the requested token type to the effective type, for each role token type. */
+/** The type of token to issue, indexed by the role's `token_type` and then by the type that the caller requested. */
 const EFFECTIVE_TOKEN_TYPE: Readonly<Record<RoleTokenType, (wanted: string) => string>> = {
   service: () => 'service',
   batch: () => 'batch',
@@ -156,8 +156,8 @@ function readType(data: JsonObject, role: TokenRole | undefined): 'service' | 'b
   const type = role === undefined ? wanted : EFFECTIVE_TOKEN_TYPE[role.type](wanted)
   if (type === '' || type === 'service') return 'service'
   if (type !== 'batch') throw invalidRequest("invalid 'token_type' value")
-  // `renewable` is not rejected, because the Vault CLI sends it for every token. Batch tokens are never renewable
-  // anyway.
+  // The fields that a batch token cannot have. `renewable` is ignored instead of rejected, because the Vault CLI always
+  // sends it.
   const refused: readonly (readonly [string, boolean])[] = [
     ['explicit_max_ttl', (signedDurationField(data, 'explicit_max_ttl') ?? 0) !== 0],
     ['num_uses', (intField(data, 'num_uses') ?? 0) !== 0],

@@ -2,7 +2,7 @@
  * The `token` auth method: creates, looks up, renews and revokes tokens.
  *
  * Tokens are stored by `server/token`, not here. `create.ts` decides which tokens a caller may create. `role.ts`
- * defines token roles, which let some callers create tokens that they could not create otherwise.
+ * defines token roles, which can let a caller create tokens beyond its own privileges.
  */
 import {
   type Backend,

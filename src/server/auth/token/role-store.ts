@@ -1,8 +1,8 @@
 /**
  * Stores token roles.
  *
- * Invariant: changes to a role are serialized, so a check of the old state is still valid at commit time. The cache is
- * updated after each commit. The role name can be part of the storage key because the barrier encrypts paths.
+ * Invariant: changes to a role run one at a time, so nothing can modify the role between validation and commit. The
+ * cache is updated after each commit. Storage keys can safely contain the role name, because the barrier encrypts them.
  */
 import { LRUCache } from 'lru-cache'
 import { KeyedMutex } from '../../../base/concurrency/index.ts'
@@ -17,7 +17,7 @@ export class TokenRoleStore {
   readonly #turns = new KeyedMutex()
   readonly #roles = new LRUCache<string, TokenRole>({ max: CACHED })
 
-  /** `storage` must be a view used only by this store. */
+  /** No other component may use the `storage` view. */
   constructor(storage: Storage) {
     this.#storage = storage
   }

@@ -6,8 +6,8 @@
  *                     "explicitMaxTtl", "boundCidrs", "noDefaultPolicy", "numUses", "type",
  *                     "deprecated": { "period", "explicitMaxTtl", "boundCidrs" } }
  *
- * Policies and globs are stored trimmed and lowercased, as they are on tokens (S3). See `role-policies.ts` for the
- * policies that a role allows.
+ * Policies and globs are stored trimmed and lowercased, as they are on tokens (security statement S3). See
+ * `role-policies.ts` for the policies that a role allows.
  */
 import { parseCidrs } from '../../logical/cidr.ts'
 import { boolField, durationField, intField, isGiven, stringField, stringListField } from '../../logical/fields.ts'
@@ -111,7 +111,8 @@ export interface ChangedTokenRole {
 }
 
 /**
- * Applies a request to a role. Omitted fields keep their current values. `mount` has the effective lease TTLs.
+ * Applies a request to a role. Omitted fields keep their current values. `mount` gives the mount's default and maximum
+ * TTL.
  * @throws {LogicalError} 400 for an invalid setting or combination of settings
  */
 export function changeTokenRole(data: JsonObject, current: TokenRole, mount: LeaseTtl): ChangedTokenRole {
@@ -198,7 +199,10 @@ export class TokenRoleRecordError extends Error {
 interface Renamed {
   /** The request field to read the value from. */
   readonly field: string
-  /** True if the deprecated name was used, false if the new name was, and `undefined` if neither was. */
+  /**
+   * True if the request used the setting's deprecated name, and false if it used the new name. `undefined` if the
+   * request omitted the setting.
+   */
   readonly deprecated: boolean | undefined
   readonly warnings: readonly string[]
 }

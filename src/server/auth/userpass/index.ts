@@ -1,8 +1,9 @@
 /**
  * The `userpass` auth method: users log in with a username and a password.
  *
- * This backend does not issue tokens. It approves a login, and the request pipeline creates the token (S19) and counts
- * failures (`auth/lockout.ts`). Passwords are stored only as scrypt hashes. Usernames are always lowercased (S2).
+ * This backend only approves a login. The request pipeline creates the token (security statement S19) and counts failed
+ * logins (`auth/lockout.ts`). Passwords are stored only as scrypt hashes. Usernames are always lowercased (security
+ * statement S2).
  */
 import { type Backend, internalError, invalidRequest, NAME, router } from '../../logical/index.ts'
 import type { Storage } from '../../storage/index.ts'

@@ -1,9 +1,9 @@
 /**
  * Login with a username and a password.
  *
- * Invariant: a login with an unknown username does the same work and gets the same error as a login with a wrong
- * password (S1). The source address is checked after the password, so the address check cannot reveal which users
- * exist.
+ * Invariant: a failed login does not reveal whether the user exists (security statement S1). An unknown username and a
+ * wrong password take the same work and give the same error. For the same reason, the client's IP address is checked
+ * only after the password.
  */
 import { cidrsAllow } from '../../logical/cidr.ts'
 import { stringField } from '../../logical/fields.ts'

@@ -1,8 +1,9 @@
 /**
  * Hashes and verifies passwords with scrypt (which is memory-hard) and a per-password salt.
  *
- * Invariant: verification costs the same whether or not the user exists (S1), and hashes are compared in constant time.
- * Each record stores its own cost parameters, so the cost can be raised without breaking existing hashes.
+ * Invariant: verification costs the same whether or not the user exists (security statement S1), and hashes are
+ * compared in constant time. Each record stores its own cost parameters, so the cost can be raised without breaking
+ * existing hashes.
  *
  * Vault stores bcrypt hashes. They cannot be imported, because Node has no bcrypt.
  */
@@ -28,8 +29,8 @@ const SALT_BYTES = 16
 const HASH_BYTES = 32
 
 /**
- * Maximum number of concurrent hashes. Node's four worker threads also write the store and the audit log, so logins may
- * occupy only two of those threads. The limit is process-wide, like the thread pool.
+ * Maximum number of concurrent password hashes in this process. Node's thread pool has four threads, and two must stay
+ * free for writing the store and the audit log.
  */
 const LANES = 2
 const turns = new KeyedMutex()

@@ -23,8 +23,8 @@ export interface UserRoutesOptions {
 }
 
 /**
- * The maximum password length that bcrypt supports. Vault uses bcrypt, so enforcing the same limit here ensures that
- * every password is also valid in Vault.
+ * Vault hashes passwords with bcrypt, which supports at most 72 bytes. This server enforces the same limit, so that its
+ * passwords are also valid in Vault.
  */
 const MAX_PASSWORD_BYTES = 72
 
@@ -124,9 +124,10 @@ export function userRoutes({ users, random, cost }: UserRoutesOptions): Route[] 
 }
 
 /**
- * Returns the user record that a write is applied to. The ACL check authorized the request as either a create or an
- * update, depending on whether the user existed. This function fails if a concurrent request has created or deleted the
- * user since then.
+ * Returns the user record that a write starts from.
+ *
+ * The ACL check authorized the request as a create if the user did not exist, and as an update otherwise. Fails if a
+ * concurrent request has created or deleted the user since that check.
  */
 function baseOf(
   name: string,

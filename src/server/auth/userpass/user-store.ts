@@ -1,7 +1,7 @@
 /**
  * Stores the users of one mount.
  *
- * Invariant: changes to a user are serialized, so a check of the old state is still valid at commit time.
+ * Invariant: changes to a user run one at a time, so nothing can modify the user between validation and commit.
  */
 import { KeyedMutex } from '../../../base/concurrency/index.ts'
 import type { Storage } from '../../storage/index.ts'

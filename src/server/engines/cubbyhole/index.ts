@@ -22,7 +22,7 @@ import {
 import { MarkedEntries, type Storage, StorageKeyError } from '../../storage/index.ts'
 
 interface CubbyholeOptions {
-  /** The part of the token store's view that contains per-token data. */
+  /** The area of the token store in which each token's cubbyhole is stored. */
   readonly storage: Storage
   /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
@@ -121,7 +121,7 @@ function read(entries: MarkedEntries, path: string): LogicalResponse {
 
 /**
  * Returns the token that owns the cubbyhole. Batch tokens are rejected: they are not stored, so their cubbyholes could
- * never be cleaned up (S38).
+ * never be cleaned up (security statement S38).
  */
 function ownerOf(caller: TokenEntry | undefined): TokenEntry {
   if (caller === undefined) throw permissionDenied()

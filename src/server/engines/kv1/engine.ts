@@ -1,14 +1,14 @@
 /**
  * The KV version 1 engine: each secret is one JSON object, and every write replaces it completely.
  *
- * Invariant: a read returns exactly what was last written, including the exact form of numbers, and never a mix of two
- * writes. If an individual secret is rolled back in storage, the rollback is detected (`secret-store.ts`).
+ * Invariant: a read returns exactly what was last written, including the exact form of numbers. It never returns a mix
+ * of two writes. If an individual secret is rolled back in storage, the rollback is detected (`secret-store.ts`).
  *
- * When a mount is upgraded to version 2, this engine first stops accepting requests, so that it cannot write while the
- * new engine runs.
+ * Before a mount is upgraded to version 2, this engine stops accepting requests. The two engines therefore never write
+ * at the same time.
  *
- * Leases are not implemented. `lease_duration` is only a hint, taken from the secret or the mount's default, and
- * nothing expires.
+ * Leases are not implemented, so nothing expires. `lease_duration` is only a hint, taken from the secret or the mount's
+ * default.
  */
 import { type JsonObject, stringifyJson } from '../../../base/json/index.ts'
 import { signedDurationField } from '../../logical/fields.ts'

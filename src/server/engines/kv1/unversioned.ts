@@ -17,7 +17,7 @@ export class UnversionedSecrets {
 
   /** `storage` is the mount's own storage view. */
   constructor(storage: Storage) {
-    // The clock is needed only for writes, which this class never makes.
+    // Pass a dummy clock. Only writing a secret needs the time, and this class never writes one.
     this.#entries = secretEntries(storage, () => 0)
   }
 

@@ -21,9 +21,9 @@
  * The first byte, or `format`, is the format version. The last segment of a data key is always the version number, so
  * the values of `a` cannot collide with those of `a/1`.
  *
- * Invariant (S46): an attacker with write access to the disk cannot roll back a single entry without the engine
- * detecting the rollback. `meta` and `mark` must have the same revision, and each value must have the revision that
- * `meta` records for its version. All three are written in one atomic commit.
+ * Invariant (security statement S46): an attacker with write access to the disk cannot roll back a single entry without
+ * the engine detecting the rollback. `meta` and `mark` must have the same revision, and each value must have the
+ * revision that `meta` records for its version. All three are written in one atomic commit.
  */
 import type { Attribution, KeyMetadata, MountConfig, VersionMetadata } from './versions.ts'
 
@@ -193,6 +193,6 @@ function parseStored(bytes: Uint8Array, what: string): object {
 
 function unknownFormat(what: string): KvStorageError {
   return new KvStorageError(
-    `the stored ${what} was written by a newer server and is not in format ${FORMAT}: upgrade the server`,
+    `the stored ${what} was written by a newer server (this server reads only format ${FORMAT}): upgrade the server`,
   )
 }

@@ -1,8 +1,8 @@
 /**
  * The `data/` and `subkeys/` endpoints, which read and write secret data.
  *
- * Reading the latest version is the most common request, so its response is cached until the key changes or the version
- * reaches its deletion time.
+ * Reading the latest version is the most common request, so that response is cached. The cache is valid until the
+ * secret changes or the version is automatically deleted.
  */
 import { JsonLimitError, type JsonObject, parseJson, RawJson, stringifyJson } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
@@ -53,13 +53,17 @@ export const SUBKEYS: Description = {
   },
 }
 
-/** The request size limit. Patches must not grow a secret beyond what a single write could store. */
+/**
+ * The maximum size of a patched secret. It equals the request size limit, so that repeated patches cannot build a
+ * secret that is too large to write at once.
+ */
 const MAX_DOCUMENT_BYTES = 32 * 1024 * 1024
 
 type DataResponse = Extract<LogicalResponse, { kind: 'data' }>
 
 export function dataOperations(engine: Engine): Operations {
-  // Caches one response per key state. States are immutable, so a cached response never goes stale.
+  // Caches the read response for each `KeyState`. Changing a secret creates a new `KeyState`, so a cached response
+  // never goes stale.
   const answers = new WeakMap<KeyState, DataResponse>()
   return {
     read: (request, path) => read(engine, answers, request, path),
@@ -119,7 +123,10 @@ interface StoredVersion {
   readonly metadata: JsonObject
 }
 
-/** Finds a version, where `wanted` 0 means the latest. Returns `undefined` if the key or version does not exist. */
+/**
+ * Finds version `wanted` of a secret, or the latest version if `wanted` is 0. Returns `undefined` if the secret or
+ * version does not exist.
+ */
 function find(engine: Engine, path: string, wanted: number): StoredVersion | undefined {
   const chosen = (meta: KeyMetadata) => (wanted === 0 ? meta.currentVersion : wanted)
   const opened = engine.keys.open(path, (meta) => (isLive(meta, chosen(meta), engine) ? chosen(meta) : undefined))

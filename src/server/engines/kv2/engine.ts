@@ -1,8 +1,9 @@
 /**
- * The KV version 2 engine. Routes each API prefix to its operations, which share one key store.
+ * The KV version 2 engine. Routes each API prefix, such as `data/`, to its handlers. All handlers share one `KeyStore`.
  *
- * Invariant: a write is parsed first. It then takes the key's lock to read the current state, compute the change
- * (`versions.ts`) and commit it. If several writes use the same check-and-set version, exactly one succeeds.
+ * Invariant: after parsing a write request, the engine locks the secret. Under that lock, it reads the current state,
+ * computes the change (`versions.ts`) and commits. If several writes use the same check-and-set version, exactly one
+ * succeeds.
  */
 import {
   type Backend,
@@ -32,7 +33,7 @@ interface Kv2Options {
   readonly storage: Storage
   /** Returns the current time in Unix milliseconds. */
   readonly now: () => number
-  /** Version 1 secrets in the same view that still need upgrading. Default: none. */
+  /** The mount's KV version 1 secrets that still need upgrading. Default: none. */
   readonly unversioned?: Unversioned
 }
 
@@ -43,7 +44,10 @@ const NOTHING: Unversioned = {
   removal: () => [],
 }
 
-/** The API prefixes under which a write counts as `create` if the key has no metadata yet. */
+/**
+ * Under these API prefixes, writing to a secret that does not exist yet needs the `create` capability instead of
+ * `update`.
+ */
 const WITH_EXISTENCE_CHECK: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function createKv2(options: Kv2Options): Backend {
@@ -155,7 +159,10 @@ function run(
   return appendWarnings(handler(request, path ?? ''), parameterWarnings(request, declared, { path }))
 }
 
-/** The `vault kv` subcommand to suggest for each operation. A patch to an invalid path gets an error instead. */
+/**
+ * The `vault kv` subcommand to suggest when a client uses a KV version 1 path. `patch` is omitted, because it gets an
+ * error without a suggestion.
+ */
 const VERBS: Readonly<Record<Exclude<Operation, 'patch'>, string>> = {
   create: 'put',
   update: 'put',

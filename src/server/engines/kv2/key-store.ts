@@ -2,13 +2,13 @@
  * Stores KV version 2 keys and their documents (the JSON data of each version), with a cache of recent reads and
  * writes.
  *
- * Invariant: a `KeyState` is immutable, and everything that it refers to is in storage. Each change is one atomic
- * commit that the next read sees. It covers the value, the metadata, the revision marker and any pruned versions. A
+ * Invariant: a `KeyState` is immutable and describes only committed data. Each change is one atomic commit, and is
+ * visible to the next read. The commit covers the value, the metadata, the revision marker and any pruned versions. A
  * failed commit changes nothing.
  *
  * Every read of a cached document returns the same `RawJson` object, so the audit log hashes the document only once.
  *
- * This class does not serialise writers: `engine.ts` runs one change per key at a time.
+ * This class does no locking: `engine.ts` runs one change per key at a time.
  */
 import { LRUCache } from 'lru-cache'
 import QuickLRU from 'quick-lru'
@@ -31,7 +31,9 @@ import { isKeyPath } from '../../logical/index.ts'
 
 export interface KeyState {
   readonly meta: KeyMetadata
-  /** The documents that were read or written since the key was loaded, by version. */
+  /**
+   * The cached JSON data of the secret's versions, by version number. A version is added when it is read or written.
+   */
   readonly documents: ReadonlyMap<number, RawJson>
 }
 
@@ -41,14 +43,14 @@ interface Opened {
   readonly document: RawJson | undefined
 }
 
-/** Selects the version whose document to load. Returns `undefined` to load none. */
+/** Returns the number of the version to load, or `undefined` to load only the metadata. */
 type PickVersion = (meta: KeyMetadata) => number | undefined
 
 /** Cache size per mount, in bytes as estimated by `estimateKeyStateBytes`. */
 const CACHE_BYTES = 48 * 1024 * 1024
 /**
- * The number of nonexistent paths to cache. They are cached because creating a key looks up its path twice: once for
- * the policy check and once for check-and-set.
+ * How many "not found" results to cache. Creating a secret looks up the missing path twice: once for the policy check
+ * and once for check-and-set.
  */
 const ABSENT_PATHS = 1024
 
@@ -68,13 +70,16 @@ export class KeyStore {
     return isKeyPath(path) && !this.#absent.has(path) ? this.#load(path) : undefined
   }
 
-  /** Returns a key and the document of the version that `pick` selects. @throws {KvStorageError} */
+  /**
+   * Loads a secret's metadata and the data of one version. `pick` selects the version.
+   * @throws {KvStorageError}
+   */
   open(path: string, pick: PickVersion): Opened | undefined {
     const known = this.find(path)
     if (known === undefined) return undefined
     const opened = this.#withDocument(path, known, pick)
     if (opened !== undefined) return opened
-    // The cached metadata may predate a commit that pruned this version, so reload the metadata and retry.
+    // A recent commit may have pruned this version, leaving the cached metadata stale. Reload the metadata and retry.
     this.#states.delete(path)
     const fresh = this.find(path)
     if (fresh === undefined) return undefined
@@ -184,8 +189,8 @@ function inconsistentKeyError(path: string): KvStorageError {
 }
 
 /**
- * Estimates a key's memory use. For each document, the estimate includes the JSON, the values parsed from it for the
- * audit log, and the hashes of those values.
+ * Estimates the memory use of a cached secret. Each cached version counts in three forms: as JSON text, as parsed
+ * values, and as hashes for the audit log.
  */
 function estimateKeyStateBytes({ meta, documents }: KeyState): number {
   let bytes = 600 + meta.versions.size * 120 + (meta.customMetadata?.size ?? 0) * 200

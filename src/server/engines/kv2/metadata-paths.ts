@@ -78,7 +78,7 @@ async function detailed(engine: Engine, folder: string, keys: readonly string[])
   return { kind: 'list', keys, more: object({ key_info: info }) }
 }
 
-/** Updates a key's settings. As in Vault, a request that sets nothing does not create the key. */
+/** Updates a secret's settings, and creates its metadata if needed. As in Vault, an empty request creates nothing. */
 async function update(engine: Engine, { data }: LogicalRequest, path: string): Promise<LogicalResponse> {
   const custom = objectField(data, CUSTOM_METADATA)
   const changes: Partial<KeySettings> = {

@@ -1,4 +1,7 @@
-/** Parses the request fields specific to this engine. Error messages never include a submitted value (S10). */
+/**
+ * Parses the request fields specific to this engine. Error messages never include a submitted value
+ * (security statement S10).
+ */
 import { ExactNumber, type JsonValue } from '../../../base/json/index.ts'
 import { intField, objectField } from '../../logical/fields.ts'
 import { invalidRequest, type JsonObject } from '../../logical/index.ts'

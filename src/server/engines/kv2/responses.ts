@@ -48,7 +48,7 @@ export function configResponse(config: MountConfig): JsonObject {
   })
 }
 
-/** Copies `members` to an object with no prototype, so that any field name is safe (S55). */
+/** Copies `members` to an object with no prototype, so that any field name is safe (security statement S55). */
 export function object(members: JsonObject): JsonObject {
   return Object.assign(Object.create(null) as JsonObject, members)
 }

@@ -10,7 +10,7 @@ import type { Write } from '../../storage/index.ts'
 import type { Engine } from './operations.ts'
 import { addVersion } from './versions.ts'
 
-/** The unversioned secrets in the mount's view. No new ones are added during the upgrade. */
+/** The mount's KV version 1 secrets. No new ones are added during the upgrade. */
 export interface Unversioned {
   isEmpty(): boolean
   paths(): AsyncIterable<string>
@@ -48,8 +48,8 @@ export class Upgrade {
   }
 
   /**
-   * Makes sure that the upgrade is running, and returns the error for requests that arrive during it.
-   * @throws the error from the previous attempt, if it failed
+   * Returns the error with which to reject a request during the upgrade. Also starts the upgrade if it is not running.
+   * @throws the error from the previous upgrade attempt, if that attempt failed
    */
   refusal(): LogicalError {
     const failure = this.#failure

@@ -25,7 +25,10 @@ export interface VersionMetadata {
   /** When the version was or will be deleted. `undefined` if it is neither deleted nor scheduled for deletion. */
   readonly deletionTime: number | undefined
   readonly destroyed: boolean
-  /** The key's revision when this version was written. The stored value has the same revision. */
+  /**
+   * The secret's change counter (`KeyMetadata.revision`) when this version was written. The version's data is stored
+   * with the same number, so that a rollback can be detected.
+   */
   readonly revision: number
 }
 
@@ -77,8 +80,8 @@ export function versionState(meta: KeyMetadata, version: number, now: number): V
 }
 
 /**
- * Performs the check-and-set test. If the latest version has been deleted, it still counts as the current version.
- * `cas` must then equal that version's number, and a `cas` of 0 fails.
+ * Checks that `cas` equals the current version number. A deleted version still counts as current, so a `cas` of 0 fails
+ * even after a soft delete.
  */
 export function checkCas(meta: KeyMetadata | undefined, config: MountConfig, cas: Cas): CasResult {
   if (cas.kind === 'unset') return config.casRequired || meta?.casRequired === true ? 'cas-required' : 'ok'
@@ -191,8 +194,8 @@ function deletionTime(from: number, config: MountConfig, key: KeySettings): numb
 }
 
 /**
- * Returns the next revision. The first revision of a new key is the current time, so a key that is deleted and
- * recreated does not reuse its old revisions.
+ * Returns the next value of a secret's change counter. For a new secret, the counter starts at the current time.
+ * Deleting and recreating a secret therefore does not repeat old values.
  */
 function nextRevision(meta: KeyMetadata | undefined, now: number): number {
   return meta === undefined ? Math.max(1, now) : meta.revision + 1
