@@ -47,11 +47,14 @@ export interface ServerOptions {
   readonly userLockout?: boolean | undefined
   /** The lockout threshold and duration. Default: five failures and 15 minutes, as in Vault. */
   readonly userLockoutSettings?: UserLockoutSettings | undefined
-  /** Options for audit devices. `keepOut` cannot be set, because the server sets it to the store's folder. */
+  /**
+   * Options for audit devices. The server itself sets `keepOut` (the folder in which audit files are forbidden) to the
+   * store's folder.
+   */
   readonly auditPlace?: Omit<AuditEnvironment, 'keepOut'> | undefined
   /**
-   * The default lease TTL and the maximum lease TTL, in seconds. If omitted, each is 768 hours, as in Vault. An omitted
-   * `default` is capped at `max`, so a `max` below 768 hours also becomes the default TTL.
+   * The default and maximum lease TTLs, in seconds. Each is 768 hours if omitted, as in Vault. If you set only `max`,
+   * to less than 768 hours, `default` gets the same value.
    */
   readonly leaseTtl?: { readonly default?: number | undefined; readonly max?: number | undefined } | undefined
   /** The path of the caller's PID file, as reported by `sys/config/state/sanitized`. Default: none. */
@@ -93,9 +96,9 @@ export interface EmbeddedServer extends LocalServer {
   readonly addresses: readonly string[]
   readonly core: Core
   /**
-   * Reloads the certificate, key and client CA of each open TLS listener. The new values come from the item in
-   * `listeners` that has the same address. That item's other settings are ignored. Only new connections are affected. A
-   * listener keeps its old settings if the new ones cannot be used.
+   * Reloads the certificate, key and client CA of each open TLS listener. Open listeners are matched to `listeners` by
+   * address, and no other settings are reloaded. Only new connections are affected. If the new values are invalid, the
+   * listener keeps its old ones.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
   /** Finishes requests in progress, then seals and closes the store. */
@@ -103,8 +106,9 @@ export interface EmbeddedServer extends LocalServer {
 }
 
 /**
- * Opens a core without listeners, for working on a store that no server is using. The core starts sealed, and the
- * caller must close it. `listening` returns the addresses of the HTTP layer, if the caller adds one.
+ * Opens the server core without listening for requests. Use this function to work on a store while its server is
+ * stopped. The core starts sealed, and the caller must close it. A caller that adds an HTTP layer passes `listening`,
+ * which returns the listen addresses.
  * @throws {StoreError} if the store cannot be opened or is already open
  */
 export function openCore(

@@ -1,5 +1,5 @@
 /**
- * Recursive-descent parser from HCL1 to the shared syntax tree.
+ * Recursive-descent parser that converts HCL1 to the syntax tree of `syntax.ts`.
  *
  * Invariant: parsing either returns a complete tree or throws `HclSyntaxError`. It never returns a partial tree or
  * throws another error.

@@ -12,7 +12,7 @@ export type TokenKind = 'identifier' | 'string' | 'heredoc' | 'number' | 'punctu
 
 export interface Token {
   readonly kind: TokenKind
-  /** The decoded value for strings and heredocs, the source text for other tokens, and empty for the `end` token. */
+  /** For a string or heredoc, the decoded value. For the `end` token, an empty string. Otherwise, the source text. */
   readonly text: string
   readonly at: Position
 }

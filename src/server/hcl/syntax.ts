@@ -31,8 +31,8 @@ export interface SyntaxObject {
 }
 
 /**
- * Thrown when the input is neither valid HCL1 nor valid JSON. The position is in `line` and `column`. If Vault includes
- * the position in its message for the same error, this message includes it too.
+ * Thrown when the input is neither valid HCL1 nor valid JSON. The position is always in `line` and `column`. The
+ * message repeats the position only where Vault's message does.
  */
 export class HclSyntaxError extends Error {
   readonly code = 'hcl-syntax'

@@ -1,12 +1,11 @@
 /**
- * Turns a request of any HTTP version into a response: checks the origin, parses the head and body, and calls the core.
- * Independent of sockets and of the HTTP version.
+ * Turns a request of any HTTP version into a response: checks the origin, parses the headers and body, and calls the
+ * server core. This file uses no sockets and makes no access decisions.
  *
- * Invariant: the response is available only once the core has returned it, which is after the audit entry is written.
- * This file makes no access decisions.
+ * Invariant: the client gets the core's response only after the core has written the audit entry.
  *
- * The Content-Type of JSON is exactly `application/json`, because hvac compares the whole value and does not parse
- * errors if a charset is appended.
+ * JSON responses have a Content-Type of exactly `application/json`. hvac compares the whole value, and would stop
+ * parsing error responses if a charset were appended.
  */
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Readable } from 'node:stream'
@@ -105,8 +104,8 @@ export async function respondTo(core: Core, incoming: Incoming, rules: ListenerR
     return answerOf(reply instanceof Promise ? await withRequestTimeout(reply, listener) : reply, listener, extra)
   }
   if (kind === 'upload') {
-    // The listener limits how long the upload may take to arrive. There is no timeout for processing the upload,
-    // because it can be very large.
+    // An upload can be very large, so processing it has no timeout. The listener still limits how long the client may
+    // take to send it.
     const reply = await core.handle({ ...request, upload: uploadOf(incoming.body, MAX_UPLOAD_BYTES) })
     // Discard the rest of the body. Otherwise a client that is still sending would see a broken connection instead of
     // the response.
@@ -165,8 +164,10 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
 }
 
 /**
- * Waits for the core's response, or returns 504 after the request timeout. The request may still complete after the
- * timeout. The status must therefore be one that clients do not retry automatically (Airflow retries 500, 502 and 503).
+ * Waits for the core's response, or returns 504 after the request timeout.
+ *
+ * A request that timed out may still complete, so an automatic retry could run it twice. That is why the status is 504:
+ * Airflow retries 500, 502 and 503.
  */
 async function withRequestTimeout(
   answer: Promise<CoreReply>,

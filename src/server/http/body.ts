@@ -22,9 +22,10 @@ export interface BodyBudget {
 }
 
 /**
- * Reads a request body. Normally resolves with the complete body. If the body exceeds `maxBytes`, resolves early with
- * `too-large`. If the body exceeds the connection's budget, resolves early with `crowded`. `declared` is the
- * Content-Length header. Rejects if the client disconnects.
+ * Reads a request body and resolves with its bytes. `declared` is the Content-Length header.
+ *
+ * Resolves early with `too-large` if the body exceeds `maxBytes`, or with `crowded` if the connection runs out of
+ * buffer space (`budget`). Rejects if the client disconnects.
  */
 export function readBody(
   body: Readable,
@@ -76,8 +77,8 @@ export class ClientGone extends Error {
 }
 
 /**
- * Decodes a body as JSON, whatever its Content-Type says. If the body does not look like JSON and the Content-Type says
- * that it is a form, it is decoded as a form instead. An empty body yields no data.
+ * Decodes a request body. The body is decoded as a form if it has a form Content-Type and does not look like JSON.
+ * Every other body is decoded as JSON, regardless of its Content-Type. An empty body yields no data.
  */
 export function decodeBody(bytes: Buffer | 'too-large' | 'crowded', contentType: string): Body {
   if (bytes === 'too-large') return TOO_LARGE

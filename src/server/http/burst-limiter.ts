@@ -20,8 +20,8 @@ export class BurstLimiter {
   }
 
   /**
-   * Takes one token, or returns false if none is left. A rejected call costs nothing. If the clock goes backwards, no
-   * tokens are added.
+   * Takes one token from the bucket. If the bucket is empty, takes nothing and returns false. A clock that goes
+   * backwards does not refill the bucket.
    */
   strike(now: number): boolean {
     const { atOnce, eachSecond } = this.#limits

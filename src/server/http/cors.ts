@@ -1,8 +1,8 @@
 /**
- * CORS handling (S49). Disabled until `sys/config/cors` lists the allowed origins.
+ * Pure functions for CORS (security statement S49). CORS is disabled until `sys/config/cors` lists the allowed origins.
  *
- * Pure. Credentials are never allowed, so browsers send no cookies. The origin `null`, which every sandboxed page has,
- * is rejected. A request without an Origin header is not from a web page and is let through.
+ * Credentials are never allowed, so browsers send no cookies. The origin `null` is rejected, because all sandboxed
+ * pages share it. A request without an Origin header does not come from a web page, so it is allowed.
  */
 import type { CoreReply, CorsConfig } from '../core/index.ts'
 import { NO_ERRORS, refusal } from './request.ts'

@@ -57,8 +57,8 @@ export const INTERNAL_ERROR = '{"errors":["internal error"]}\n'
 const SELF = { remoteAddress: '127.0.0.1', remotePort: 0, openMetrics: false } as const
 
 function toDirectResponse(reply: CoreReply): DirectAnswer {
-  // A streamed response is replaced with an error. The stream can simply be dropped, because it holds no resources
-  // until it is read.
+  // In-process requests do not support streamed responses, so return an error instead. The stream needs no cleanup,
+  // because it holds no resources until it is read.
   const { status, body } =
     reply.stream === undefined ? reply : refusal(400, 'this endpoint is only available over HTTP')
   return { status, text: body ?? '' }

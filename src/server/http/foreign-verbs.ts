@@ -28,8 +28,8 @@ interface VerbSubstitution {
   readonly start: Buffer
   readonly standIn: Buffer
   /**
-   * How many letters of the verb Node's parser consumes before it fails. The parser accepts the first letters because
-   * they are also the start of a standard verb (LINK, SEARCH, HEAD).
+   * How many letters of the verb Node's parser accepts before it fails. For example, it accepts the "LI" of LIST
+   * because it knows LINK. Likewise, SCAN starts like SEARCH, and HELP like HEAD.
    */
   readonly taken: number
 }
@@ -88,8 +88,8 @@ class TakenConnection extends Duplex {
   }
 
   /**
-   * Stops reading from the socket, because another connection has taken the socket over. Pending responses are still
-   * written through this connection.
+   * Stops reading from the socket, so that a new `TakenConnection` can read from it. Pending responses are still
+   * written through this object.
    */
   stopReading(): void {
     this.wire.off('data', this.#onData)
@@ -168,9 +168,12 @@ export function acceptForeignVerbs(
   refuse: (error: Error, socket: Duplex) => void,
 ): void {
   const inProgress = new WeakMap<object, Set<IncomingMessage>>()
-  /** For each connection whose parser has stopped, the callback to run whenever one of its responses finishes. */
+  /**
+   * The connections that had a parse error, each with a callback. The callback runs whenever a response on that
+   * connection finishes.
+   */
   const waiting = new WeakMap<object, () => void>()
-  /** The listeners that a socket had before the HTTP server added its own, such as those of the TLS layer. */
+  /** Each socket's event listeners from before the HTTP server got the socket, such as the TLS layer's listeners. */
   const own = new WeakMap<object, Listeners>()
   server.prependListener(event, (socket: Duplex) => {
     if (!(socket instanceof TakenConnection)) own.set(socket, listenersOf(socket))
@@ -185,8 +188,8 @@ export function acceptForeignVerbs(
     })
   })
   /**
-   * Sends the parse error once every complete request has received its response. If the parse error occurred in the
-   * middle of a request's body, the error is sent as the response to that request.
+   * Sends the response for a parse error, but only after all earlier requests have been answered. If parsing failed in
+   * the middle of a request body, that request gets the error as its response.
    */
   const refuseInTurn = (error: Error, socket: Duplex): void => {
     if ([...(inProgress.get(socket) ?? [])].some(({ complete }) => complete)) return
@@ -224,9 +227,10 @@ export function acceptForeignVerbs(
 }
 
 /**
- * The `waiting` callback for a connection that has been replaced. Using a closure here would leak memory: a socket's
- * first connection stays in `waiting` for as long as the socket lives. Its closure would refer to the next connection,
- * and so keep every later connection alive.
+ * The callback in the `waiting` map for a connection that has been replaced.
+ *
+ * It is defined at module level to avoid a memory leak. A socket's first connection stays in the map for as long as the
+ * socket lives. A closure would capture the next connection, which would keep every later connection alive.
  */
 const NOOP = (): void => undefined
 
@@ -259,8 +263,8 @@ function handOver(before: Duplex, theirs: Listeners, connection: TakenConnection
 }
 
 /**
- * Detaches the first parser from the socket. Removes the listeners that the HTTP server added to the socket. Any
- * `close` listeners among them are called, so that Node releases the parser.
+ * Detaches Node's HTTP parser from the socket by removing the HTTP server's event listeners. Each `close` listener is
+ * also called, which makes Node release the parser.
  */
 function detachListeners(wire: Socket, theirs: Listeners): void {
   for (const [event, listeners] of theirs) {

@@ -1,8 +1,9 @@
 /**
  * Determines a request's client address from X-Forwarded-For. Pure.
  *
- * Invariant: a peer must be listed in `trusted` to forward another client's address (S30). For any other peer, the
- * request is rejected or the socket address is used. The error messages follow Vault's.
+ * Invariant: the header is accepted only from a peer that is listed in `trusted` (security statement S30). If another
+ * peer sends it, the request is rejected or the peer's own address is used, depending on the configuration. The error
+ * messages match Vault's.
  */
 import { isIP } from 'node:net'
 import { cidrsAllow } from '../logical/cidr.ts'

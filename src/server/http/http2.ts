@@ -9,7 +9,7 @@
  * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The client then gets the same
  *   length of time to read the response.
  * - nghttp2 validates the framing. A wrong length, a header that HTTP/2 forbids or a CR in a value closes the stream or
- *   connection before this file sees the request (S47).
+ *   connection before this file sees the request (security statement S47).
  *
  * HTTP/2 without TLS is not supported.
  */
@@ -42,8 +42,8 @@ const MAX_IN_PROGRESS = 100
  */
 const MAX_HEADER_BYTES = 64 * 1024
 /**
- * Limits how often a connection may reset a stream or exceed the limit on concurrent requests. The values are a burst
- * size and a rate per second.
+ * A rate limit on stream resets and on requests that exceed the concurrency limit, per connection. `atOnce` is the
+ * burst size, and `eachSecond` is the sustained rate.
  */
 const RESETS = { atOnce: 200, eachSecond: 20 }
 
@@ -103,7 +103,7 @@ export function enableHttp2(server: SecureServer, options: Http2Options): Http2H
       inProgress: 0,
     }
     session.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
-      // Report only framing errors. Do not report socket errors, or errors that the peer says occurred on its own side.
+      // Report only framing errors. Ignore socket errors and the peer's reports of its own failures.
       if (FRAMING_ERROR_CODES.test(code))
         rules.noteMalformed({ flaw: 'framing', status: 0, code, address: connection.peerAddress })
     })
@@ -245,7 +245,7 @@ function send(stream: ServerHttp2Stream, { status, headers, body }: Answer, with
   })
   const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
   stream.respond({ ...byName(headers), ...length, ':status': status })
-  // The stream has already ended if the status or method allows no body.
+  // If the status or method allows no body, sending the headers has already ended the stream.
   if (!stream.writableEnded) stream.end(body)
   return done
 }

@@ -14,9 +14,9 @@ export interface TlsSettings {
   /** Default: the newest supported version. */
   readonly maxVersion?: TlsVersion | undefined
   /**
-   * Whether to request a client certificate. With `ask` (the default), clients can connect without a certificate or
-   * with an untrusted one. The certificate is then validated only when it is used to log in. With `require`, the
-   * handshake fails unless `clientCa` signed the certificate.
+   * Whether to request a client certificate. With `ask` (the default), any client can connect, and its certificate is
+   * validated only if it logs in with that certificate. With `require`, the handshake succeeds only with a certificate
+   * that `clientCa` signed.
    */
   readonly clientCertificate?: 'none' | 'ask' | 'require' | undefined
   /** The CA certificate for verifying client certificates, in PEM format. */

@@ -62,7 +62,7 @@ function withKeyPairErrors<T>(listener: Listener, use: () => T): T {
     const reason = cause instanceof Error ? cause.message : String(cause)
     throw new ListenError(
       'listen-tls',
-      `cannot use the certificate and key for ${listenerAddressOf(listener)} (${reason}): both must be in PEM format, match each other and have no passphrase`,
+      `cannot use the certificate and key for ${listenerAddressOf(listener)} (${reason}): both must be in PEM format, and the key must match the certificate and have no passphrase`,
       { cause },
     )
   }
@@ -105,7 +105,7 @@ function addressInUseMessage(listener: Listener): string {
   const place = listenerAddressOf(listener)
   return listener.kind === 'tcp'
     ? `${place} is in use by another process: stop that process, or choose another port with --port`
-    : `${place} already exists and is not a stale socket: remove it, stop the server that uses it, or choose another path`
+    : `cannot create the socket ${place} because a file or an active socket already exists there: remove the file, stop the server that uses the socket, or choose another path`
 }
 
 async function bindSocketFile(server: Server, { path, mode = 0o600, uid, gid }: UnixListener): Promise<void> {

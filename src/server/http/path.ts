@@ -1,6 +1,7 @@
 /**
  * Computes the canonical path of a request: decoded once, validated, and with repeated slashes collapsed. Every later
- * step (policy, audit, routing, storage) uses this same string, so they cannot interpret a path differently (S7, S8).
+ * step (policy, audit, routing, storage) uses this same string, so they cannot interpret a path differently (security
+ * statements S7 and S8).
  */
 
 /** The maximum length of a decoded path, in UTF-8 bytes. Vault leaves this limit to its storage backend. */
@@ -12,9 +13,11 @@ export type CanonicalPath =
 
 const PREFIX = '/v1/'
 /**
- * Matches paths that are already canonical (no percent-encoding, dot segments or double slashes), so that they can skip
- * further processing. Each character can match in only one way, so the pattern never backtracks repeatedly. Even a long
- * path that fails to match is scanned only once.
+ * Matches paths that are already canonical: no percent-encoding, dot segments or double slashes. Such paths need no
+ * further processing.
+ *
+ * The pattern runs in linear time even on a long path that fails to match, because each character can match in only one
+ * way.
  */
 const PLAIN = /^[\w\-~:@!$&'()*+,;=]+(?:[./][\w\-~:@!$&'()*+,;=]+)*\/?$/
 

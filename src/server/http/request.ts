@@ -92,7 +92,7 @@ function refused(status: number, text: string | undefined, flaw: Flaw | undefine
 
 /**
  * Returns the X-Vault-Token header, or else the bearer token. Returns an empty string if the request has neither.
- * Returns `undefined` if the value cannot be a valid token (S56).
+ * Returns `undefined` if the value cannot be a valid token (security statement S56).
  */
 function tokenOf(headers: IncomingHttpHeaders): string | undefined {
   const { authorization } = headers

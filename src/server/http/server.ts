@@ -2,7 +2,7 @@
  * The HTTP layer. Runs one Node server per listener, passes each request to `answer.ts` and writes the response. This
  * file handles HTTP/1.1, and `http2.ts` handles HTTP/2 over TLS.
  *
- * Invariant: after a parse error, no further data on that connection is trusted (S47).
+ * Invariant: after a parse error, no further data on that connection is trusted (security statement S47).
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { Server as SecureServer } from 'node:https'
@@ -43,8 +43,8 @@ export interface HttpLayer {
   /** One address per listener: `http://127.0.0.1:8200`, `https://[::1]:8200`, `unix:///run/plenum.sock`. */
   readonly addresses: readonly string[]
   /**
-   * See `EmbeddedServer.renewTls`. Returns one result for each open TLS listener whose address matches one of
-   * `listeners`.
+   * Reloads the TLS certificates, as described at `EmbeddedServer.renewTls`. Returns one result for each open TLS
+   * listener whose address appears in `listeners`.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
   /** Stops accepting connections, closes idle ones and lets requests in progress finish. */
@@ -58,7 +58,7 @@ export type TlsRenewal =
 
 const STOP_WITHIN_MS = 10_000
 
-/** The shutdown state. Once shutdown has begun, every response closes its connection. */
+/** The shutdown state. During shutdown, the server closes each connection after sending a response on it. */
 interface Stop {
   begun: boolean
 }
@@ -79,8 +79,8 @@ export async function listen(core: Core, options: HttpOptions): Promise<HttpLaye
   const servers: Server[] = []
   const http2Handles: Http2Handle[] = []
   /**
-   * The latest request on each connection. A pipelined request waits for the previous request to finish, because Node
-   * would otherwise run the requests concurrently and out of order.
+   * The latest request on each connection, which the next pipelined request waits for. Node would otherwise run
+   * pipelined requests concurrently and out of order.
    */
   const answering = new WeakMap<object, Promise<void>>()
   const close = async (): Promise<void> => {
@@ -204,7 +204,7 @@ interface PeerSocket extends Duplex {
 
 /**
  * Responds to input that the parser rejected and closes the connection, because nothing after a framing error can be
- * trusted (S47).
+ * trusted (security statement S47).
  */
 function refuseUnparsable(
   { code = '' }: NodeJS.ErrnoException,
@@ -212,7 +212,8 @@ function refuseUnparsable(
   noteMalformed: NoteMalformed,
 ): void {
   const { remoteAddress: address = '' } = socket
-  // Any non-HTTP error is a connection error, such as a failed TLS handshake or a disconnected peer.
+  // An error that is not about HTTP means that the connection failed, for example in the TLS handshake or because the
+  // peer disconnected.
   if (!socket.writable || !/^(?:HPE|ERR_HTTP)_/.test(code)) {
     if (/^ERR_(?:SSL|TLS)_/.test(code)) noteMalformed({ flaw: 'tls', status: 0, code, address })
     socket.destroy()

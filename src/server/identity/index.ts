@@ -3,7 +3,8 @@
  * logins and policy templates need are implemented.
  *
  * Invariant: each login name (as normalized by the auth method) maps to the same entity for as long as its mount exists
- * (S54). The entity is created on the first login and is stored before any token that refers to it is stored.
+ * (security statement S54). The entity is created on the first login and is stored before any token that refers to it
+ * is stored.
  *
  * The rest of Vault's identity engine is not implemented. Entities cannot be viewed, merged, disabled or given policies
  * or metadata, and there are no groups.
@@ -171,7 +172,10 @@ function showAlias(alias: LoginName): EntityAlias {
   }
 }
 
-/** Derives a UUID-shaped ID from the mount and name, so the ID is stable without being stored. */
+/**
+ * Returns the ID of an alias, formatted as a UUID. The ID is derived from the mount accessor and the name, so it does
+ * not need to be stored.
+ */
 function aliasId(alias: LoginName): string {
   const hex = createHash('sha256')
     .update(`alias id ${aliasKey(alias)}`)

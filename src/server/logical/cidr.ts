@@ -2,8 +2,8 @@
  * CIDR blocks that a token or secret ID is bound to.
  *
  * Invariant: an IPv4 address and its IPv4-mapped IPv6 form are treated as the same address, both in blocks and as
- * client addresses (S51). An address without a prefix is a single-address block. An unparsable value matches nothing,
- * so a malformed restriction never grants access.
+ * client addresses (security statement S51). An address without a prefix is a single-address block. An unparsable value
+ * matches nothing, so a malformed restriction never grants access.
  */
 import { isIPv4, isIPv6 } from 'node:net'
 import { invalidRequest } from './errors.ts'
@@ -20,8 +20,8 @@ const BITS = { 4: 32, 6: 128 } as const
 const MAPPED_HIGH = 0xffffn
 
 /**
- * Returns true if the address is in one of the blocks. An empty list matches nothing, so callers must first check
- * whether there is a restriction.
+ * Returns true if the address is in one of the CIDR blocks. An empty list matches nothing. If an empty list means
+ * "unrestricted" to the caller, the caller must handle that case first.
  */
 export function cidrsAllow(cidrs: readonly string[], address: string): boolean {
   // Strip the interface suffix of a link-local address, as in `fe80::1%eth0`.
@@ -30,8 +30,8 @@ export function cidrsAllow(cidrs: readonly string[], address: string): boolean {
 }
 
 /**
- * Validates CIDR blocks and returns them in canonical form: host bits cleared, IPv6 shortened, and mapped IPv4 as plain
- * IPv4. No prefix is added to a bare address, so the address reads back as it was written.
+ * Validates CIDR blocks and returns them in canonical form. Host bits are cleared, IPv6 addresses are shortened, and
+ * IPv4-mapped addresses become plain IPv4. A bare address gets no prefix length: `10.0.0.1` stays `10.0.0.1`.
  *
  * @throws {LogicalError} 400 if a value is not a valid CIDR block
  */
@@ -112,7 +112,10 @@ function formatIPv4(address: bigint): string {
   return [24n, 16n, 8n, 0n].map((shift) => String((address >> shift) & 0xffn)).join('.')
 }
 
-/** RFC 5952: lower case, no leading zeros, the first longest run of two or more zero groups as `::`. */
+/**
+ * Formats an address as RFC 5952 specifies, in lower case and without leading zeros. The longest run of two or more
+ * zero groups becomes `::`. In a tie, the first run is chosen.
+ */
 function formatIPv6(address: bigint): string {
   const groups = Array.from({ length: 8 }, (_, index) => (address >> BigInt(112 - index * 16)) & 0xffffn)
   let longest = { start: 0, length: 1 }

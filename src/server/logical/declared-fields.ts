@@ -21,7 +21,8 @@ export interface Description {
   /** A one-sentence description of the path. */
   readonly about?: string
   /**
-   * The accepted fields by name, including those captured from the path. If omitted, unknown fields produce no warning.
+   * The accepted fields by name, including those captured from the path. If this property is omitted, requests are not
+   * checked for unknown fields.
    */
   readonly fields?: Fields
   /** True if the body is arbitrary user data, so any field name is accepted. */

@@ -3,7 +3,10 @@
  * milliseconds.
  */
 
-/** Formats whole seconds without zero parts, as Vault's warnings do: `768h`, `1h30m`, `0s`. */
+/**
+ * Formats a number of seconds as Vault's warnings do, omitting units that are zero: `768h`, `1h30m`. A duration of 0 is
+ * `0s`.
+ */
 export function shortDuration(seconds: number): string {
   const [hours, minutes, rest] = split(seconds)
   const text = `${hours > 0 ? `${hours}h` : ''}${minutes > 0 ? `${minutes}m` : ''}${rest > 0 ? `${rest}s` : ''}`

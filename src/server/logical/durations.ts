@@ -1,8 +1,8 @@
 /**
- * Latency statistics: the total count and sum since startup, and a summary of a recent window.
+ * Latency statistics: the total count and sum since startup, and a summary of a recent time window.
  *
- * Recording a duration takes constant time and allocates nothing. The recent window consists of two halves, each with a
- * histogram whose buckets grow by 5%, so quantiles are accurate to 2.5%.
+ * Recording a duration takes constant time and allocates nothing. The window is split into two halves, and each half
+ * has a histogram. Each bucket is 5% wider than the previous one, so quantiles are accurate to 2.5%.
  */
 
 /** Latency statistics. All values except counts are in ms. */
@@ -58,8 +58,8 @@ export class Durations {
   #before = new HalfWindow()
 
   /**
-   * Records an operation that took `ms` and finished at `at`. Both are in ms and must come from the same monotonic
-   * clock.
+   * Records one operation. `ms` is its duration, and `at` is the time when it finished. Both are in milliseconds and
+   * must come from the same monotonic clock.
    */
   note(ms: number, at: number): void {
     this.#turn(at)

@@ -3,7 +3,7 @@
  *
  * Vault formats errors in two ways. A *response* error is shown as is. An error *value* is wrapped as `1 error
  * occurred:\n\t* text\n\n`. `channel` selects the format. Messages are sent to clients and written to the audit log in
- * plaintext, so they must never contain a submitted value (S10).
+ * plaintext, so they must never contain a submitted value (security statement S10).
  */
 const STATUS = {
   'invalid-request': 400,
@@ -92,15 +92,15 @@ export function unsupportedOperation(): LogicalError {
   return new LogicalError('unsupported-operation', 'unsupported operation', 'wrapped')
 }
 /**
- * Creates the single error used for a wrapping token that is unknown, expired, already used or not a wrapping token
- * (S29).
+ * Creates the error for an invalid wrapping token. The error is the same whether the token is unknown, expired, already
+ * used or of another type (security statement S29).
  */
 export function badWrappingToken(): LogicalError {
   return invalidRequest('wrapping token is not valid or does not exist')
 }
 /**
- * Creates a 500 error, which is what Vault returns for errors that it does not classify (`role "x" does not exist`).
- * The message gets the `1 error occurred` prefix.
+ * Creates a 500 error whose message gets the `1 error occurred` prefix. Vault responds this way to errors that have no
+ * specific status, such as `role "x" does not exist`.
  */
 export function internalError(text: string): LogicalError {
   return new LogicalError('internal', text, 'wrapped')

@@ -2,8 +2,8 @@
  * Reads request fields as the types that an endpoint expects, using Vault's conversion rules.
  *
  * Invariant: a value of the wrong type causes a 400 error. The error includes the field name and expected type, but
- * never the value (S10). A missing or `null` field is returned as `undefined`, so an endpoint can distinguish "not set"
- * from "set to empty".
+ * never the value (security statement S10). A missing or `null` field is returned as `undefined`, so an endpoint can
+ * distinguish "not set" from "set to empty".
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import { invalidRequest, type LogicalError } from './errors.ts'
@@ -65,7 +65,7 @@ export function signedDurationField(data: JsonObject, name: string): number | un
   if (value === undefined || value === '') return value === '' ? 0 : undefined
   const text = scalarText(value)
   const seconds = text === undefined || typeof value === 'boolean' ? undefined : signedSeconds(text)
-  // A fractional number without a unit is also rejected, because it is probably a mistake.
+  // A value such as `1.5`, which has a fraction but no unit, is also rejected because it is probably a mistake.
   return seconds === undefined ? refuse(name, 'expected a duration') : Math.trunc(seconds) + 0
 }
 
@@ -96,7 +96,7 @@ export function stringListField(data: JsonObject, name: string): string[] | unde
 
 /**
  * Reads a string map, given as an object or a list of `key=value` strings. The result has no prototype, so any key is
- * safe (S55).
+ * safe (security statement S55).
  */
 export function stringMapField(data: JsonObject, name: string): Record<string, string> | undefined {
   const value = fieldOf(data, name)

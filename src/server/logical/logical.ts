@@ -9,8 +9,8 @@ import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import type { Description } from './declared-fields.ts'
 
 /**
- * The requested operation, in Vault's terms. An update counts as `create` if the existence check reports that its
- * target does not exist yet. `scan` is OpenBao's recursive list.
+ * The requested operation, in Vault's terms. A write is `create` if the backend's `exists` method returns false, and
+ * `update` otherwise. `scan` is OpenBao's recursive list.
  */
 export type Operation = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan'
 
@@ -53,7 +53,7 @@ export interface TokenEntry {
 
 /**
  * The result of a successful login. Login handlers never build an `auth` block themselves: they return this grant, and
- * the request pipeline creates the token from it (S19).
+ * the request pipeline creates the token from it (security statement S19).
  */
 export interface AuthGrant {
   /**
@@ -137,9 +137,7 @@ export interface LogicalRequest {
   readonly upload?: AsyncIterable<Uint8Array>
 }
 
-/**
- * A binary response that is generated while it is sent. It acquires no resources until the first chunk is requested.
- */
+/** A binary response that is generated on the fly. It acquires no resources until the first chunk is requested. */
 export interface ByteStream {
   readonly contentType: string
   readonly chunks: AsyncIterable<Uint8Array>
@@ -155,8 +153,8 @@ export type LogicalResponse =
       readonly kind: 'data'
       readonly data: JsonObject
       /**
-       * The `lease_duration` to report for a response without a lease: seconds, or `default` for the mount's default
-       * lease TTL. 0 if omitted.
+       * The `lease_duration` field of the response, in seconds. It is only reported: no lease is created. The value
+       * `default` stands for the mount's default lease TTL. If omitted, 0 is reported.
        */
       readonly leaseDuration?: number | 'default'
       readonly warnings?: readonly string[]
@@ -177,7 +175,7 @@ export type LogicalResponse =
     }
   /** A successful login. The pipeline creates the token. */
   | { readonly kind: 'grant'; readonly grant: AuthGrant; readonly warnings?: readonly string[] }
-  /** A token that a token endpoint created or renewed itself. */
+  /** The `auth` block of a token that has just been created or renewed, for example by an `auth/token` endpoint. */
   | { readonly kind: 'auth'; readonly auth: AuthBlock; readonly warnings?: readonly string[] }
   /** A previously built and stored response, sent unchanged. */
   | {
@@ -195,7 +193,10 @@ export type LogicalResponse =
   /** 202 with warnings, for work that has been started but not finished. */
   | { readonly kind: 'accepted'; readonly warnings: readonly string[] }
 
-/** Identifies who is logging in. Failed logins are counted per login name, and each login name has one entity. */
+/**
+ * Identifies who is logging in, such as a username at one auth mount. Each `LoginName` has its own count of failed
+ * logins and its own identity entity.
+ */
 export interface LoginName {
   /** The accessor of the auth mount. */
   readonly accessor: string
@@ -213,13 +214,13 @@ export interface Backend {
   /** Returns true if the path (relative to the mount) also requires `sudo`. */
   needsSudo(path: string): boolean
   /**
-   * Returns whether the path's target exists, or `undefined` if the path has no existence check (writes are then always
-   * updates).
+   * Returns whether something exists at the path, which decides whether a write is an `update` or a `create`. Returns
+   * `undefined` for paths where every write is an `update`.
    */
   exists(path: string, caller?: TokenEntry): boolean | undefined
   /**
-   * Returns the normalized login name for a request with this path and body, or `undefined` if the request is not a
-   * login. Implemented by auth methods that count failed logins.
+   * Returns the normalized username or known role ID from a login request. Returns `undefined` for any other
+   * request. Implemented by auth methods that count failed logins.
    */
   aliasOf?(path: string, data: JsonObject): string | undefined
   /**
@@ -228,8 +229,8 @@ export interface Backend {
    */
   readonly handle: Handle
   /**
-   * Prepares for another version of the engine to take over the stored data. All later requests are rejected. Resolves
-   * once all pending writes are stored.
+   * Prepares this engine to be replaced by another version, as in an upgrade from KV version 1 to 2. The engine rejects
+   * all later requests. Resolves once all pending writes are stored.
    * @throws {LogicalError} if the stored data cannot be migrated
    */
   retire?(): Promise<void>

@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /**
- * Reads `after` and `limit`. If the requested limit is 0, negative or `max`, the returned limit is 0, which means no
- * limit. Clients send `max` to ask for as many entries as their policy allows.
+ * Reads the `after` and `limit` fields. A returned limit of 0 means no limit. A negative limit is returned as 0, and so
+ * is `max`, which clients send to request as many keys as their policy allows.
  */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)
@@ -12,8 +12,9 @@ export function pageFields(data: JsonObject): { readonly after: string; readonly
 }
 
 /**
- * Applies a policy's `pagination_limit` to the fields of a list request (S31). If `limit` is missing, empty, 0 or
- * `max`, it is set to the policy's limit. A request for more than the policy's limit is rejected, as in OpenBao.
+ * Applies a policy's `pagination_limit` to the fields of a list request (security statement S31). If `limit` is
+ * missing, empty, 0 or `max`, it is set to the policy's limit. A request for more than the policy's limit is rejected,
+ * as in OpenBao.
  *
  * @returns `undefined` if the request must be rejected
  */

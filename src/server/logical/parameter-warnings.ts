@@ -1,9 +1,10 @@
 /**
- * Vault's warnings about parameters that an endpoint ignored or replaced with values from the path.
+ * Builds Vault's warnings about request parameters that were ignored, or were overridden by a value in the path.
  *
- * Invariant: warnings contain names but never values, because they are written to the audit log in plaintext. Warnings
- * are never added to a response that has no body. This ensures that a 204 does not become a 200 and a plain 404 does
- * not gain an envelope.
+ * Invariant: warnings contain names but never values, because they are written to the audit log in plaintext.
+ *
+ * Warnings are added only to responses that already have a body. Otherwise a 204 would become a 200, and a plain 404
+ * would gain a response envelope.
  */
 import { type Description, PAGE_FIELDS } from './declared-fields.ts'
 import type { LogicalRequest, LogicalResponse } from './logical.ts'

@@ -1,8 +1,11 @@
 /**
  * Settings for locking out a user after repeated failed logins. Durations are in seconds. Pure.
  *
- * Each field is taken from the first source that sets it: the mount's tuning, the server configuration for the auth
- * type, the server configuration for all types, and finally the defaults.
+ * Each field comes from the first of these sources that sets it:
+ * 1. The mount's tuned settings.
+ * 2. The server configuration for the mount's auth type.
+ * 3. The server configuration for all auth types.
+ * 4. The defaults.
  */
 export interface UserLockoutConfig {
   /** The number of failed logins that triggers a lockout. */
@@ -24,7 +27,7 @@ export const DEFAULT_USER_LOCKOUT: UserLockoutConfig = {
 /** The initial lockout settings of a mount. 0 and `false` mean that the server configuration applies. */
 export const UNTUNED_USER_LOCKOUT: UserLockoutConfig = { threshold: 0, duration: 0, counterReset: 0, disabled: false }
 
-/** The auth methods that support lockout, because they can identify who is logging in. */
+/** The auth methods that support lockout. Lockout requires a login request that names the user or role. */
 export const LOCKOUT_TYPES: readonly string[] = ['userpass', 'approle']
 
 /**

@@ -1,19 +1,21 @@
 /**
  * Decides whether a caller's policies allow a request.
  *
- * A caller's policies are compiled once. `authorize` then runs on every request and allocates nothing for a rule
- * without conditions.
+ * A caller's policies are compiled once. `authorize` then runs on every request. It allocates no memory unless the
+ * matching rule has conditions.
  *
- * Exactly one rule decides each request. The lookup first tries a rule for the exact path, and then a rule for the
- * exact path without a list's trailing slash. Next it tries the best pattern for the path, and finally the best pattern
- * for the path without that slash. The first match wins. No other rule is consulted, so a broad grant never overrides a
- * more specific deny (S5 in docs/contributing/security-statements.md).
+ * Only the first matching rule decides a request, so a broad grant never overrides a more specific deny (S5 in
+ * docs/contributing/security-statements.md). Rules are tried in this order:
+ * 1. A rule for the exact path.
+ * 2. For a list request, a rule for the exact path without its trailing slash.
+ * 3. The most specific pattern that matches the path.
+ * 4. For a list request, the most specific pattern that matches the path without its trailing slash.
  *
- * Invariant: pure. The same policies and request always give the same decision, regardless of policy order. Requests
- * are never stored or modified. Anything unrecognized is denied.
+ * Invariant: the same policies and request always give the same decision, regardless of policy order. Requests are
+ * never stored or modified. Anything unrecognized is denied.
  *
- * This file does not track which paths require sudo: an allowed decision reports whether the caller has sudo, and the
- * pipeline checks that flag. `mfa_methods` is not enforced.
+ * This file does not know which paths require sudo. It reports whether the caller has sudo, and the request pipeline
+ * checks that flag. `mfa_methods` is not enforced.
  */
 import type { JsonObject } from '../../base/json/json.ts'
 import type { Operation } from '../logical/logical.ts'
@@ -61,7 +63,10 @@ export interface Allowed {
 }
 export interface Denied {
   readonly allowed: false
-  /** For the audit log and operators. Clients only ever see "permission denied". */
+  /**
+   * Why the request was denied, for the audit log and the server's administrators. Clients see only "permission
+   * denied".
+   */
   readonly reason: DenyReason
 }
 export type Decision = Allowed | Denied
@@ -80,7 +85,8 @@ export interface Acl {
    */
   capabilitiesOn(path: string): ReadonlySet<Capability | 'root'>
   /**
-   * Returns true if the caller has any access at or under a mount (`secret/`), and so may see that the mount exists.
+   * Returns true if the caller may see that a mount such as `secret/` exists. Any access at or under the mount is
+   * enough.
    */
   canSee(mount: string): boolean
   /** Returns all rules for display, with paths in policy syntax and sorted capabilities. Root has no rules. */
@@ -239,8 +245,8 @@ class RuleAcl implements Acl {
   }
 
   /**
-   * Returns true if a `+` pattern grants access under the mount. A pattern is ignored if a rule with higher precedence
-   * denies the whole mount.
+   * Returns true if a rule with a `+` wildcard grants access under the mount. Such a rule does not count if a rule with
+   * higher precedence denies the whole mount.
    */
   #segmentsReachBelow(mount: string): boolean {
     const cover = this.#prefixTable.longestOf(mount)
@@ -253,7 +259,7 @@ class RuleAcl implements Acl {
 
   /**
    * Finds the rule that decides a request. The lookup order stops a list request from bypassing a more specific deny
-   * (S5).
+   * (security statement S5).
    */
   #find(path: string, isList: boolean): CompiledRule | undefined {
     const withoutSlash = isList && path.endsWith('/') ? path.slice(0, -1) : undefined
@@ -310,8 +316,9 @@ function conditionsOf(merged: MergedRule): Conditions | undefined {
 }
 
 /**
- * Returns the reason why a request fails a rule's conditions, if any. If merged rules leave the minimum wrapping TTL
- * above the maximum, every request is denied.
+ * Checks a request against a rule's conditions and returns the reason for denying it, if there is one.
+ *
+ * Merging rules can produce a minimum wrapping TTL that is above the maximum. Such a rule denies every request.
  */
 function conditionDenyReason(
   conditions: Conditions,

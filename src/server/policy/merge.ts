@@ -29,7 +29,7 @@ interface MergedRules {
 
 /**
  * Merges the rules of all policies by path. Drops rules that have expired at `now` (Unix milliseconds). Also drops
- * templated paths that cannot be resolved for the subject.
+ * rules whose path template cannot be filled in from the caller's identity.
  */
 export function mergePolicies(
   policies: readonly Policy[],

@@ -1,12 +1,12 @@
 /**
  * Checks request data against a rule's parameter constraints. Pure: the data is never stored or modified.
  *
- * Parameter names in a rule are lower case. Required names are compared with the request's keys exactly as they were
- * sent. Allowed and denied names are compared with the lower-cased keys. Only top-level keys are checked, which for KV
- * v2 means `data` and `options`.
+ * Parameter names in a rule are lower case. `required_parameters` is matched against the request's keys
+ * case-sensitively. `allowed_parameters` and `denied_parameters` ignore case. Only top-level keys are checked, which
+ * for KV v2 means `data` and `options`.
  *
- * A value is matched as a whole, and also element by element if it is a list or a comma-separated string. The value is
- * denied if any element is denied. It is allowed if every element is allowed. This matches Vault 1.20 and later.
+ * Every value is matched as a whole. A list or a comma-separated string is also matched element by element. It is
+ * denied if any element is denied, and allowed if every element is allowed. Vault 1.20 and later do the same, whereas
  * OpenBao checks only the whole value.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'

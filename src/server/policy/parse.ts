@@ -46,7 +46,10 @@ export function parsePolicy(name: string, source: string): Policy {
   return { name, rules, warnings }
 }
 
-/** Trims and lower-cases a policy name, so ` Root` is `root` (S3). All comparisons and storage keys use this form. */
+/**
+ * Trims and lower-cases a policy name, so ` Root` is `root` (security statement S3). All comparisons and storage keys
+ * use this form.
+ */
 export function normalizePolicyName(name: string): string {
   return name.trim().toLowerCase()
 }

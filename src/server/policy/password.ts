@@ -1,8 +1,8 @@
 /**
  * Parses password policies and generates passwords from them. Pure: the source of random bytes is passed in.
  *
- * Invariant: every character is drawn without bias, and generation takes bounded time. After a fixed number of random
- * passwords fail the rules, a password is constructed to satisfy them.
+ * Invariant: every character is drawn without bias, and generation takes bounded time. The generator tries a fixed
+ * number of random passwords. If none satisfies the policy, it builds a password directly from the policy's rules.
  */
 import { HclSyntaxError, parseSyntax, type SyntaxEntry, type SyntaxNode, type SyntaxObject } from '../hcl/index.ts'
 
@@ -22,7 +22,10 @@ const MAX_LENGTH = 100
 /** The maximum number of distinct characters across all rules. */
 const MAX_CHARACTERS = 1000
 const MAX_RULES = 100
-/** The maximum policy length, in characters. It is limited because every password request parses the policy. */
+/**
+ * The maximum length of a policy, in characters. The policy is parsed again for each generated password, so it must
+ * stay small.
+ */
 const MAX_POLICY_LENGTH = 64 * 1024
 const MAX_RANDOM_ATTEMPTS = 50
 

@@ -1,8 +1,8 @@
 /**
  * Path patterns of policy rules. They are parsed once here, so no other file interprets `*` or `+`.
  *
- * `*` is a wildcard only as the last character, and `+` is a wildcard only as a whole segment. As in Vault, a path with
- * a segment that merely starts with `+` is classified as a wildcard pattern, but that segment is matched literally.
+ * `*` is a wildcard only as the last character, and `+` is a wildcard only as a whole segment. In a path such as
+ * `a/+b`, the segment `+b` is matched literally. As in Vault, that path is still classified as a wildcard pattern.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }

@@ -5,7 +5,7 @@ import type { JsonValue } from '../../base/json/json.ts'
 import type { PathPattern } from './pattern.ts'
 import type { PathTemplate } from './template.ts'
 
-/** The capabilities, in the order in which Vault lists them before it sorts them. */
+/** All capabilities, in Vault's internal (unsorted) order. */
 export const CAPABILITIES = ['deny', 'sudo', 'read', 'list', 'update', 'delete', 'create', 'patch', 'scan'] as const
 export type Capability = (typeof CAPABILITIES)[number]
 
@@ -22,7 +22,7 @@ export interface ParameterRules {
 export interface PathRule {
   readonly path: PathPattern | PathTemplate
   /**
-   * If the set contains `deny`, it contains nothing else. If the set is empty, the rule grants nothing but still
+   * The capabilities of the rule. `deny` always appears alone. A rule with an empty set grants nothing, but still
    * overrides broader rules.
    */
   readonly capabilities: ReadonlySet<Capability>
@@ -40,7 +40,9 @@ export interface PathRule {
 export interface Policy {
   readonly name: string
   readonly rules: readonly PathRule[]
-  /** Warnings about settings that this server does not enforce, returned when the policy is written. */
+  /**
+   * Warnings to return to the client that writes the policy. They name the settings that this server does not enforce.
+   */
   readonly warnings: readonly string[]
 }
 

@@ -1,9 +1,12 @@
 /**
  * Longest-prefix lookup in O(log n) comparisons.
  *
- * The prefixes are sorted, and each records its parent: the longest other prefix that it starts with. A lookup finds
- * the last prefix that sorts at or before the string. Anything that sorts between `p` and `p…` starts with `p`, so the
- * longest match is either the prefix that the lookup found or one of its ancestors.
+ * The prefixes are sorted. Each one links to its parent, which is the longest other prefix that it starts with. A
+ * lookup finds the last prefix that sorts at or before the search string, then follows the parent links until a prefix
+ * matches. For example, with the prefixes `a` and `ab`, a lookup of `ac` finds `ab` and then moves up to `a`.
+ *
+ * No match is missed: if a prefix `p` matches, everything that sorts between `p` and the search string also starts with
+ * `p`.
  */
 export class PrefixTable<T> {
   readonly #prefixes: readonly string[]

@@ -164,8 +164,8 @@ function readIgnored(draft: Draft, entry: SyntaxEntry): void {
 }
 
 function acceptSilently(): void {
-  // `comment` is only documentation, and `subscribe_event_types` restricts a capability that has no effect on this
-  // server.
+  // Two keys need no handling. `comment` is only documentation. `subscribe_event_types` restricts the `subscribe`
+  // capability, which has no effect on this server.
 }
 
 function readTtl(entry: SyntaxEntry): number {

@@ -1,9 +1,9 @@
 /**
  * Stores ACL policies and caches the ACLs compiled from them.
  *
- * Invariant: an edit or deletion takes effect on the next request, including for existing tokens (S53). Once `put` or
- * `delete` resolves, every later `acl` call sees the change. Names are compared ignoring case and surrounding
- * whitespace (S3).
+ * Invariant: an edit or deletion takes effect on the next request, including for existing tokens (security statement
+ * S53). Once `put` or `delete` resolves, every later `acl` call sees the change. Names are compared ignoring case and
+ * surrounding whitespace (security statement S3).
  *
  * Storage layout, in a dedicated barrier view:
  *
@@ -47,9 +47,15 @@ interface PolicyStoreOptions {
 const PREFIX = 'acl/'
 /** The maximum length of an encoded policy name, so that the key fits in every storage backend. */
 const MAX_NAME_BYTES = 256
-/** The size limit of two caches: the parsed policies, and the compiled ACLs of callers that have no entity. */
+/**
+ * The maximum number of items in each of two caches. One cache holds parsed policies. The other holds the compiled ACLs
+ * of callers without an identity entity.
+ */
 const MAX_CACHED_POLICIES = 1000
-/** The ACL cache size per entity. An entity uses only a few sets of policies. */
+/**
+ * The maximum number of cached ACLs per identity entity. The tokens of one entity use only a few combinations of
+ * policies.
+ */
 const MAX_CACHED_PER_SUBJECT = 16
 
 const FIXED: ReadonlyMap<string, StoredPolicy> = new Map([
@@ -168,8 +174,8 @@ export class PolicyStore {
   #policies(names: readonly string[]): Policy[] {
     const policies: Policy[] = []
     for (const name of new Set(names.map(normalizePolicyName))) {
-      // A root token has a policy named exactly `root`. No other name grants root access, even if it normalizes to
-      // `root` (S3).
+      // Only the exact policy name `root` grants root access. A name such as ` Root` does not, although it normalizes
+      // to `root` (security statement S3).
       if (name === ROOT_POLICY && !names.includes(ROOT_POLICY)) continue
       const policy = this.#policy(name)
       if (policy !== NO_POLICY) policies.push(policy)
@@ -219,8 +225,8 @@ function requireKey(name: string): string {
 }
 
 /**
- * Decodes the policy if it is base64. A plain policy cannot be mistaken for base64, because a non-empty policy always
- * contains characters outside the base64 alphabet.
+ * Decodes the policy if it is base64-encoded. HCL and JSON policies always contain characters outside the base64
+ * alphabet, so they are never decoded by mistake.
  */
 function decodeBase64(text: string): string {
   const compact = text.trim()

@@ -2,8 +2,7 @@ import type { Position } from '../hcl/index.ts'
 
 /**
  * Thrown when a policy cannot be parsed. Clients see the message with the prefix `failed to parse policy: `. The
- * position is in `line` and `column`. If Vault includes the position in its message for the same error, this message
- * includes it too.
+ * position is always in `line` and `column`. The message repeats the position only where Vault's message does.
  */
 export class PolicySyntaxError extends Error {
   readonly code = 'policy-syntax'

@@ -4,8 +4,8 @@
  * Policies are stored unexpanded and are expanded per caller when an ACL is compiled. A path that cannot be resolved
  * (no entity, unknown key, or not a member of the group) is dropped. The other paths still apply.
  *
- * Invariant (S6): a substituted value never broadens a path. If a value is empty or contains `*`, `+` or `/`, the path
- * is dropped. This cannot be disabled.
+ * Invariant (security statement S6): a substituted value never broadens a path. If a value is empty or contains `*`,
+ * `+` or `/`, the path is dropped. This cannot be disabled.
  */
 
 /**
@@ -45,8 +45,8 @@ export class TemplateError extends Error {
 }
 
 /**
- * Parses a templated path, or returns `undefined` if the path has no template. As in Vault, an unknown but well-formed
- * selector is accepted and never resolves.
+ * Parses a templated path, or returns `undefined` if the path has no template. As in Vault, a well-formed `{{…}}` with
+ * an unknown name is accepted here, but can never be expanded.
  * @throws {TemplateError} if the braces are unbalanced
  */
 export function parseTemplate(path: string): PathTemplate | undefined {
@@ -62,7 +62,10 @@ export function parseTemplate(path: string): PathTemplate | undefined {
   return { kind: 'template', parts }
 }
 
-/** Expands a template for the caller. Returns `undefined` if the path must be dropped. */
+/**
+ * Fills in a path template from the caller's identity. Returns `undefined` if a value is missing or unsafe, in which
+ * case the rule must be ignored.
+ */
 export function expandTemplate(template: PathTemplate, subject: TemplateSubject | undefined): string | undefined {
   if (subject === undefined) return undefined
   let path = ''
@@ -119,7 +122,7 @@ function groupSelector(text: string, identify: (group: TemplateGroup) => string)
   return (subject) => firstOf(subject.groups, (group) => identify(group) === name, read)
 }
 
-/** Returns a function that reads `id`, `name` or a key from one of the maps. */
+/** Returns a function that reads one value from an identity object: its `id`, its `name` or a key of its metadata. */
 function fieldReader<T extends { readonly id: string; readonly name: string }>(
   text: string,
   maps: readonly (readonly [prefix: string, read: (thing: T) => Readonly<Record<string, string>>])[],
@@ -142,7 +145,10 @@ function firstOf<T>(
   return thing === undefined ? undefined : read(thing)
 }
 
-/** Reads own keys only, so that `constructor` is an ordinary metadata key (S55). */
+/**
+ * Reads a key from a map and ignores inherited properties. A key such as `constructor` therefore behaves like any other
+ * key (security statement S55).
+ */
 function ownValueOf(map: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(map, key) ? map[key] : undefined
 }

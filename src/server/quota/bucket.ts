@@ -7,8 +7,8 @@ import { LRUCache } from 'lru-cache'
 
 export interface Limit {
   /**
-   * The number of requests per interval. This is also the burst size, except that the burst size is always at least
-   * one.
+   * The number of requests allowed per interval. A client may send them all at once. Even a rate below 1 allows a burst
+   * of one request.
    */
   readonly rate: number
   readonly intervalSeconds: number
@@ -28,8 +28,8 @@ export interface LimiterResult {
   /** The number of requests that the client can still make right now. */
   readonly remaining: number
   /**
-   * If the request was rejected, this is the time until the next request is allowed. Otherwise, it is the time until
-   * the bucket is full. Rounded up to whole seconds.
+   * For a rejected request, the time until the client may try again. For an allowed request, the time until the
+   * client's token bucket is full. Rounded up to whole seconds.
    */
   readonly waitSeconds: number
 }

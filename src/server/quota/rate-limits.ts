@@ -1,12 +1,13 @@
 /**
- * Rate-limit quotas: finds the rule that applies to a request and checks whether its limit is exceeded (S30).
+ * Rate-limit quotas: finds the rule for a request and checks whether the client has exceeded its limit (security
+ * statement S30). If there are no rules, the check costs nothing.
  *
  * Only the most specific rule applies: an exact path, then the longest path ending in `*`, then the mount, then the
- * global rule. Rules are matched against the same canonical path that policies and routing use, but without a list's
- * trailing slash. Spelling a path differently therefore cannot bypass a rule. With no rules, the check costs nothing.
+ * global rule. Like policies and routes, rules are matched against the canonical path, so a client cannot bypass a rule
+ * by spelling a path differently. The trailing slash of a list request is ignored.
  *
- * The rules are stored as one document. Counters are kept in memory, and are reset when the server is unsealed or their
- * rule is rewritten. Vault's per-role login limits are not supported.
+ * The rules are stored as one document, and their counters are kept in memory. Unsealing resets all counters. Rewriting
+ * a rule resets the counters of that rule. Vault's per-role login limits are not supported.
  */
 import { KeyedMutex } from '../../base/concurrency/index.ts'
 import { invalidRequest } from '../logical/index.ts'
@@ -106,7 +107,10 @@ export class RateLimits {
     return this.#change((now) => ({ ...now, config: change(now.config) }))
   }
 
-  /** Moves a mount's rules to its new path, or deletes them if `to` is `undefined`. */
+  /**
+   * Updates the rate limits of a mount that has moved to the path `to`. If `to` is `undefined`, deletes the mount's
+   * rate limits.
+   */
   async mountMoved(from: string, to: string | undefined): Promise<void> {
     if (!this.#document.rules.some(({ mount }) => mount === from)) return
     await this.#change((now) => ({

@@ -5,9 +5,9 @@
  *
  *     {"format":"plenum-unseal-key","version":1,"store":"<uuid>","key":"<64 hexadecimal digits>"}
  *
- * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. In
- * memory, the key exists only in Buffers. Its digits are read and written byte by byte, and they are zeroed before the
- * rest of the file is converted to a string.
+ * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. The key
+ * never becomes a JavaScript string, because strings cannot be zeroed. Its hex digits are copied byte by byte between
+ * Buffers. When the file is read, the digits are zeroed before the rest is parsed.
  */
 import { timingSafeEqual } from 'node:crypto'
 import {
@@ -90,7 +90,7 @@ export function readKeyFile(path: string, storeId: string): Buffer {
 function wrongStore(path: string): KeyFileError {
   return new KeyFileError(
     'key-file-wrong-store',
-    `${path} contains the key of a different store: specify the correct key file, or move this file elsewhere`,
+    `the key file ${path} belongs to a different store: specify the correct key file, or move this file elsewhere`,
   )
 }
 
@@ -172,7 +172,7 @@ function readPrivate(path: string): Buffer {
     if ((mode & OTHERS) !== 0 || (self !== undefined && uid !== self)) {
       throw new KeyFileError(
         'key-file-unsafe',
-        `${path} is accessible to other users or is owned by another user: run chmod 600 on it (and chown if needed)`,
+        `the key file ${path} is accessible to other users or is owned by another user: run chmod 600 on it (and chown if needed)`,
       )
     }
     const bytes = Buffer.alloc(size)

@@ -1,9 +1,8 @@
 /**
  * Encrypts key shares and root tokens with PGP, so that only the holder of the PGP private key can decrypt them.
  *
- * Invariant: every recipient is a single public key that was usable for encryption when it was read. This means that
- * the key was not expired, revoked or signing-only. The plaintext is passed as bytes and zeroed after use. Error
- * messages never include a key.
+ * Invariant: every recipient has exactly one public key. Expired, revoked and signing-only keys are rejected during
+ * parsing. The plaintext is passed as bytes and zeroed after use. Error messages never include a key.
  *
  * The OpenPGP implementation is the optional `openpgp` package (LGPL), which is loaded on first use. Its internal
  * copies of the plaintext cannot be zeroed.
@@ -55,8 +54,8 @@ const ARMOR = /^\s*-----BEGIN PGP /
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
 /**
- * Parses each string into a recipient, in order. A key can be ASCII-armoured, or base64-encoded binary as the Vault CLI
- * sends it.
+ * Parses PGP public keys and returns one recipient per key, in order. A key can be ASCII-armoured or base64-encoded.
+ * The Vault CLI sends base64.
  * @throws {LogicalError} 400 if a string is not a usable public key, or if `openpgp` is not installed
  */
 export async function readPgpKeys(

@@ -3,7 +3,10 @@
  * token.
  *
  * Invariant: each share counts once, shares are compared in constant time, and a share is zeroed once it is used or
- * discarded. The caller must verify the combined key, because too few or wrong shares combine into a wrong key.
+ * discarded.
+ *
+ * The caller must verify the combined key. Combining incorrect shares, or too few shares, silently produces an
+ * incorrect key.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { combineShares } from './shares.ts'
@@ -28,9 +31,11 @@ export class Quorum {
   }
 
   /**
-   * Combines the shares into a key, which the caller must zero. Returns `undefined` if the shares are incompatible. The
-   * quorum is emptied immediately. If another share is submitted while the shares are still being combined, it starts a
-   * new round.
+   * Combines the collected shares into a key, which the caller must zero. Returns `undefined` if the shares are
+   * incompatible.
+   *
+   * The list of collected shares is cleared immediately, so a share that arrives during this call counts towards the
+   * next attempt.
    */
   async combine(): Promise<Buffer | undefined> {
     const shares = this.#given

@@ -1,15 +1,18 @@
 /**
- * Rekeying: a quorum of the current shares generates new shares and a new root key. Only one rekey can run at a time.
+ * Rekeying: generates new key shares and a new root key once enough current shares have been submitted. Only one rekey
+ * can run at a time.
  *
- * Invariant: the old shares keep working until the store switches to the new shares. With verification, the switch
- * happens once a quorum of the new shares has been submitted. Without verification, the switch happens when the last
- * required old share is submitted. If the response to that request is lost, all of the new shares are lost, unless a
- * backup was requested. The backup is stored before the switch and contains only PGP-encrypted shares.
+ * Invariant: the old shares keep working until the store switches to the new shares. With verification, the store
+ * switches once enough new shares have been submitted.
+ *
+ * Without verification, the store switches when the last required old share is submitted. The response to that request
+ * contains the new shares. If the response is lost, they can be recovered only from the optional backup. The backup is
+ * stored before the switch and contains only PGP-encrypted shares.
  *
  * The new seal key is kept only in memory, and is zeroed after use, on cancellation and on sealing. Nonces identify a
  * rekey and are not secret.
  *
- * Authorization is handled by the pipeline, and OpenPGP by `pgp.ts`.
+ * The request pipeline handles authorization, and `pgp.ts` handles OpenPGP.
  */
 import { timingSafeEqual } from 'node:crypto'
 import { keySpace } from '../barrier/index.ts'
@@ -142,8 +145,8 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
   }
 
   /**
-   * Throws if any of the following happened while the shares were being combined: the rekey was cancelled, another
-   * request completed it, or the store was sealed.
+   * Throws if this rekey is no longer in progress. Combining shares is asynchronous, so in the meantime another request
+   * may have cancelled the rekey, completed it or sealed the store.
    */
   function requireCurrent(current: Attempt, pending: Pending | undefined): void {
     if (attempt !== current || current.pending !== pending) throw invalidRequest('no barrier rekey in progress')
@@ -173,8 +176,8 @@ export function createRekey({ seal, random, keepBackup }: RekeyOptions): Rekey {
         key.copy(current.pending.key)
         return { kind: 'complete', nonce, keys, verificationNonce: current.pending.nonce, ...pgpStatusOf(pgp) }
       }
-      // Clear the attempt first. If two requests complete a quorum at the same time, only one of them then changes the
-      // key.
+      // Clear `attempt` before changing the key. If two requests reach the threshold at the same time, this stops the
+      // second request from changing the key again.
       attempt = undefined
       await seal.changeSealKey(key, { shares, threshold })
       return { kind: 'complete', nonce, keys, verificationNonce: '', ...pgpStatusOf(pgp) }

@@ -43,7 +43,10 @@ export interface RootGeneration {
    * retrieved later.
    */
   start(otp: string | undefined): RootGenerationStatus & { readonly otp: string }
-  /** Starts an attempt whose token is encrypted for a PGP key instead of with a one-time password. */
+  /**
+   * Starts generating a root token. The token will be encrypted with the recipient's PGP key, so no one-time password
+   * is needed.
+   */
   startFor(recipient: PgpRecipient): RootGenerationStatus
   /** Cancels the attempt. Does nothing if no attempt is in progress. */
   cancel(): void
@@ -96,8 +99,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
   async function finish({ nonce, cover, given }: Attempt): Promise<RootGenerationStep> {
     const key = await given.combine()
     try {
-      // While the shares were being combined, the attempt may have been cancelled, another request may have completed
-      // it, or the store may have been sealed.
+      // Check that this attempt is still in progress. While the shares were being combined, another request may have
+      // cancelled the attempt, completed it or sealed the store.
       if (attempt?.nonce !== nonce) throw invalidRequest('no root generation in progress')
       if (key === undefined || !seal.isKey(key))
         throw invalidRequest('root generation aborted: unable to authenticate: invalid key')
@@ -107,8 +110,8 @@ export function createRootGeneration(options: RootGenerationOptions): RootGenera
     const { required, pgpFingerprint } = status()
     attempt = undefined
     try {
-      // Test the PGP key before creating the root token. Otherwise, if the key had expired, encryption would fail and
-      // leave behind a root token that no one received.
+      // Test the PGP key before creating the root token. An expired key would make the encryption fail later, leaving a
+      // valid root token that no one has received.
       if (cover.kind === 'pgp') await cover.recipient.encrypt(Buffer.alloc(otpLength))
       const encodedToken = await encode(await createRoot(), cover)
       const done = { started: true, nonce, progress: required, required, otpLength, pgpFingerprint }

@@ -79,20 +79,20 @@ export interface Seal {
    */
   isKey(key: Buffer): boolean
   /**
-   * Replaces the seal key and generates a new root key. No copy of `key` is kept. The barrier must be unsealed.
+   * Makes `key` the new seal key and generates a new root key. This method does not keep a copy of `key`. The store
+   * must be unsealed.
    * @throws {LogicalError} 400 with Vault's error messages
    */
   changeSealKey(key: Buffer, split: Split): Promise<void>
   /** Seals the barrier and discards the shares submitted so far. */
   sealNow(): void
   /**
-   * Compares the seal of the store in `other` with the seal of this store. Returns `same` if this store's shares also
-   * unseal the other store. Returns `other` if the other store needs different shares. Returns `none` if Plenum did not
-   * seal the other store.
-   * @throws {SealError} if a newer version of Plenum sealed the other store, or its seal configuration is damaged
+   * Checks whether this store's key shares can also unseal a second store. Returns `same` if they can, `other` if the
+   * second store needs different shares, and `none` if it has no Plenum seal.
+   * @throws {SealError} if a newer version of Plenum sealed the second store, or its seal configuration is damaged
    */
   relationOf(other: Pick<Storage, 'get'>): 'same' | 'other' | 'none'
-  /** Discards cached state after the storage contents have been replaced. Call it while sealed. */
+  /** Discards cached state after the storage contents have been replaced. The store must be sealed. */
   forget(): void
 }
 
@@ -112,8 +112,8 @@ export class SealError extends CodedError<SealErrorCode> {}
 
 const ROOT_KEY_KEY = 'core/hsm/barrier-unseal-keys'
 /**
- * The term number written in the root key record. That record is encrypted with the seal key, so it does not belong to
- * any of the keyring's terms.
+ * The term (key number) that is stored with the encrypted root key. It is a placeholder: the root key is encrypted with
+ * the seal key, which is not in the keyring.
  */
 const SEAL_TERM = 0
 const KEY_BYTES = 32
@@ -123,7 +123,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   const given = new Quorum()
   let nonce = ''
   /**
-   * The seal key change in progress, if any. Unsealing waits for the change to finish, to avoid using the old root key.
+   * Settles when a running `changeSealKey` call has finished. Unsealing waits for this promise, so that it never uses
+   * the old root key.
    */
   let changing: Promise<unknown> = Promise.resolve()
 
@@ -201,8 +202,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
   }
 
   /**
-   * Unseals with the submitted shares. The shares are consumed even if they are wrong, so the unseal attempt then
-   * starts over.
+   * Unseals with the submitted shares, then discards them. If the shares are wrong, the client must start again from
+   * the first share.
    */
   async function unsealWithShares(): Promise<void> {
     const combining = given.combine()
@@ -285,8 +286,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     relationOf(other) {
       const records = [SEAL_CONFIG_KEY, ROOT_KEY_KEY].map((key) => ({ ours: lower.get(key), theirs: other.get(key) }))
       if (configIn(other) === undefined || records.some(({ theirs }) => theirs === undefined)) return 'none'
-      // Identical records mean that the two stores have the same shares, because every rekey changes the root key
-      // record.
+      // Every rekey rewrites the encrypted root key. If the seal records of both stores are identical, the stores
+      // therefore have the same key shares.
       return records.every(({ ours, theirs }) => isEqual(ours, theirs)) ? 'same' : 'other'
     },
     forget() {

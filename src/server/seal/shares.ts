@@ -2,7 +2,8 @@
  * Shares of the seal key, in Vault's format: 32 data bytes and one byte that identifies the share. If there is only one
  * share, it is the key itself.
  *
- * Combining too few or wrong shares yields a wrong key without an error, so the caller must verify the result.
+ * The caller must verify a combined key. Combining incorrect shares, or too few shares, silently produces an incorrect
+ * key.
  */
 import { combine, split } from 'shamir-secret-sharing'
 import { keyCopy } from '../barrier/index.ts'
@@ -50,7 +51,7 @@ function asBuffer(bytes: Uint8Array): Buffer {
 }
 
 /**
- * Decodes a share as hex if that yields a valid length, and as base64 otherwise.
+ * Decodes a key share from hex or base64. Hex is tried first, and is used if the result has a valid length.
  * @throws {LogicalError} 400 with Vault's error messages
  */
 export function decodeShare(text: string): Buffer {

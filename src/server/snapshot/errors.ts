@@ -9,8 +9,7 @@ export type SnapshotErrorCode =
   | 'snapshot-version'
   | 'snapshot-too-large'
   /**
-   * The snapshot needs different unseal keys than this store, or it was created by someone who did not have the store's
-   * keys.
+   * The snapshot does not match this store's keys. Either it needs different unseal keys, or it failed authentication.
    */
   | 'snapshot-other-seal'
 

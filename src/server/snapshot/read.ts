@@ -1,9 +1,9 @@
 /**
- * Reads and validates a snapshot archive, passing on its store entries as they are read.
+ * Reads and validates a snapshot archive. Store entries are passed to the caller as they are read, but must not be
+ * trusted until the whole read has succeeded.
  *
- * Invariant: reading succeeds only if the archive is intact: it has exactly the expected files, and all checksums
- * match, including gzip's own. Until reading has succeeded, the caller must not trust the entries that it has received.
- * Verifying who created the archive needs a key, so that is left to the caller.
+ * Invariant: reading succeeds only if the archive has exactly the expected files and all checksums match, including
+ * gzip's. The caller must still authenticate the archive, because that requires a key.
  */
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
@@ -18,11 +18,14 @@ import { BLOCK, MAX_FILE_SIZE, paddingOf, parseHeader } from './tar.ts'
 export interface Archive {
   readonly manifest: Manifest
   readonly sums: Buffer
-  /** `sums`, encrypted by the store that the snapshot was taken from. */
+  /** An encrypted copy of `sums`. It was encrypted with the root key of the store that wrote the snapshot. */
   readonly sealedSums: Buffer
 }
 
-/** The size limit for every file except `state.bin`, and for the trailing zeros. */
+/**
+ * The maximum size of each metadata file in the archive, such as `meta.json`. The zero padding at the end of the
+ * archive has the same limit.
+ */
 const MAX_SMALL_FILE_SIZE = 64 * 1024
 /** How many bytes of entries are passed to `add` at a time. The store syncs to disk once per batch. */
 const READ_BATCH_BYTES = 4 * 1024 * 1024

@@ -32,7 +32,10 @@ export function encodeRecords(entries: readonly StoredEntry[]): Buffer {
 export class RecordReader {
   #rest: Buffer[] = []
   #bytes = 0
-  /** The number of bytes needed for the next entry, or just for its header while its size is unknown. */
+  /**
+   * The number of bytes needed before parsing can continue: first the size of a header, then the size of the whole
+   * entry.
+   */
   #wanted = HEAD_BYTES
   #last: string | undefined
   #count = 0

@@ -100,8 +100,8 @@ class Pages {
     const first = this.#meta(0, 0)
     const second = this.#meta(1, first.pageSize)
     if (second.pageSize !== first.pageSize) throw this.#corrupt('its two header pages are inconsistent')
-    // LMDB writes the two meta pages alternately, so their transaction numbers must differ by one. Accepting any other
-    // difference could lose the latest transaction.
+    // LMDB alternates between the two meta pages, so their transaction numbers must differ by one. Any other difference
+    // means that a page is damaged, and opening the file could lose the latest transaction.
     const [even, odd] = [first.transaction, second.transaction]
     const inTurns = even === odd - 1n || even === odd + 1n || (even === 0n && odd === 0n)
     if (!inTurns || even % 2n !== 0n) throw this.#corrupt('its two header pages are inconsistent')
@@ -143,8 +143,8 @@ class Pages {
   }
 
   /**
-   * Checks that the keys are in ascending order and within the parent page's bounds. The first key of a branch page is
-   * skipped, because it stands for everything below the second key.
+   * Checks that a page's keys are in ascending order and within the range set by its parent page. The first key of a
+   * branch page is skipped. It is only a placeholder for all keys that sort before the second key.
    */
   #checkOrder({ keys, page, kind, from, to }: Order): void {
     const known = kind === LEAF ? keys : keys.slice(1)
@@ -202,8 +202,8 @@ class Pages {
   }
 
   /**
-   * Checks that the pages exist and are referenced only once. The file size alone cannot show whether pages are
-   * missing, because LMDB may omit free pages at the end.
+   * Checks that `count` pages, starting at `page`, exist in the file and are referenced only once. Checking the file
+   * size once would not work, because LMDB may omit free pages at the end of a valid file.
    */
   #mustHold(page: number, count: number): void {
     const { pageSize, lastPage } = this.newest

@@ -34,7 +34,10 @@ export interface Prepared {
   readonly value: Buffer | undefined
 }
 
-/** Validates a write and copies its bytes, because LMDB reads them later on another thread. */
+/**
+ * Validates a write and copies its bytes. LMDB reads the bytes later, on another thread, when the caller may have
+ * changed its buffer.
+ */
 export function prepare(write: Write): Prepared {
   checkKey(write.key)
   return { key: Buffer.from(write.key), value: write.kind === 'put' ? Buffer.from(write.value) : undefined }
@@ -45,7 +48,7 @@ export async function writeTransaction(database: Database, writes: readonly Prep
   return database.batch(() => {
     void database.put(SUM_KEY, sum)
     for (const { key, value } of writes) {
-      // The batch's promise reports the outcome, so these promises can be ignored.
+      // Ignore the promises that `remove` and `put` return. The promise of the whole batch reports the outcome.
       if (value === undefined) void database.remove(key)
       else void database.put(key, value)
     }
@@ -76,8 +79,8 @@ const NO_SPACE: ReadonlySet<unknown> = new Set([
 const DISK_FULL_THRESHOLD = 4 * 1024 * 1024
 
 /**
- * Converts a failed write into a `StoreError`. The error that lmdb throws is generic: the real cause comes from a
- * promise that is attached to it.
+ * Converts a failed write into a `StoreError`. The `lmdb` package throws a generic error with a promise attached, and
+ * that promise provides the real cause.
  */
 export async function writeFailure(error: unknown, folder: string): Promise<StoreError> {
   const cause = await reasonOf(error)

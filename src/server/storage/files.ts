@@ -1,6 +1,6 @@
 /**
- * File helpers for a store. Files get mode 0600 and folders 0700 regardless of the umask (S14), and writes are synced
- * to disk before a call returns.
+ * File helpers for a store. Files get mode 0600 and folders 0700 regardless of the umask (security statement S14), and
+ * writes are synced to disk before a call returns.
  */
 import {
   chmodSync,
@@ -34,8 +34,8 @@ export function writeNewFile(path: string, text: string): void {
 }
 
 /**
- * Replaces a file atomically. Only the process that holds the store's lock calls this function. If the temporary file
- * already exists, it must therefore be left over from a crash, and can be overwritten.
+ * Replaces a file atomically by writing a temporary file and renaming it. The caller must hold the store's lock. An
+ * existing temporary file can then only be left over from a crash, so it is overwritten.
  */
 export function replaceFile(path: string, text: string): void {
   const draft = `${path}.tmp`

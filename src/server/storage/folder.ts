@@ -11,10 +11,10 @@
  * field is `new` until data is written. If the data file goes missing after that, Plenum reports the loss instead of
  * starting a new store. To use what remains of a damaged store, the user sets the field to `damaged`.
  *
- * Version 1 has no rotation settings in the keyring. Version 2 has no content checksum, so Plenum adds one when it
- * opens such a store. Opening an older store marks it with the current version. An older Plenum then rejects the store
- * because of its version number, instead of reporting damage. Each entry records its own format and is upgraded when it
- * next changes. Plenum rejects a store whose version is newer than the one it supports.
+ * Format version 1 has no rotation settings in the keyring. Version 2 has no content checksum, so Plenum adds one when
+ * it opens such a store. Opening an older store also updates `version` in `store.json`. Plenum rejects format versions
+ * that are too new, so an older release then reports a version error instead of damage. Each entry also has its own
+ * format version, and is upgraded the next time it is written.
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -37,8 +37,8 @@ const LOCK_FILE = 'server.lock'
 const DATA_FILE = 'data.mdb'
 
 /**
- * The disk space to keep free. LMDB's native code can corrupt its own memory after a write fails on a full disk. It
- * also crashes if there is no space for its reader table. A write that might not fit is therefore never started.
+ * The disk space to keep free, so that LMDB never runs into a full disk. After a write fails for lack of space, LMDB's
+ * native code can corrupt its own memory. It also crashes if there is no space for its reader table.
  */
 const RESERVE = 512 * 1024
 /**
@@ -183,8 +183,8 @@ interface Format {
   readonly isNew: boolean
   readonly version: number
   /**
-   * True if the user chose to continue with a damaged store. The choice applies only the next time that the store is
-   * opened.
+   * True if the user set `data` to `damaged` in `store.json` to accept a damaged store. The setting is reset once the
+   * store has been opened.
    */
   readonly isDamageAccepted: boolean
 }
@@ -200,7 +200,7 @@ function readFormat(folder: string): Format {
   if (version > VERSION) {
     throw new StoreError(
       'store-version',
-      `the store ${folder} has format version ${version}, but this version of Plenum supports ${OLDEST} to ${VERSION}: upgrade to the Plenum version that wrote it, or later`,
+      `the store ${folder} has format version ${version}, but this version of Plenum supports formats ${OLDEST} to ${VERSION}: upgrade Plenum to at least the version that wrote the store`,
     )
   }
   return { isNew: value['data'] === 'new', version, isDamageAccepted: value['data'] === 'damaged' }

@@ -6,9 +6,9 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { compareKeys, sortKeys, type Storage } from './storage.ts'
 
-/** The slice size for items that each need a read and a decryption. A slice takes 1 to 2 ms. */
+/** How many items to read and decrypt before yielding to the event loop. That many items take 1 to 2 ms. */
 const SLICE = 100
-/** The slice size for listing names without reading their values. */
+/** How many names to list before yielding to the event loop. Listing does not read the values. */
 const NAMES = 250
 /** The slice size for sorting. */
 const RUN = 2000
@@ -43,7 +43,10 @@ export async function listInSlices(storage: Storage, prefix: string): Promise<st
   return sorted.filter((name, index) => name !== sorted[index - 1])
 }
 
-/** Like `sortKeys`, but the result may be either the same array or a new one. */
+/**
+ * Sorts like `sortKeys`, but yields to the event loop for long lists. Use the returned array, because `keys` is not
+ * always sorted in place.
+ */
 export async function sortInSlices(keys: string[]): Promise<string[]> {
   if (keys.length <= RUN) return sortKeys(keys)
   let runs: string[][] = []

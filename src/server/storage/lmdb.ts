@@ -1,16 +1,17 @@
 /**
  * On-disk storage in one folder, backed by LMDB.
  *
- * Invariant: LMDB syncs the data and then the meta page before a commit resolves or becomes visible. A failed commit
- * leaves no trace, and no commit starts without enough disk space. All reads in one event loop turn see the same state.
+ * Invariant: a commit resolves and becomes visible only after LMDB has synced the data and then the meta page. A failed
+ * commit leaves no trace, and no commit starts without enough disk space. All reads in one event loop turn see the same
+ * state.
  *
- * Two settings ensure this invariant. `overlappingSync: false` stops readers from seeing a commit that could still fail
- * to reach the disk. `eventTurnBatching: false` avoids an internal lmdb promise whose unhandled rejection on a full
- * disk would crash the process.
+ * Two settings ensure this invariant. `overlappingSync: false` hides a commit from readers until it is on disk.
+ * `eventTurnBatching: false` prevents a crash on a full disk, where lmdb would reject an internal promise that nothing
+ * handles.
  *
- * Only one transaction runs at a time. With concurrent transactions, lmdb 3.5.6 reports success for some transactions
- * that the disk rejected. This happened in one of four runs on a busy machine. Commits that arrive in the meantime are
- * queued, and then share one transaction and one sync.
+ * Only one transaction runs at a time. Commits that arrive during a transaction are queued, and then share the next
+ * transaction and its sync. This avoids a bug in lmdb 3.5.6, which can report success for a concurrent transaction that
+ * failed to reach the disk. The bug occurred in one of four runs on a busy machine.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import {
@@ -90,7 +91,8 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     try {
       swap()
     } finally {
-      // Reopen the database. It now has the new contents, unless the swap failed and left the old contents in place.
+      // Reopen the database, whether or not its data file was replaced. After a failed replacement, it still has the
+      // old contents.
       if (closing === undefined) {
         database = openDatabase(folder)
         group = groupCommits(database)
@@ -134,7 +136,8 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     },
     async commit(writes) {
       use()
-      // Do everything that can throw before the batch starts, because a batch that throws midway is partially written.
+      // Validate all writes before starting the LMDB batch. An exception in the middle of a batch would leave it partly
+      // written.
       const prepared = writes.map(prepare)
       if (prepared.length === 0) return
       const bytes = prepared.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
@@ -189,7 +192,10 @@ function groupCommits(database: Database): (writes: readonly Prepared[]) => Prom
     return writeTransaction(database, writes, encodeContentSum(sumAfter(database, writes)))
   }
 
-  /** Writes all queued commits. Never rejects: each failure goes to the callers whose commits it affects. */
+  /**
+   * Writes all queued commits. This function never rejects. If a transaction fails, the promises of its commits are
+   * rejected instead.
+   */
   async function writeAll(): Promise<void> {
     // Wait one event loop turn, so that other commits from this turn join the transaction.
     await turn()
@@ -217,7 +223,7 @@ function sumAfter(database: Database, writes: readonly Prepared[]): ContentSum {
   const before = database.get(SUM_KEY)
   let sum = before === undefined ? undefined : decodeContentSum(before)
   if (sum === undefined) throw new Error("the store's content checksum is missing")
-  /** The digests of the keys changed by earlier writes in this batch. */
+  /** The current checksum of each entry that this batch has already changed, by key. */
   const digests = new Map<string, number | undefined>()
   for (const { key, value } of writes) {
     const name = key.toString('latin1')
@@ -239,9 +245,9 @@ function namesBelow(database: Database, prefix: Buffer): string[] {
 }
 
 /**
- * Returns a function that reads the next names under a prefix. At the end of the listing, the function returns fewer
- * names than requested. After the first key in a subfolder, the rest of that subfolder is skipped. No LMDB cursor stays
- * open between calls.
+ * Returns a function that reads the next batch of names directly under a prefix. A batch that is smaller than requested
+ * is the last one. A subfolder is listed once, without reading all of its keys. No LMDB cursor stays open between
+ * calls.
  */
 function walkNames(database: Database, prefix: Buffer): (most: number) => string[] {
   const { start: first, ...range } = rangeBelow(prefix)
@@ -269,7 +275,10 @@ function rangeBelow(prefix: Buffer): { readonly start: Buffer; readonly end?: Bu
   return prefix.length === 0 ? { start: FIRST_KEY } : { start: prefix, end: prefixUpperBound(prefix) }
 }
 
-/** Returns the first key after all keys that start with `prefix`, which must end in a slash. */
+/**
+ * Returns the exclusive upper bound of the keys that start with `prefix`. For example, `a/` gives `a0`. `prefix` must
+ * end in a slash.
+ */
 function prefixUpperBound(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   end[end.length - 1] = SLASH + 1

@@ -3,9 +3,8 @@
  *
  *     server.lock    {"pid":4711,"started":"<boot id>:<start time of the process>"}
  *
- * Invariant: the file is created atomically (written under another name, then linked). To replace a stale lock, a
- * process must first acquire a second lock that is specific to the stale lock. Exactly one process can therefore
- * replace it.
+ * Invariant: the file is created atomically (written under another name, then linked). Several processes may find the
+ * same stale lock file at once. They then compete for a second lock, and only the winner replaces the stale file.
  *
  * A process is identified by its PID and start time, so a reused PID is not mistaken for the holder. Without /proc,
  * only the PID is checked. Containers with separate PID namespaces must not share a store, because each would consider
@@ -54,7 +53,7 @@ function take(path: string, mine: string, shown: string): void {
   try {
     while (!linkNew(draft, path)) {
       const held = readLock(path)
-      // The holder released the lock just after the attempt to create it failed, so try again.
+      // The lock file existed a moment ago, but the other process has since removed it. Try again.
       if (held === undefined) continue
       refuseIfAlive(held, shown)
       replace(path, held, draft, mine, shown)
@@ -89,7 +88,7 @@ function refuseIfAlive(held: string, shown: string): void {
   if (!isAlive(holder.pid, holder.started)) return
   throw new StoreError(
     'store-locked',
-    `the store is in use by process ${holder.pid} (${shown}): stop that server, or choose another folder`,
+    `the store is in use by process ${holder.pid} (lock file: ${shown}): stop that process, or choose another folder`,
   )
 }
 
@@ -108,8 +107,8 @@ interface ProcessStatus {
   /** The boot ID and the process start time. */
   readonly started: string
   /**
-   * True for a zombie process, which has no open files. It stays a zombie forever in a container whose init process
-   * does not reap children.
+   * True if the process has exited but is still listed as a zombie. A zombie has no open files. In a container whose
+   * init process does not reap children, it stays listed forever.
    */
   readonly ended: boolean
 }

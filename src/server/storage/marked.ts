@@ -1,7 +1,7 @@
 /**
- * Entries with rollback detection (S46). Each entry is stored as a value and a separate mark. Both contain the same
- * revision and are written in one commit. If someone with disk access restores an older value or mark, or deletes
- * either one, the next read detects the change.
+ * Entries with rollback detection (security statement S46). Each value is stored with a revision number. The same
+ * commit writes a second copy of that number, called the mark, under a separate key. If someone with disk access rolls
+ * back or deletes one of the two keys, the next read detects the mismatch.
  *
  *     <values><path>   +--------+---------------------+-----------+
  *                      | 1      | revision, 8 bytes   | the value |     big-endian
@@ -16,8 +16,8 @@ import type { Storage, Write } from './storage.ts'
 import { listInSlices } from './in-slices.ts'
 
 /**
- * Thrown when a value does not match its mark (the separately stored copy of its revision number), or when either has
- * an unsupported format.
+ * Thrown when the two stored copies of an entry's revision number do not match, or when the entry has an unsupported
+ * format.
  */
 export class MarkedEntryError extends Error {
   readonly code = 'marked-entry'
@@ -26,8 +26,8 @@ export class MarkedEntryError extends Error {
 export interface MarkedOptions {
   readonly storage: Storage
   /**
-   * The key prefixes for the values and for the copies of their revision numbers (`marks`). Each prefix ends in `/`,
-   * and neither may be nested in the other.
+   * `values` is the key prefix for the values. `marks` is the key prefix for a second copy of each value's revision
+   * number. Both prefixes end in `/`, and they must not overlap.
    */
   readonly values: string
   readonly marks: string
@@ -48,8 +48,8 @@ export class MarkedEntries {
   }
 
   /**
-   * Returns true if the value or its separately stored revision number exists. Neither is validated, so that a damaged
-   * entry can still be replaced or deleted.
+   * Returns true if any part of the entry exists: its value or the second copy of its revision number. The entry is not
+   * validated, so that a damaged entry can still be replaced or deleted.
    */
   has(path: string): boolean {
     const { storage, values, marks } = this.#options
@@ -58,8 +58,8 @@ export class MarkedEntries {
 
   /** @throws {MarkedEntryError} */
   get(path: string): Buffer | undefined {
-    // The value and its separately stored revision number take two reads, and a commit may happen in between. If they
-    // do not match, retry once.
+    // The value and the second copy of its revision number are read separately. A commit between the two reads would
+    // cause a mismatch, so retry once.
     const pair = this.#pair(path)
     const { value, mark } = matches(pair) ? pair : this.#pair(path)
     if (value === undefined && mark === undefined) return undefined

@@ -32,8 +32,8 @@ export async function scanPage(list: AsyncList, folder: string, { after, limit }
 }
 
 /**
- * Yields all keys under a folder that sort after `after`, relative to the folder and in byte order. Subfolders are
- * listed lazily, and are skipped if they sort entirely before `after`.
+ * Yields the keys under a folder in byte order, starting after the key `after`. Keys are relative to the folder. A
+ * subfolder is listed only when its keys are needed.
  */
 export async function* keysInSlices(list: AsyncList, folder = '', after = '', within = ''): AsyncGenerator<string> {
   for (const name of await list(folder + within)) {

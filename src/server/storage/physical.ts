@@ -27,9 +27,9 @@ export interface Replacement {
   add(entries: readonly StoredEntry[]): Promise<void>
   get(key: string): Uint8Array | undefined
   /**
-   * Replaces the store's contents atomically, even across a crash. Pending writes finish first. Operations during the
-   * swap, and any later use of existing frozen views, fail with `store-replaced`. The caller must discard all state
-   * derived from the old contents.
+   * Replaces the store's contents once pending writes have finished. The swap is atomic, even if the process crashes.
+   * Operations that start during the swap fail with `store-replaced`. So does any later use of an older `FrozenStore`.
+   * The caller must discard all state derived from the old contents.
    */
   install(): Promise<void>
   /** Discards the replacement without installing it. */

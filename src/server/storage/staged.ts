@@ -1,6 +1,6 @@
 /**
- * A storage that buffers its writes until `release` commits them all atomically to the underlying storage. Reads see
- * the buffered writes. Used for initialisation, which writes many keys and must be all or nothing.
+ * A storage wrapper that buffers writes. `release` commits all of them to the underlying storage in one atomic step.
+ * Reads see the buffered writes. Used to initialise a store, which must write many keys atomically.
  *
  * Only one writer is supported. `close` discards the buffered writes and leaves the underlying storage open.
  */
@@ -30,7 +30,7 @@ export function stageStorage(lower: Storage): StagedStorage {
     return sortKeys([...names])
   }
 
-  /** Returns true if a name in the underlying storage still exists after the staged deletions. */
+  /** Returns true if a name in the underlying storage will still exist once the buffered deletions are committed. */
   function survives(prefix: string, name: string): boolean {
     const path = prefix + name
     if (!name.endsWith('/')) return staged.get(path)?.kind !== 'delete'

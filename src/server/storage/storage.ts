@@ -1,12 +1,14 @@
 /**
  * The storage interface: a sorted map from string keys to bytes, with atomic, durable batch writes.
  *
- * Every layer uses this interface. An engine uses a barrier view, and the barrier uses LMDB or memory. Each
- * implementation must pass the test suite in `storage.case.ts`.
+ * Every layer uses this interface. An engine writes to its own prefix of the barrier (the encryption layer), and the
+ * barrier writes to LMDB or memory. Each implementation must pass the test suite in `storage.case.ts`.
  *
  * Keys are `/`-separated, have no leading or trailing slash, and contain no empty, `.` or `..` segments. `checkKey`
- * enforces this even if higher layers have already checked (S7). Reads are synchronous, because both backends read from
- * memory or a memory map, and a promise per read would cost more than the read itself.
+ * enforces this even if higher layers have already checked (security statement S7).
+ *
+ * Reads are synchronous. Both backends read from memory or a memory map, so a promise would cost more than the read
+ * itself.
  */
 export type Write =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
@@ -14,8 +16,8 @@ export type Write =
 
 export interface Storage {
   /**
-   * Returns a copy of the value at `key`, which the caller may keep and modify, or `undefined` if the key does not
-   * exist. If the value is corrupt, this method throws instead of reporting the key as missing.
+   * Returns the value at `key`, or `undefined` if the key does not exist. The value is a copy, so the caller may keep
+   * and modify it. If the value is corrupt, this method throws instead of reporting the key as missing.
    */
   get(key: string): Uint8Array | undefined
 
@@ -29,9 +31,11 @@ export interface Storage {
   count(prefix: string): number
 
   /**
-   * Yields the same names as `list`, in batches of at most `most` and in no guaranteed order. Each batch is read on
-   * demand, at a cost that depends only on its own size. Concurrent changes are allowed: an unchanged name is yielded
-   * exactly once, and an added or removed name may or may not be yielded.
+   * Yields the same names as `list`, in no guaranteed order. `most` is the maximum batch size. Each batch is read on
+   * demand, and its cost does not depend on the total number of names.
+   *
+   * The storage may change between batches. A name that is added or removed in the meantime may or may not appear.
+   * Every other name appears exactly once.
    */
   pieces(prefix: string, most: number): Iterable<readonly string[]>
 
@@ -61,8 +65,9 @@ const SLASH = 0x2f
 const DOT = 0x2e
 
 /**
- * @throws {StorageKeyError} for an empty key, a leading or trailing slash, an empty, `.` or `..` segment, a NUL, a lone
- * surrogate, and a key of more than `MAX_KEY_LENGTH` bytes
+ * Validates a storage key. A valid key is well-formed Unicode without NUL, and has 1 to `MAX_KEY_LENGTH` bytes. It must
+ * not start or end with a slash, and no segment may be empty, `.` or `..`.
+ * @throws {StorageKeyError} if the key is invalid
  */
 export function checkKey(key: string): void {
   if (key === '') throw new StorageKeyError('empty storage key')

@@ -20,8 +20,8 @@ export async function readStored(folder: string): Promise<readonly StoredEntry[]
     readStoreFolder(folder, (key, value) => entries.push({ key: key.toString('utf8'), value }))
     return entries
   } catch (error) {
-    // If another process opened the store during the read, the error was caused by that process's changes and not by
-    // damage.
+    // Another process may have opened the store during the read, and its writes can look like damage. In that case,
+    // read the store again through LMDB.
     if (isInUse(folder)) return readWhileInUse(folder)
     throw error
   }

@@ -1,8 +1,8 @@
 /**
  * Finds expired tokens by scanning the index `expiry/<hour>/<second>/<id>` from the start.
  *
- * Invariant: the cost of a scan depends on the number of expired tokens, not on the number of live ones. The list of
- * hours that have index entries is cached. If none of those hours is due, the check does not read storage.
+ * Invariant: the cost of a scan depends only on the number of expired tokens. The `<hour>` values of the index are
+ * cached. While all of them are in the future, a scan does not read storage.
  */
 import type { Storage } from '../storage/storage.ts'
 import { hourOf, secondOf } from './record.ts'

@@ -1,9 +1,9 @@
 /**
- * Token leases, the only kind of lease on this server. Each token that expires is a lease under the path that created
- * it (`auth/approle/login/h<HMAC of the token>`).
+ * Token leases, the only kind of lease on this server. Every token with an expiry has a lease. The lease ID starts with
+ * the path that created the token, as in `auth/approle/login/h<HMAC of the token>`.
  *
- * Leases have no state of their own: revoking a lease revokes its token and that token's descendants. No engine issues
- * leases for secrets.
+ * Leases are not stored separately from tokens. Revoking a lease revokes its token and that token's descendants. No
+ * engine issues leases for secrets.
  */
 import type { TokenEntry } from '../logical/logical.ts'
 import { sortInSlices } from '../storage/in-slices.ts'
@@ -63,8 +63,8 @@ export class TokenLeases {
 }
 
 /**
- * Returns a token's lease ID. If the token was created by a list request, its path ends in a slash, which is removed
- * here.
+ * Returns a token's lease ID: the request path that created the token, followed by the token's ID. A trailing slash in
+ * the path, which a list request would have, is removed.
  */
 function leaseIdOf({ path, id }: TokenEntry): string {
   return `${withoutSlash(path)}/${id}`

@@ -1,4 +1,6 @@
-/** Derives the properties of a new token from the result of a successful login (S3, S19). Pure. */
+/**
+ * Derives the properties of a new token from the result of a successful login (security statements S3 and S19). Pure.
+ */
 import { invalidRequest } from '../logical/errors.ts'
 import type { AuthGrant } from '../logical/logical.ts'
 import type { NewToken } from './new-token.ts'
@@ -15,8 +17,8 @@ export interface LoginOptions {
   /** The token type configured on the mount (`default-batch`, `service`, ...), if any. */
   readonly tokenType?: string
   /**
-   * Returns the entity ID for the login. Called only after the grant has been validated (S19). If omitted, the token
-   * has no entity.
+   * Returns the ID of the identity entity that is logging in. Called only after the login result has been validated
+   * (security statement S19). If this function is omitted, the token has no entity.
    */
   readonly entity?: () => string | Promise<string>
 }
@@ -26,7 +28,7 @@ export interface PlannedToken {
   readonly warnings: readonly string[]
 }
 
-/** @throws {LogicalError} 400 if the grant requests something that a login may not have, such as the root policy */
+/** @throws {LogicalError} 400 if the auth method requests a token that logins must not create, such as a root token */
 export function planLogin(grant: AuthGrant, options: LoginOptions, now: number): PlannedToken {
   const granted = sanitizePolicies(grant.policies)
   if (isRoot(granted)) throw invalidRequest('auth methods cannot create root tokens')

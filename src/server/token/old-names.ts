@@ -25,7 +25,10 @@ export function oldNameFields(names: OldNames<string>): Fields {
   )
 }
 
-/** Returns the request's fields. If a value was sent only under its old name, it is copied to the new name. */
+/**
+ * Returns the request's fields, with deprecated fields copied to their new names, such as `policies` to
+ * `token_policies`. If the request has both names, the new one wins.
+ */
 export function underNewNames(data: JsonObject, names: OldNames<string>): JsonObject {
   const renamed: JsonObject = Object.assign(Object.create(null) as JsonObject, data)
   for (const [old, name] of Object.entries(names)) {
@@ -46,7 +49,10 @@ export function oldNamesUsed<Old extends string>(
   return used
 }
 
-/** Returns the settings that were written under old names, keyed by those names. Unset values are omitted. */
+/**
+ * Returns the deprecated fields to include in a response, such as `policies`. A field is included only if it has a
+ * value and the client wrote it under the deprecated name.
+ */
 export function showOldNames<Old extends string>(
   settings: TokenSettings,
   names: OldNames<Old>,

@@ -1,4 +1,4 @@
-/** Normalizes a token's policy names: lower case, sorted and without duplicates (S3, S39). */
+/** Normalizes a token's policy names: lower case, sorted and without duplicates (security statements S3 and S39). */
 import { invalidRequest } from '../logical/errors.ts'
 
 export const ROOT = 'root'

@@ -56,11 +56,15 @@ export function sealBatchToken(entry: TokenEntry, cipher: TokenCipher): string {
   return BATCH_PREFIX + cipher.encrypt(BATCH_CONTEXT, encodeRecord(entry)).toString('base64url')
 }
 
-/** Decrypts a batch token. Returns `undefined` if this server did not issue it or it was modified in any way (S38). */
+/**
+ * Decrypts a batch token. Returns `undefined` if this server did not issue it or it was modified in any way (security
+ * statement S38).
+ */
 export function openBatchToken(token: string, cipher: TokenCipher): TokenEntry | undefined {
   const text = token.slice(BATCH_PREFIX.length)
   const bytes = Buffer.from(text, 'base64url')
-  // The base64url decoder is lenient, so accept only the exact encoding that was issued.
+  // The base64url decoder accepts several spellings of the same bytes. Encode the bytes again and compare, so that only
+  // the exact token that was issued is valid.
   if (text === '' || bytes.toString('base64url') !== text) return undefined
   const plain = cipher.decrypt(BATCH_CONTEXT, bytes)
   return plain === undefined ? undefined : decodeRecord('', plain)
@@ -99,8 +103,8 @@ export function putRecord(entry: TokenEntry): Write {
 }
 
 /**
- * Returns the writes that store a token. The index entries come first. If only some of the writes were applied, they
- * would leave stray index entries rather than a token that cannot be revoked.
+ * Returns the writes that store a token, with the index entries first. A token without its index entries could not be
+ * revoked. In this order, a partial write would leave only harmless stray index entries.
  */
 export function insertWrites(entry: TokenEntry, accessorName: string, more: readonly Write[]): Write[] {
   return [

@@ -110,7 +110,10 @@ export class TokenRecords {
     this.#cache.set(after.id, after)
   }
 
-  /** Removes tokens and all their descendants, leaves first, so that an interrupted removal can be resumed. */
+  /**
+   * Removes tokens and all their descendants. Children are removed before their parents, so that an interrupted removal
+   * can be resumed.
+   */
   async removeTrees(roots: readonly string[]): Promise<number> {
     const pending: TokenEntry[] = []
     let removed = 0
@@ -168,8 +171,8 @@ export class TokenRecords {
   }
 
   /**
-   * Yields the token IDs of each tree, children before parents. Children are read in batches, because a token can have
-   * very many.
+   * Yields the IDs of the given tokens and all their descendants, children before parents. A token can have a large
+   * number of children, so they are read in batches.
    */
   *#leavesFirst(roots: readonly string[]): Generator<string> {
     const open = (id: string): { id: string; below: Generator<string> } => ({ id, below: this.#below(id) })

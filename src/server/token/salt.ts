@@ -3,7 +3,7 @@
  *
  * Invariant: each storage view has its own random salt, stored once at `salt` (32 raw bytes) and never changed. Losing
  * the salt invalidates every token and secret ID in that view. Looking up secrets by HMAC also prevents timing leaks in
- * comparisons (S27).
+ * comparisons (security statement S27).
  */
 import { createHmac } from 'node:crypto'
 import type { Storage } from '../storage/storage.ts'

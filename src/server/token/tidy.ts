@@ -1,8 +1,8 @@
 /**
- * Removes leftover token data: tokens whose parent no longer exists, and cubbyholes and index entries without a token.
+ * Removes tokens whose parent no longer exists. Also removes cubbyholes and index entries whose token no longer exists.
  *
- * Normal operation leaves no such data. Tidying repairs a store that lost entries in some other way, and is safe to run
- * as a precaution.
+ * Such data is left over only if the store has lost entries, which does not happen in normal operation. Tidying is safe
+ * to run as a precaution.
  */
 import type { Storage, Write } from '../storage/storage.ts'
 import { namesInSlices } from '../storage/in-slices.ts'

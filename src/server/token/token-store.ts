@@ -6,8 +6,8 @@
  * - A token is valid if it has not expired, has uses left, is not being revoked, and is either an orphan or has a valid
  *   parent. `lookup` checks all of this every time, so a token's descendants become invalid together with that token.
  * - Revocation survives a crash. Its first commit deletes the token and writes a marker, which the next startup uses to
- *   remove the descendants (S40).
- * - Uses are counted one at a time, and are stored before the request continues (S37).
+ *   remove the descendants (security statement S40).
+ * - Uses are counted one at a time, and are stored before the request continues (security statement S37).
  *
  * Entities are handled in `identity` and wrapped responses in `wrapping.ts`. Secrets have no leases.
  */
@@ -53,8 +53,8 @@ export class TokenStore {
   readonly #expiry: ExpiryIndex
   readonly #turns = new KeyedMutex()
   /**
-   * The IDs of the tokens that are being revoked. These tokens are invalid immediately. Each map value says whether the
-   * token's descendants are revoked too.
+   * The IDs of the tokens that are being revoked. These tokens are already invalid. The value is `tree` if the token's
+   * descendants are being revoked too, and `alone` otherwise.
    */
   readonly #revoking = new Map<string, 'tree' | 'alone'>()
   readonly #renewals = new Map<string, (entry: TokenEntry) => RenewalTerms>()
@@ -93,9 +93,10 @@ export class TokenStore {
   }
 
   /**
-   * Creates a token. The caller must already have authorized the creation. For a service token, the writes returned by
-   * `beside` are part of the same commit.
-   * @throws {LogicalError} 403 if the parent is no longer valid, 400 if a caller-chosen token value already exists
+   * Creates a token. The caller must already have authorized the creation. The `beside` callback returns extra writes
+   * to commit together with a service token.
+   * @throws {LogicalError} 403 if the parent is no longer valid, 400 if the caller chose a token value that already
+   * exists
    */
   async create(wanted: NewToken, beside: (id: string) => readonly Write[] = () => []): Promise<IssuedToken> {
     const { random, now, cipher } = this.#options
@@ -188,12 +189,13 @@ export class TokenStore {
   }
 
   /**
-   * Runs a change to a token's cubbyhole, serialized with other operations on that token. If the token becomes invalid
-   * during the change, its cubbyhole is emptied again.
+   * Runs `change`, which modifies a token's cubbyhole. Operations on the same token run one at a time. If the token
+   * becomes invalid while `change` runs, the cubbyhole is emptied afterwards.
    * @throws {LogicalError} 403 if the token is no longer valid
    */
   changeIfActive({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
-    // The request that consumes the last use may still write to the cubbyhole, until the token is revoked.
+    // Treat a token with no uses left as valid until it is revoked. Its last request must still be able to write to the
+    // cubbyhole.
     const isThere = (): boolean => {
       const entry = this.#records.read(id)
       return entry !== undefined && this.#isAlive(this.isSpent(entry) ? { ...entry, numUses: 0 } : entry)
@@ -208,8 +210,9 @@ export class TokenStore {
   }
 
   /**
-   * Replaces a childless token with a new one in a single commit, which also includes the writes returned by `beside`.
-   * Returns `undefined` if the old token is no longer valid, or if it has already been replaced.
+   * Replaces a token with a new one in a single commit. The old token must have no children. The `beside` callback
+   * returns extra writes for the same commit. Returns `undefined` if the old token is no longer valid or has already
+   * been replaced.
    */
   replace(
     { id }: TokenEntry,
@@ -262,14 +265,14 @@ export class TokenStore {
         },
       )
       await inTurns()
-      // Run again, in case a child was being stored at the same time.
+      // Orphan the children a second time, in case a new child token was stored during the first call.
       await this.#records.orphanChildren(id)
     })
   }
 
   /**
-   * Revokes every stored token created under a path (`auth/approle/`), when that auth mount is removed. Scans all
-   * tokens.
+   * Revokes every stored token that was created under a path such as `auth/approle/`. Called when an auth mount is
+   * removed. Scans all tokens.
    */
   async revokeByPath(prefix: string): Promise<void> {
     for await (const entry of this.#records.all()) {
@@ -278,8 +281,8 @@ export class TokenStore {
   }
 
   /**
-   * Registers the callback that provides an auth mount's renewal terms. The callback may also reject a renewal.
-   * `mountPoint` ends in `/`.
+   * Registers a callback that runs whenever a token from this auth mount is renewed. The callback returns the current
+   * TTL settings, or rejects the renewal. `mountPoint` ends in `/`.
    */
   onRenewal(mountPoint: string, terms: (entry: TokenEntry) => RenewalTerms): void {
     this.#renewals.set(mountPoint, terms)
@@ -350,8 +353,8 @@ export class TokenStore {
   }
 
   /**
-   * Removes what remains of a token and its descendants, then deletes the `revoking/<id>` key that marks the revocation
-   * as unfinished.
+   * Finishes a revocation by removing the remaining data of the token and its descendants. Then deletes the key
+   * `revoking/<id>`, which flags an unfinished revocation.
    */
   async #removeBelow(id: string): Promise<void> {
     await this.#records.removeTrees([id])

@@ -5,7 +5,7 @@
  * - The response is stored at `wrapped/<id>`, and is written and deleted in the same commits as the token's record. A
  *   response never exists without its token, and a used or expired token leaves nothing behind.
  * - A response can be unwrapped only once. The token's single use is consumed and stored before the response is read
- *   (S28, S37).
+ *   (security statements S28 and S37).
  * - Rewrapping moves the response to the new token in one commit, so after a crash exactly one of the two tokens has
  *   it.
  *
@@ -99,8 +99,8 @@ export class WrappingTokens {
   }
 
   /**
-   * Returns the wrapped response when the client has already consumed the wrapping token by authenticating with it. The
-   * code that calls this method must revoke the token.
+   * Returns the wrapped response of a token whose single use is already spent. This happens when a client authenticates
+   * the unwrap request with the wrapping token itself. The caller of this method must then revoke the token.
    */
   takeSpent(entry: TokenEntry): Wrapped | undefined {
     return this.#options.tokens.isSpent(entry) ? this.#read(entry) : undefined

@@ -13,8 +13,8 @@ export const OLD_SECRET = 'plenum-airflow'
 export type Kwargs = Readonly<Record<string, unknown>>
 
 /**
- * The backend's keyword arguments. `own` means that Plenum wrote them to a file or a Secret. `unknown` means that they
- * cannot be read.
+ * The keyword arguments of Airflow's VaultBackend, or one of two special values. `own` means that the arguments come
+ * from a file or Kubernetes Secret that Plenum generated. `unknown` means that Plenum cannot read them.
  */
 export type Reach = Kwargs | 'own' | 'unknown'
 
@@ -57,11 +57,11 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
 }
 
 /**
- * Returns the entries in `stored` that an Airflow process can find. `own` contains the backend settings of that
- * process, and `all` those of every process.
+ * Filters `stored` to the entries that one Airflow process can find in Vault. `own` contains the backend settings of
+ * that process. `all` contains the backend settings of every process.
  *
- * With team isolation, a process is not expected to find other teams' entries. If it reads only from the hub's paths in
- * Vault, an entry therefore counts as found as long as some process finds it.
+ * With team isolation, a process is not expected to find other teams' entries. It is then enough that any process finds
+ * the entry. This exception applies only to a process that reads exclusively from the hub's paths in Vault.
  */
 export function reachableEntries(
   stored: Store,

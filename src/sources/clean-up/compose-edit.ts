@@ -1,12 +1,12 @@
 /**
  * Removes environment variables from a compose file, or replaces them with a comment. Pure.
  *
- * An entry is identified by its name and line range. Each entry is edited only once, even if several services use it
- * through a YAML anchor. An anchored value in an `x-…` block is removed together with the last entry that uses it. An
- * emptied mapping becomes `{}` and an emptied list becomes `[]`, because compose rejects an empty `environment:`.
+ * A variable definition is identified by its name and line range. It is edited only once, even if several services
+ * share it through a YAML anchor. An anchored value in an `x-…` block is removed once no definition uses it. Compose
+ * rejects a bare `environment:`, so an emptied mapping becomes `{}` and an emptied list becomes `[]`.
  *
- * Invariant: the edited file must parse to the original data minus the removed entries. Otherwise nothing is edited and
- * every variable is kept.
+ * Invariant: apart from the removed variables, the edited file must parse to the same data as before. Otherwise the
+ * file is left unchanged.
  */
 import { isAlias, isMap, isScalar, isSeq } from 'yaml'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -23,8 +23,8 @@ export interface PlacedTarget extends Target {
 }
 
 /**
- * Returns the edits that remove `targets` from a compose file. Pass `hasComments: false` for JSON files, which cannot
- * contain replacement comments.
+ * Returns the edits that remove the variables in `targets` from a compose file. For a JSON file, pass `hasComments:
+ * false`, so that removed lines are never replaced with comments.
  */
 export function editCompose(
   text: string,
@@ -50,8 +50,8 @@ export function editCompose(
   }
   kept.push(...keepAnchors(found, toRemove))
   const notes = removeUnusedAnchors(found, toRemove, lineOf)
-  // Removing an entry can turn the blank lines after it into part of a preceding block scalar. In that case, fall back
-  // to replacing the entry with a comment, which ends the scalar.
+  // If the removed entry follows a block scalar (`|`), the blank lines after the entry can become part of that scalar.
+  // A comment ends the scalar, so the fallback is to replace the entry with a comment.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
     const edits = editsOf(text, found, toRemove, one)
@@ -70,16 +70,16 @@ function keepAll(targets: readonly Target[], why: string): TextRemovals {
 }
 
 /**
- * Returns all entries with the same name in the same collection. They must be removed together, or an earlier,
- * overridden entry would take effect.
+ * Returns all definitions of one variable in the same YAML mapping or list. They must be removed together. Removing
+ * only the last definition would make an earlier one take effect.
  */
 function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] {
   return items.filter((other) => other.collection === collection && other.name === name)
 }
 
 /**
- * Cancels the removal of an entry if a remaining entry uses that entry's value through a YAML alias. Returns the
- * entries that are kept for this reason.
+ * Keeps the entries whose values are still needed by a YAML alias (`*name`). Deletes those entries from `toRemove` and
+ * returns them.
  */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []
@@ -99,8 +99,8 @@ function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target
 }
 
 /**
- * Adds to `toRemove` each anchored value in an `x-…` block that would become unused. Returns a note for each anchored
- * value that remains.
+ * Finds the anchored values (`&name`) in `x-…` blocks that the removed variables used. If nothing else uses such a
+ * value, it is added to `toRemove`. Returns a note to the user for each anchored value that stays in the file.
  */
 function removeUnusedAnchors(
   { uses }: ComposeItems,
@@ -128,8 +128,8 @@ function isBeingRemoved(toRemove: ReadonlyMap<Item, Target>, offset: number): bo
 }
 
 /**
- * Builds the edits that remove the entries. A collection that becomes empty must be written as `{}` or `[]`. Returns
- * undefined if that is not possible.
+ * Builds the edits that remove the entries. Returns undefined if a mapping or list becomes empty and there is no
+ * suitable position to write `{}` or `[]`.
  */
 function editsOf(
   text: string,

@@ -256,8 +256,8 @@ function startOfValue(node: unknown): number | undefined {
 }
 
 /**
- * Returns the end offset of a scalar or alias. Returns undefined for an empty value, because the parser places it at an
- * arbitrary position after the key.
+ * Returns the end offset of a scalar or alias. Returns undefined for an empty value (`KEY:`), because the parser
+ * reports no reliable position for it.
  */
 function endOfValue(node: unknown): number | undefined {
   if (isAlias(node)) return node.range?.[1]

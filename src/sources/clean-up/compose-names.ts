@@ -1,9 +1,8 @@
 /**
- * Finds the variables that a compose file reads from the environment or `.env` without using `${…}`. These are the
- * names listed with no value under `environment`, and the names given as `environment: NAME` in a secret or config.
- * Pure.
+ * Finds the variables that a compose file reads from the environment or `.env` without using `${…}`. Pure.
  *
- * Such a variable must stay in `.env` for as long as the compose file reads it.
+ * There are two ways to do this. A service can list a name without a value under `environment`. A secret or config can
+ * specify `environment: NAME`. In both cases, the clean-up must keep the variable in `.env`.
  */
 import { composeItems } from './compose-items.ts'
 

@@ -1,11 +1,10 @@
 /**
  * Removes variables from a `.env` file, or replaces them with a comment. Pure.
  *
- * Every assignment of a variable is removed, since an earlier, overridden one would otherwise take effect. A variable
- * is kept if a remaining line uses it as `${NAME}`. It is also kept if another file needs it.
+ * If a variable is assigned several times, all assignments are removed, so that no earlier value takes effect. A
+ * variable is kept if another file needs it, or if a remaining line refers to it as `${NAME}`.
  *
- * Invariant: when the edited file is parsed again, every other variable must have its original value. Otherwise nothing
- * is edited and every variable is kept.
+ * Invariant: every other variable must have the same value after the edit. Otherwise the file is left unchanged.
  */
 import { parseDotenv } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -36,8 +35,8 @@ export interface TextRemovals {
 }
 
 /**
- * Returns the edits that remove `targets` from a `.env` file. `needed` lists the variables that other files use, and
- * maps each one to the name of the file that uses it.
+ * Returns the edits that remove the variables in `targets` from a `.env` file. Variables in `needed` are kept. `needed`
+ * maps a variable's name to another file that uses the variable.
  */
 export function editDotenv(
   text: string,
@@ -77,8 +76,8 @@ export function editDotenv(
 }
 
 /**
- * Returns the names of the variables that the strings in `texts` refer to as `${NAME}` or `$NAME`. Both forms count,
- * because the program that reads the file may expand either.
+ * Returns every variable name that appears in `texts` as `${NAME}` or `$NAME`. Both forms count, because the program
+ * that loads the `.env` file may expand either.
  */
 export function mentions(texts: readonly string[]): Set<string> {
   const names = texts.flatMap((text) => [

@@ -8,8 +8,8 @@ import { parseDotenv } from '../../hub/index.ts'
 import { statementsOf, valueAt } from './dotenv-statements.ts'
 
 /**
- * Returns the file content with the variable set, appending the variable if it is missing. Returns undefined if the
- * value cannot be quoted in a way that reads back unchanged.
+ * Returns the content of a `.env` file with `name` set to `value`. A missing variable is appended. Returns undefined if
+ * no quoting style can represent the value exactly.
  */
 export function setVariable(text: string, name: string, value: string): string | undefined {
   const { head, old, tail } = cut(text, name)
@@ -35,7 +35,7 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
     }
   }
   const [head, rest] = [text.slice(0, last.valueStart), text.slice(last.valueStart)]
-  // In `KEY= # comment`, insert the value before the space.
+  // Keep the space before a comment: `KEY= # comment` becomes `KEY=value # comment`.
   if (rest.startsWith('#') && !head.endsWith('='))
     return { head: head.trimEnd(), old: '', tail: text.slice(head.trimEnd().length) }
   const written = new RegExp(valueAt(rest.charAt(0))).exec(rest)?.[0] ?? ''
@@ -44,8 +44,8 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
 }
 
 /**
- * Returns the possible ways to quote `value`, best first. Compose and shells also read these files, and they expand `$`
- * everywhere except in single quotes.
+ * Returns the possible ways to quote `value` in a `.env` file, best first. Compose and shells also read `.env` files,
+ * and only single quotes stop them from expanding `$`.
  */
 function spellings(value: string, quote: string): string[] {
   const single = `'${value.replaceAll(/'|\\(?=[\\']|$)/g, '\\$&')}'`

@@ -39,8 +39,8 @@ export function statementsOf(text: string): Statement[] {
     return match
   }
   /**
-   * Consumes an optional comment and the line break, and returns the offset of the line break. If anything else
-   * follows, consumes nothing and returns undefined.
+   * Consumes the end of a line: an optional comment and the line break. Returns the offset of the line break. If the
+   * line has any other text left, consumes nothing and returns undefined.
    */
   const readRest = (): number | undefined => {
     const before = at

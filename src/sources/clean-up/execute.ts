@@ -22,8 +22,8 @@ export interface FinishPorts {
   /** The database, opened with write access. Undefined if the plan has no rows. */
   readonly database: RowStore | undefined
   /**
-   * Set by `--restored`: the database was moved or restored to another server after the undo record was written.
-   * Without this option, such a database is rejected as a different one.
+   * Set by `--restored`, which confirms that the database was moved or restored to another server after the clean-up.
+   * Without this flag, Plenum would treat it as a different database and refuse to change it.
    */
   readonly isRestored?: boolean | undefined
   readonly signal?: AbortSignal | undefined
@@ -38,7 +38,10 @@ export interface SkippedChange {
 
 export interface FinishOutcome {
   readonly id: string
-  /** `prepared` means that some changes could not be made yet, and `continueFinish` must be run again. */
+  /**
+   * The state of the clean-up. `prepared` means that some changes could not be made yet. Call `continueFinish` to retry
+   * them.
+   */
   readonly state: UndoState
   /** The number of rows that this run changed. `files` lists the display names of the changed files. */
   readonly rows: number
@@ -47,9 +50,9 @@ export interface FinishOutcome {
 }
 
 /**
- * Executes a clean-up plan. No undo record is written if the plan has no rows or files.
- * @throws {FinishError}, or an error from the database or Vault. No data is lost, and `continueFinish` resumes the
- * clean-up.
+ * Executes a clean-up plan. If the plan changes any rows or files, first saves an undo record in Vault.
+ * @throws {FinishError}, or an error from the database or Vault. No data is lost in that case. Call `continueFinish` to
+ * resume the clean-up.
  */
 export async function executeFinish(
   plan: Pick<FinishPlan, 'rows' | 'files'>,
@@ -62,7 +65,10 @@ export async function executeFinish(
   return continueFinish(id, options)
 }
 
-/** Resumes a clean-up whose undo record is `prepared`. Does nothing if the record is `done` or `undone`. */
+/**
+ * Resumes an unfinished clean-up (state `prepared`) from its undo record. Does nothing if the state is `done` or
+ * `undone`.
+ */
 export async function continueFinish(id: string, ports: FinishPorts): Promise<FinishOutcome> {
   const { record, ...stored } = await readUndo(ports.store, id, ports.signal)
   let { index, version } = stored
@@ -132,8 +138,8 @@ export async function requireSameDatabase(
 }
 
 /**
- * Checks whether an undo record's rows came from this database. Also returns true if the record does not identify a
- * database, since each row is compared before it is changed anyway.
+ * Checks whether the rows in an undo record came from this database. An undo record that names no database is accepted
+ * too. That is safe because each row is compared with the undo record before it is changed.
  */
 export function isOfDatabase({ rows, database }: UndoIndex, { id }: DatabaseIdentity): boolean {
   return rows === 0 || database === undefined || database.id === id
@@ -152,8 +158,8 @@ export function noDatabase({ id, source }: UndoRecord): FinishError {
 type Cleaned =
   | { readonly kind: 'changed' | 'done' }
   /**
-   * The file was not changed. `held-up` means that reading or writing it failed with a system error, so a retry may
-   * succeed.
+   * The file was not changed. `left` means that it was skipped. `held-up` means that a read or write failed with a
+   * system error, so a retry may succeed.
    */
   | { readonly kind: 'left' | 'held-up'; readonly text: string }
 

@@ -7,9 +7,9 @@ export interface FileAccess {
   /** Returns the file's content. Throws the system error if the file cannot be read. */
   read(path: string): Buffer
   /**
-   * Atomically replaces the content `before` with `after` by renaming a new file over the old one, preserving the mode
-   * and owner. Throws FinishError 'finish-file-changed' if the content is not `before`. Throws the system error if the
-   * file cannot be written.
+   * Changes a file's content from `before` to `after`. The change is an atomic rename that preserves the file's mode
+   * and owner. Throws FinishError 'finish-file-changed' if the current content differs from `before`. Throws the system
+   * error if the file cannot be written.
    */
   replace(path: string, before: Buffer, after: Buffer): void
 }

@@ -69,8 +69,8 @@ export interface FileEdit {
 export type SkippedLocationReason = 'not-proven' | 'changed' | 'gone' | 'kept' | 'still-read'
 
 /**
- * A row or line that the clean-up leaves unchanged. The reasons `gone` and `still-read` need no action. All other
- * reasons need the user's attention.
+ * A database row or a line in a file that the clean-up skips. The user needs to act, unless the value was already
+ * removed (`gone`) or a program still needs it (`still-read`).
  */
 export interface SkippedLocation {
   readonly kind: ImportedEntry['kind']
@@ -96,9 +96,7 @@ export interface FinishPlan {
   readonly left: readonly SkippedLocation[]
 }
 
-/**
- * A location that an entry was imported from, and the entry's Vault path. The entry has been verified to be in Vault.
- */
+/** A row or file location whose value has been verified to be in Vault, together with the value's Vault path. */
 export interface VerifiedLocation {
   readonly entry: ImportedEntry
   readonly origin: Origin
@@ -106,8 +104,8 @@ export interface VerifiedLocation {
 }
 
 /**
- * Fingerprints of the imported values by source location, used to check whether a location still contains the imported
- * value.
+ * Stores a fingerprint of each imported value, keyed by the row or line that it came from. Used to detect values that
+ * have changed since the import.
  */
 export class ImportedValues {
   readonly #byPlace: ReadonlyMap<string | undefined, Fingerprint>
@@ -130,8 +128,8 @@ export class ImportedValues {
 }
 
 /**
- * Returns a key that identifies a source location. Returns undefined for an entry from another Vault. Also returns
- * undefined for an entry from a file that is not edited line by line.
+ * Returns a key that identifies the database row or file line that a value was imported from. Returns undefined for
+ * other sources, such as a whole file or another Vault.
  */
 export function locationKey({ place }: Origin): string | undefined {
   if (place.kind === 'lines') return JSON.stringify([place.file, place.line, place.name])
@@ -147,11 +145,14 @@ export function skippedLocation(
 }
 
 export interface ValueConsumers {
-  /** Code and manifests that define pods and may pass the chart's Secrets to those pods. */
+  /** Code files and Kubernetes manifests that define pods. These pods may use Secrets that the Helm chart creates. */
   readonly podFiles?: readonly CodeFile[]
   /** The services in the available compose files. */
   readonly services: readonly ServiceReader[]
-  /** Maps each environment variable that code reads directly to the file that reads it. */
+  /**
+   * The environment variables that code reads directly, for example through `os.environ`. Maps each variable's name to
+   * the file that reads it.
+   */
   readonly code: ReadonlyMap<string, string>
   /**
    * The name patterns passed with `--moved`. With this flag, the user confirms that every program now reads the

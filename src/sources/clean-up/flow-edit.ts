@@ -3,8 +3,10 @@
  * JSON. Pure.
  *
  * An entry is normally removed together with the comma before it. Entries at the start of the collection are removed
- * together with the comma after them. Line breaks and comments between entries are preserved. The replacement comment
- * with the Vault path cannot go inside a flow collection, so it is placed above the outermost flow collection.
+ * together with the comma after them. Line breaks and comments between entries are preserved.
+ *
+ * The clean-up can leave a comment with the Vault path of a removed value. That comment cannot go inside the brackets,
+ * so it is placed above the outermost flow collection.
  */
 import type { CST } from 'yaml'
 import type { Item } from './compose-items.ts'

@@ -65,8 +65,10 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
 }
 
 /**
- * Returns one change for each lookup whose result differs between `before` and `after`. For a process that runs no DAG
- * code, the comparison is limited to the values that were explicitly passed to that process.
+ * Returns one change for each lookup whose result differs between `before` and `after`.
+ *
+ * Two differences are ignored for a process that runs no DAG code: finding a value that was missing before, and getting
+ * a different value in place of one from the database.
  */
 export function lookupChanges(
   lookups: readonly Lookup[],

@@ -1,6 +1,6 @@
 /**
- * Finds code that does not read from Vault yet. Such code still uses a key of a Kubernetes Secret, or a variable that
- * is set in chart values or a compose file. Pure.
+ * Finds code that still reads an imported value from its old source instead of from Vault. The old source is a key of a
+ * Kubernetes Secret, or an environment variable in Helm values or a compose file. Pure.
  */
 import type { CodeFile } from '../dags/index.ts'
 import type { Part } from '../read/found.ts'
@@ -11,8 +11,8 @@ import { withoutComments } from './reading-code.ts'
 const NAME = String.raw`AIRFLOW_(?:CONN|VAR)_\w+`
 const KEY = String.raw`(?:^|(?<!\$)\{|,|\\n|ata: ["'])[ \t]*["']?${NAME}["']?[ \t]*:(?![-=?+])`
 /**
- * Patterns that do not count as a use: variable definitions, key names, and the `$(NAME)` and `${NAME}` references that
- * the file editors already handle.
+ * Text to ignore when searching for scripts that read a variable. The patterns match variable definitions and key
+ * names. They also match `$(NAME)` and `${NAME}`, which are checked separately when the file is edited.
  */
 const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
   values: [KEY, String.raw`\b(?:name|envName|secretKey|key)["']?:\s*["']?${NAME}`, String.raw`\$\(${NAME}\)`],
@@ -24,8 +24,8 @@ const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
 }
 
 /**
- * Finds the variables that are mentioned by scripts, commands or Python code embedded in chart values or compose files.
- * Maps each variable to the file that mentions it.
+ * Helm values and compose files can contain scripts, commands or Python code. Finds the `AIRFLOW_CONN_*` and
+ * `AIRFLOW_VAR_*` names in that code, and maps each name to its file.
  */
 export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof NO_USE): Map<string, string> {
   const noUse = new RegExp(NO_USE[kind].join('|'), 'gm')
@@ -41,8 +41,8 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
 }
 
 /**
- * Finds the first file that passes one of the Secret or ConfigMap keys in `parts` to a pod, and returns a message that
- * names this file. Returns undefined if there is no such file.
+ * Checks whether a pod still needs any of the Secret or ConfigMap keys in `parts`. Returns a message that names the
+ * first file with such a pod, or undefined if there is none.
  */
 export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): string | undefined {
   for (const { holder, name: key } of parts) {
@@ -54,8 +54,8 @@ export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): str
 
 function needsKey({ path, text }: CodeFile, holder: string, key: string): boolean {
   if (!/secret|config_?map/i.test(text)) return false
-  // The Secret's name may contain a Helm template. Other files may refer to the Secret by its rendered name, or may use
-  // a placeholder of their own in place of the template.
+  // The Secret's name may contain a Helm template, as in `{{ .Release.Name }}-db`. Also match a rendered name such as
+  // `airflow-db`, and a name with another placeholder such as `{release}-db`.
   const name = holder
     .split(/\{\{.*?\}\}/)
     .map((piece) => piece.replaceAll(/\W/g, String.raw`\$&`))

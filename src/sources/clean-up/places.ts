@@ -7,7 +7,10 @@ import type { Origin, SourceKind } from '../read/found.ts'
 
 export type Editor = 'dotenv' | 'compose' | 'values'
 
-/** Returns the editor for the file that a value was imported from, or undefined if Plenum does not edit that file. */
+/**
+ * Returns which kind of edit can remove an imported value from its source file. Returns undefined if Plenum does not
+ * edit that kind of file.
+ */
 export function editorOf({ source, place }: Origin): Editor | undefined {
   if (place.kind !== 'lines') return undefined
   if (source === 'env-file') return 'dotenv'
@@ -28,8 +31,8 @@ const INSTRUCTIONS: Readonly<Record<SourceKind, string>> = {
   'airflow-db': 'delete the row in Airflow',
   'airflow-export': 'delete the file and any copies of it: it contains all values in plaintext',
   'env-file': 'remove the variable from the file',
-  compose: 'remove the value from the file, and delete any file that it refers to as a secret',
+  compose: 'remove the value from the compose file, and delete any secret file that the value was read from',
   'airflow-settings': 'remove the values from the file, and check the git history too: this file is often committed',
-  helm: 'remove the values and upgrade the release (Helm still stores the values of earlier revisions in its own Secrets)',
+  helm: 'remove the secrets from the values file and upgrade the Helm release (the release history still contains the old values, in Kubernetes Secrets)',
   vault: 'once nothing reads the old secret, delete all of its versions with `vault kv metadata delete`',
 }

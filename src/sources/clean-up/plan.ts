@@ -89,8 +89,8 @@ function removableLocations({ entries, isProven, pathOf, imported, readers, text
       if (unverified.has(locationKey(origin))) return []
       const reader = readBy({ entry, origin })
       if (reader === undefined) return [{ entry, origin, path: pathOf(entry) }]
-      // When a `.env` is next to a compose file, the `env-file` and `compose` importers both find the same line. Report
-      // that line only once.
+      // The `env-file` and `compose` importers both read a `.env` file that is next to a compose file. Report each of
+      // its lines only once.
       const key = locationKey(origin) ?? origin.where
       if (!reported.has(key))
         left.push({ ...skippedLocation({ entry, origin }, 'still-read', reader.text), name: reader.name })
@@ -127,7 +127,7 @@ function planRows(
       imported.of(reading.found) === imported.at(one.origin)
     if (!isSame) return leave('changed', 'the row changed after it was imported: import it again')
     if ((row.unreadable ?? []).length > 0)
-      return leave('kept', 'the row contains binary data that an undo could not restore')
+      return leave('kept', 'the row contains binary data, which `plenum import undo` would be unable to restore')
     return [rowEdit(row, one.entry.id, one.origin.where, rows.becomes(row))]
   })
   return { rows: edits, left }

@@ -1,10 +1,9 @@
 /**
- * Determines whether a program still reads a value from the source that it was imported from, instead of from Vault.
- * Pure.
+ * Determines whether a program still reads an imported value from its old source. Pure.
  *
- * Airflow reads its connections and variables from Vault. Other programs do not read from Vault: a Postgres container,
- * Airflow's entrypoint, a service that runs alongside Airflow, and code that reads the environment directly. The
- * variables that these programs use are therefore kept. Files that a container reads are also kept.
+ * After the import, Airflow reads its connections and variables from Vault. Other programs still need their environment
+ * variables. Examples are a Postgres container, Airflow's entrypoint, a service that runs alongside Airflow, and code
+ * that reads `os.environ`. The clean-up keeps those variables, and also keeps any files that a container reads.
  */
 import type { Origin, Reading } from '../read/found.ts'
 import type { ServiceReader } from '../read/compose/services.ts'
@@ -29,9 +28,9 @@ export interface StillRead {
 export type StillReadOf = (place: Pick<VerifiedLocation, 'entry' | 'origin'>) => StillRead | undefined
 
 /**
- * Builds a function that checks whether any program still reads a value from its old source. `imported` is everything
- * that the import read. `files` may include chart values and compose files, which are searched for scripts that use the
- * value.
+ * Builds a function that checks whether any program still reads a value from its old source. `imported` contains the
+ * results of reading all import sources. Any Helm values and compose files in `files` are searched for scripts that use
+ * the value.
  */
 export function stillReadOf(
   imported: readonly Reading[],
@@ -48,7 +47,8 @@ export function stillReadOf(
     if (moved.some((pattern) => matches(pattern, name, 'name'))) return undefined
     const change = changed.get(caselessKey(entry)) ?? changed.get(caselessKey({ kind: 'environment', id: name }))
     if (change !== undefined) return { name, text: change }
-    // No program gets its environment from a database row or from another Vault.
+    // The checks below look for programs that read the value from their environment. They do not apply to a value from
+    // a database row or another Vault.
     if (place.kind === 'row' || place.kind === 'vault') return undefined
     const kind = kinds.get(origin) ?? entry.kind
     if (kind === 'connection' || kind === 'variable') {
@@ -69,8 +69,8 @@ export function stillReadOf(
 }
 
 /**
- * Indexes the services in two ways: by the locations that set their environment variables, and by the variables that
- * their environment values refer to.
+ * Finds the compose services that use a variable. Look them up by the file and line that sets the variable (`of`), or
+ * by the name in a `${NAME}` reference (`taking`).
  */
 class ServiceIndex {
   readonly #byPlace = new Map<string, Set<ServiceReader>>()
@@ -93,7 +93,7 @@ class ServiceIndex {
     return place.kind === 'lines' ? [...(this.#byPlace.get(`${place.file}:${place.line}`) ?? [])] : []
   }
 
-  /** Returns the services with an environment value that refers to `variable`. */
+  /** Returns the compose services whose environment refers to `variable`, as in `PASSWORD: ${DB_PASSWORD}`. */
   taking(variable: string): readonly ServiceReader[] {
     return [...(this.#byTaken.get(variable) ?? [])]
   }

@@ -17,8 +17,8 @@ const DEPLOYS: readonly RegExp[] = [
 const IN_CODE_FOLDER = /(?:^|\/)(?:dags|plugins|include)\//
 
 /**
- * Checks whether a file is a test. A DAG file in a code folder never counts as a test, because Airflow parses that file
- * regardless of its name.
+ * Checks whether a file is a test. A file under `dags/`, `plugins/` or `include/` that defines a DAG never counts as a
+ * test, because Airflow parses it regardless of its name.
  */
 export function isTest({ path, text }: CodeFile): boolean {
   return TEST.test(path) && !/\bDAG\(|@dag\b/.test(IN_CODE_FOLDER.test(path) ? text : '')
@@ -47,7 +47,10 @@ const STRING = String.raw`"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'`
 const LONG_STRING = String.raw`"""[^]*?"""|'''[^]*?'''`
 /** Matches a triple-quoted string at the start of a file, or on the line after `def …:` or `class …:`. */
 const DOCSTRING = String.raw`(?:^|(?<=\)(?: *->[^\n]+)?:|\bclass \w+:)[ \t\r]*\n)\s*(?:${LONG_STRING})`
-/** Patterns that match comments. The first group captures string literals, which must be preserved. */
+/**
+ * Patterns for stripping comments. They also match string literals, in the first group, so that the text of a string is
+ * never mistaken for a comment.
+ */
 const PYTHON = new RegExp(`${DOCSTRING}|(${LONG_STRING}|${STRING})|#.*`, 'g')
 const SQL = new RegExp(String.raw`(${STRING})|--.*`, 'g')
 const OTHER = new RegExp(String.raw`(${STRING})|(?<!\S)#.*`, 'g')

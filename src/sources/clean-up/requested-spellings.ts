@@ -1,4 +1,7 @@
-/** Finds the capitalizations in which code may request an id, because Vault lookups are case-sensitive. Pure. */
+/**
+ * Finds how code capitalizes each connection id and variable key, such as `my_db` or `MY_DB`. Vault lookups are
+ * case-sensitive, so each spelling needs its own entry. Pure.
+ */
 import type { Use } from '../dags/index.ts'
 import { type DagSpellings, findDagSpellings } from '../read/dag-spellings.ts'
 import { matchesText } from '../read/patterns.ts'
@@ -11,8 +14,8 @@ export interface LookupContext {
 }
 
 /**
- * Returns the capitalizations in which code may request each id, such as `my_db` and `MY_DB`. Uncertain ones are
- * included: an unnecessary one merely creates an unused entry, whereas a missing one makes a task fail.
+ * Returns the spellings of each id that code may request, such as `my_db` and `MY_DB`. When in doubt, a spelling is
+ * included. An extra spelling only creates an unused entry in Vault, but a missing spelling makes a task fail.
  */
 export function requestedSpellings(defined: readonly Lookup[], { code, uses, processes }: LookupContext): DagSpellings {
   const ids = defined.map(({ id }) => id)
@@ -24,7 +27,7 @@ export function requestedSpellings(defined: readonly Lookup[], { code, uses, pro
       asked.set(key, (asked.get(key) ?? new Map()).set(id, where))
   }
   for (const { kind, id, file } of uses) if (kind !== 'environment') add(id, file)
-  // An id may also appear in a setting such as AIRFLOW__LOGGING__REMOTE_LOG_CONN_ID, or in a variable.
+  // A connection id may also be the value of an environment variable, such as AIRFLOW__LOGGING__REMOTE_LOG_CONN_ID.
   for (const { environment } of processes)
     for (const [name, value] of environment) if (/CONN(?:ECTION)?(?:_ID|_NAME)?$/.test(name)) add(value.reveal(), name)
   const texts = new Map(code.map(({ path, text }) => [path, text]))
@@ -34,8 +37,9 @@ export function requestedSpellings(defined: readonly Lookup[], { code, uses, pro
     // Hooks request their default connection even if the code never mentions it.
     if (isSpelled && kind === 'connection' && /_default$/i.test(id)) add(id.toLowerCase(), 'Airflow')
     for (const use of patterns.filter((one) => one.kind === kind)) {
-      // A lookup such as `Variable.get(name)` may simply forward an id that is written out elsewhere in the code. It
-      // then needs no additional spelling, unless the file changes the id's case.
+      // In a call such as `Variable.get(name)`, the id is unknown. If the id appears as a literal elsewhere in the
+      // code, assume that the call uses that spelling. Add another spelling only if the file converts case, as with
+      // `.lower()`.
       const isPassedThrough = isSpelled && !/[a-z]/i.test(use.id)
       const text = texts.get(use.file) ?? ''
       if (matchesText(use.id, id.toLowerCase()) && (!isPassedThrough || /\.(?:lower|casefold)\b/.test(text)))
@@ -63,8 +67,8 @@ export function computedNames({ code, uses, processes }: LookupContext): Lookup[
 }
 
 /**
- * Returns a lookup for each capitalization in which the code requests an id. If the code never requests an id, the id
- * is looked up as it is defined.
+ * Returns one lookup for each spelling of an id that the code uses, such as `my_db` and `MY_DB`. An id that the code
+ * never mentions keeps its spelling from `defined`.
  */
 export function lookupsOf(defined: readonly Lookup[], asked: DagSpellings): Lookup[] {
   return defined.flatMap(({ kind, id }) =>
@@ -72,7 +76,10 @@ export function lookupsOf(defined: readonly Lookup[], asked: DagSpellings): Look
   )
 }
 
-/** Returns the lookup for a connection or variable, and an empty list for kinds that Airflow cannot look up. */
+/**
+ * Returns a list with one lookup for a connection or variable. Returns an empty list for any other kind of entry,
+ * because Airflow cannot look it up.
+ */
 export function lookupOf({ kind, id }: { readonly kind: string; readonly id: string }): Lookup[] {
   return kind === 'connection' || kind === 'variable' ? [{ kind, id }] : []
 }

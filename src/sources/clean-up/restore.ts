@@ -1,9 +1,9 @@
 /**
  * Undoes a clean-up in one file, or reapplies an interrupted clean-up. Pure.
  *
- * A file that has not changed since the clean-up is restored byte for byte. If the file was edited after the clean-up,
- * each hunk is restored separately. The hunk goes either in place of its replacement lines or between its original
- * context lines. A hunk is skipped if neither position can be found. It is also skipped if its variable has been set
+ * A file that has not changed since the clean-up is restored byte for byte. In a file that has changed, each hunk (a
+ * block of removed lines) is restored separately. To find a hunk's position, Plenum looks for the lines that replaced
+ * it or the lines that surrounded it. The hunk is skipped if neither can be found, or if its variable has been set
  * again.
  */
 import { statementsOf } from './dotenv-statements.ts'
@@ -47,7 +47,10 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
     if (place === undefined)
       left.push({ names: hunk.names, text: 'the surrounding lines were edited after the clean-up' })
     else if (again.length > 0)
-      left.push({ names: hunk.names, text: `${again.map(onOneLine).join(', ')} was set again after the clean-up` })
+      left.push({
+        names: hunk.names,
+        text: `${again.length === 1 ? 'the variable' : 'each of the variables'} ${again.map(onOneLine).join(', ')} was set again after the clean-up`,
+      })
     else {
       found.push({ ...hunk, line: place })
       drift = place - hunk.line
@@ -58,8 +61,8 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests): Re
 }
 
 /**
- * Returns the file content with the recorded clean-up applied. Returns undefined if the file no longer matches its
- * state before the clean-up.
+ * Applies the edits from an undo record to a file, and returns the cleaned-up content. Returns undefined if the file
+ * has changed since the clean-up was planned.
  */
 export function cleaned(current: string, file: RecordedFile, digests: Digests): string | undefined {
   if (digests.of(current) !== file.before) return undefined

@@ -70,7 +70,7 @@ export class RowIndex {
     const other = change.before === undefined ? this.#byKey.get(`${change.table}:${key}`) : undefined
     return other === undefined
       ? { kind: 'change', change }
-      : { kind: 'other', text: 'another row with the same id now exists' }
+      : { kind: 'other', text: 'another row with the same conn_id or variable key now exists' }
   }
 }
 

@@ -6,7 +6,9 @@
  */
 import { decodeText, type TextFile } from '../read/text-files.ts'
 
-/** Whether a removed line is replaced with a comment that gives the value's Vault path, or simply deleted. */
+/**
+ * How to remove a line. `comment` replaces it with a comment that gives the value's Vault path. `remove` deletes it.
+ */
 export type TextMode = 'comment' | 'remove'
 
 export interface TextEdit {
@@ -73,8 +75,8 @@ export function hunksOf(file: TextFile, edits: readonly TextEdit[]): Hunk[] {
 type Piece = Omit<TextEdit, 'minus' | 'plus'>
 
 /**
- * Builds one hunk from the first edit and the following edits that touch the same or adjacent lines. The hunk is
- * extended to cover whole lines.
+ * Builds one hunk, starting with the first edit in `pieces`. Later edits join the hunk as long as they touch the same
+ * or adjacent lines. The hunk always covers whole lines.
  */
 function gather(bytes: string, pieces: readonly Piece[]) {
   const from = lineStart(bytes, pieces[0]?.start ?? 0)
@@ -93,8 +95,8 @@ function gather(bytes: string, pieces: readonly Piece[]) {
       continue
     }
     const text = after + bytes.slice(done, to)
-    // An edit may remove a line break but leave the start of that line, such as a byte order mark. In that case, extend
-    // the hunk to the next line.
+    // A hunk must end at the end of a line. If an edit removes the line break but leaves other text, such as a byte
+    // order mark, extend the hunk to the next line.
     if (text === '' || text.endsWith('\n') || to >= bytes.length) {
       return { taken: pieces.slice(0, count), from, to, after: text }
     }

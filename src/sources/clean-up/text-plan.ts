@@ -1,10 +1,10 @@
 /**
- * Plans which lines a clean-up removes from `.env` files, compose files and chart values. Pure.
+ * Plans which lines a clean-up removes from `.env` files, compose files and Helm values. Pure.
  *
- * Compose files are edited first. The `.env` files are edited next, and they keep any variables that the edited compose
- * files still use. The importers then read the result again. If an edit exposes a previously overridden value (in a
- * base file or a merged mapping), that value is removed too. If the edits would change anything else, no file is
- * edited.
+ * Compose files are edited before `.env` files, because a `.env` file must keep the variables that the edited compose
+ * files still use. The importers then parse the edited files. Removing a value can activate a value that it used to
+ * override, for example in a base file or a merged YAML mapping. That value is then removed too. If the edits would
+ * change anything else, no file is edited.
  */
 import type { FoundEntry, Part, Reading } from '../read/found.ts'
 import { decodeText, type TextFile } from '../read/text-files.ts'
@@ -113,14 +113,14 @@ interface Planned {
 type PlannedFiles = ReadonlyMap<TextFile, Planned>
 
 /**
- * The maximum number of editing rounds. Each round exposes one more layer of overridden values, and real projects have
- * far fewer layers.
+ * The maximum number of editing rounds. Removing a value can activate a value that it used to override, which takes
+ * another round to remove. Real projects need far fewer rounds.
  */
 const MAX_ROUNDS = 8
 
 /**
- * Plans the edits, repeating until no more overridden values are exposed. Returns undefined if the edits would change
- * the meaning of anything else.
+ * Plans the edits in rounds. If a removal activates a value that used to be overridden, the next round removes that
+ * value too. Returns undefined if the edits would change the meaning of anything else.
  */
 function planUntilStable(
   goals: readonly Goal[],
@@ -169,14 +169,14 @@ function isTargeted({ origin: { place } }: FoundEntry, goals: readonly Goal[], i
 }
 
 /**
- * Removing a definition can expose another one that it overrode. Returns a `Goal` that removes the exposed definition
- * too. Its line numbers refer to the file as it was before any edits.
+ * Returns a `Goal` for removing `found`, a definition that took effect when its override was removed. The line numbers
+ * in the result refer to the unedited file.
  */
 function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
   const { place } = found.origin
   const above = place.kind === 'lines' ? goals.find(({ name }) => name === place.name) : undefined
-  // In chart values, all definitions of a variable are removed together (see `parts`), so no overridden value can be
-  // exposed.
+  // Skip Helm values. All definitions of a variable in them are removed at once (see `parts`), so none is left to take
+  // effect.
   if (place.kind !== 'lines' || above === undefined || above.editor === 'values') return []
   const hunks = [...planned].find(([file]) => file.path === place.file)?.[1].hunks ?? []
   const drift = hunks.reduce(
@@ -278,7 +278,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
   }
 }
 
-/** Finds the variables that a `.env` file still sets after the clean-up, and maps each one to the file that sets it. */
+/** Returns the variables that remain in `.env` files after the clean-up, as a map from variable name to file. */
 function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts): Map<string, TextFile> {
   const others = readers.filter(({ path }) => !files.has(path))
   const now = [...files.values(), ...others].map((file) => planned.get(file)?.after ?? file)
@@ -294,8 +294,8 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
 }
 
 /**
- * A removed value may have referred to another variable as `${NAME}`. If a `.env` file still sets that variable, the
- * secret remains in the file. Returns a note for each such variable.
+ * Returns notes about secrets that remain under another name. For example, removing `A=${B}` leaves the secret in place
+ * if a `.env` file still sets `B`.
  */
 function sourcesLeft(values: ReadonlyMap<string, Sensitive<string>>, setters: ReadonlyMap<string, TextFile>): string[] {
   return [...values].flatMap(([name, value]) => {

@@ -98,8 +98,8 @@ export class Digests {
   }
 
   /**
-   * Checks whether the lines above `at` match the recorded context. `isBelow` does the same for the lines starting at
-   * `at`.
+   * Checks whether the lines above line `at` match the digest in the undo record. `isBelow` does the same for the lines
+   * from `at` onward.
    */
   isAbove(lines: readonly string[], at: number, { lines: count, digest }: Context): boolean {
     return (count === CONTEXT_LINES || at === count) && at >= count && this.above(lines, at, count).digest === digest

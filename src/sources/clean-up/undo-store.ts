@@ -63,8 +63,8 @@ export interface StoredUndo {
 }
 
 /**
- * An item in the list of undo records. `incomplete` is a partly written record from a clean-up that stopped before
- * changing anything.
+ * An item in the list of undo records. `incomplete` means that the clean-up stopped while writing its undo record,
+ * before it changed any rows or files.
  */
 export type UndoListed =
   | { readonly kind: 'record'; readonly index: UndoIndex }
@@ -78,7 +78,10 @@ const PART_BYTES = 288_000
 const MAX_CONCURRENCY = 4
 const INDEX = 'index'
 
-/** Returns an id that sorts by time and is unique within a second. `random` must be at least 4 bytes long. */
+/**
+ * Returns a new id for an undo record. Ids sort by time, and a random suffix distinguishes ids from the same second.
+ * `random` must be at least 4 bytes long.
+ */
 export function newUndoId(now: number, random: Buffer): string {
   const time = new Date(now).toISOString().replaceAll(/[-:]|\.\d+/g, '')
   return `${time.toLowerCase()}-${random.subarray(0, 4).toString('hex')}`
@@ -115,8 +118,9 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // An index already exists, so check that it describes this undo record. Compare only the size, because the index
-  // changes as the clean-up progresses. `put` has already checked that the stored content matches.
+  // Vault already has an `index` secret under this id, so check that it belongs to the same undo record. The progress
+  // fields of the index change over time, so compare only the record's size. `put` has already compared the record's
+  // content.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 
@@ -139,7 +143,8 @@ export async function readUndo(store: UndoStore, id: string, signal?: AbortSigna
 }
 
 /**
- * Replaces the index at `version` and returns the new version.
+ * Saves a clean-up's progress in the `index` secret of its undo record, with check-and-set on `version`. Returns the
+ * new version.
  * @throws {FinishError} 'finish-busy'.
  */
 export async function advanceUndo(store: UndoStore, index: UndoIndex, version: number): Promise<number> {
@@ -203,8 +208,8 @@ function isId(id: string): boolean {
 }
 
 /**
- * Writes `data` with check-and-set version `cas` and returns the new version. Also succeeds if the same data was
- * already written, because the response to an earlier attempt may have been lost.
+ * Writes `data` with check-and-set version `cas` and returns the new version. If Vault already has the same data, the
+ * write counts as successful: an earlier attempt may have succeeded even though its response was lost.
  */
 async function put(
   { client, mount }: UndoStore,
@@ -275,6 +280,6 @@ function isTexts(value: Json | undefined): value is readonly string[] {
 
 function broken(id: string): never {
   throw new FinishError('finish-undo-broken', `undo record ${id} is incomplete or corrupt`, {
-    hint: 'check whether Vault still has older versions of the secrets in which the undo record is stored',
+    hint: 'the undo record is stored in several Vault secrets: check whether older versions of those secrets still exist',
   })
 }

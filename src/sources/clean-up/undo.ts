@@ -1,9 +1,9 @@
 /**
- * Undoes a clean-up by restoring the files and then the database rows, skipping anything that has changed since the
- * clean-up.
+ * Undoes a clean-up. Restores the files first, then the database rows. Anything that has changed since the clean-up is
+ * skipped.
  *
- * An undo is safe to repeat, including after an interruption, because restored content is left alone. The undo record
- * is marked `undone` once everything is restored. Until then, the undo can be retried.
+ * Content that is already restored is left alone, so an interrupted or partial undo is safe to run again. Once
+ * everything is restored, the state of the undo record becomes `undone`.
  */
 import { noDatabase, type FinishPorts, requireSameDatabase, type SkippedChange } from './execute.ts'
 import { FinishError } from './errors.ts'

@@ -73,14 +73,17 @@ function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextM
   const { text, headers } = unfolded(decodeText(file).text, targets)
   const result = editCompose(text, targets, mode, !/\.json$/i.test(file.path))
   const lineOf = lineCounter(text)
-  // A block string that loses all its entries is simply empty, so drop the edit that would write `{}` or `[]`.
+  // Drop the edits that would write `{}` or `[]` into an emptied block string (`|`). Unlike a mapping or list, a string
+  // can stay empty.
   return { ...result, edits: result.edits.filter(({ start, end }) => start < end || !headers.has(lineOf(start))) }
 }
 
 /**
- * Rewrites each block string that contains a target, so that the YAML embedded in the string is parsed as part of the
- * document. Offsets are preserved: the `|` is replaced with a space, and each template is replaced with letters or a
- * comment. Returns the new text and the line numbers of the replaced `|` headers.
+ * Helm values can embed YAML in a block string, as in `extraEnv: |`. If such a string contains a variable to remove,
+ * this function turns the string into ordinary YAML.
+ *
+ * All offsets stay the same. The `|` becomes a space, and each `{{ … }}` template becomes filler letters or a comment.
+ * Returns the new text and the line number of each replaced `|`.
  */
 function unfolded(text: string, targets: readonly PlacedTarget[]): { text: string; headers: Set<number> } {
   const lineOf = lineCounter(text)

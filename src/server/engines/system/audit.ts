@@ -40,7 +40,7 @@ export function auditRoutes(audit: AuditPort): Route[] {
         type: { type: 'string', about: 'The device type: `file`, `socket` or `syslog`.' },
         description: { type: 'string', about: 'A human-readable description.' },
         options: { type: 'map', about: 'Options specific to the device type.' },
-        local: { type: 'bool', about: 'Stored but has no effect, because this server is not clustered.' },
+        local: { type: 'bool', about: 'Stored, but has no effect because this server does not run in a cluster.' },
       },
       operations: {
         update: (request, { path = '' }) => enable(audit, `${path}/`, request),

@@ -53,7 +53,7 @@ export function capabilityRoutes(host: SystemHost): Route[] {
     route(
       'capabilities-accessor',
       {
-        about: "Returns a token's capabilities on the given paths, identifying the token by its accessor.",
+        about: 'Looks up a token by its accessor and returns its capabilities on the given paths.',
         fields: { accessor: ACCESSOR },
       },
       ({ data }) => known(host.tokenByAccessor(stringField(data, 'accessor') ?? ''), 'invalid accessor'),

@@ -20,7 +20,7 @@ export interface CorsConfig {
   readonly allowedHeaders: readonly string[]
 }
 
-/** Maps each lowercase header name to whether its value is hashed in the audit log. */
+/** The headers to write to the audit log, by lowercase name. If `hmac` is true, the header's value is hashed. */
 export type AuditedHeaders = Readonly<Record<string, { readonly hmac: boolean }>>
 
 interface Settable<T> {

@@ -16,7 +16,10 @@ export interface FactsPort {
   answers(): readonly ResponseCount[]
   /** Returns the number of logins that issued a token. */
   logins(): number
-  /** Returns duration summaries for authenticated requests, unauthenticated requests (`logins`) and audit writes. */
+  /**
+   * Returns timing statistics for authenticated requests, for audit writes and (in `logins`) for unauthenticated
+   * requests.
+   */
   times(): {
     readonly requests: DurationSummary
     readonly logins: DurationSummary

@@ -1,4 +1,7 @@
-/** `sys/generate-root`. Returns raw JSON as Vault does. Unlike in Vault, it requires a token with sudo (S16). */
+/**
+ * `sys/generate-root`. The responses are raw JSON, as in Vault. Unlike Vault, this server requires a token with sudo
+ * for these endpoints (security statement S16).
+ */
 import { type JsonObject, type LogicalResponse, type Route } from '../../logical/index.ts'
 import { stringField } from '../../logical/fields.ts'
 import type { RootGenerationStatus } from '../../seal/index.ts'

@@ -1,6 +1,6 @@
 /**
- * The interface that the system backend needs from the core. It allows `sys/` to be understood and tested without a
- * core.
+ * The interface through which the system backend (`sys/`) calls the server core. Tests of `sys/` can implement this
+ * interface instead of starting the core.
  */
 import type { JsonObject, LoginName, TokenEntry } from '../../logical/index.ts'
 import type { UserLockoutConfig } from '../../logical/user-lockout.ts'
@@ -21,14 +21,17 @@ export interface MountConfig {
   /** Top-level fields that are written to the audit log in plaintext. */
   readonly auditNonHmacRequestKeys: readonly string[]
   readonly auditNonHmacResponseKeys: readonly string[]
-  /** Stored and returned, but unused. In Vault these apply to plugins that read or set their own headers. */
+  /**
+   * The two header lists are stored and returned, but have no effect. Vault uses them for plugins that read or set HTTP
+   * headers.
+   */
   readonly passthroughRequestHeaders: readonly string[]
   readonly allowedResponseHeaders: readonly string[]
   /** Auth mounts only. Empty means `default-service`. */
   readonly tokenType: string
   /**
-   * The mount's lockout settings: `UNTUNED_USER_LOCKOUT` with the tuned values applied. This field is present only on
-   * an auth mount whose lockout has been tuned.
+   * The lockout settings of an auth mount. Present only after a client has tuned them. Settings that the client left
+   * out come from `UNTUNED_USER_LOCKOUT`.
    */
   readonly userLockout?: UserLockoutConfig
 }
@@ -154,8 +157,8 @@ export interface RekeyPort extends Rekey {
 }
 
 /**
- * Root token generation, where `startFor` accepts a PGP key as a string. All methods throw errors with Vault's
- * messages.
+ * Generates a root token from unseal keys. `startFor` accepts a PGP key as a string. All methods throw errors with
+ * Vault's messages.
  */
 export interface RootGenerationPort extends Omit<RootGeneration, 'startFor'> {
   startFor(pgpKey: string): Promise<RootGenerationStatus>
@@ -216,7 +219,7 @@ export interface SystemHost {
   sees(token: TokenEntry, mountPath: string): boolean
   /**
    * Returns the OpenAPI document for the mounts that the token can see. Without a token, the document includes no
-   * mounts (S50).
+   * mounts (security statement S50).
    */
   openApi(token: TokenEntry | undefined): JsonObject
   /** Returns the secrets or auth mount that contains `path`, with the mount's full path. */

@@ -35,7 +35,10 @@ import { wrappingRoutes } from './wrapping.ts'
 /** Paths that require sudo. Every path under `auth` requires sudo, but reading `auth` itself does not. */
 const SUDO =
   /^(?:auth\/.+|audit(?:\/.*)?|seal|step-down|remount|config\/(?:cors|auditing\/.*|ui\/headers(?:\/.*)?|state\/sanitized)|in-flight-req|loggers(?:\/.*)?|plugins\/catalog\/.+|rotate(?:\/.*)?|raw(?:\/.*)?|rekey(?:-recovery-key)?\/.*|generate-root\/.*|storage\/raft\/snapshot(?:-.*)?)$/
-/** Paths that skip the pipeline's authentication. Their handlers check the token themselves where needed. */
+/**
+ * Paths that the core serves without authenticating the request. A handler that needs a token must check the token
+ * itself.
+ */
 const UNAUTHENTICATED =
   /^(?:internal\/(?:ui\/(?:mounts(?:\/.*)?|namespaces)|specs\/openapi)|wrapping\/lookup|replication\/status)$/
 

@@ -1,6 +1,6 @@
 /**
- * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so that an alias
- * gets the same checks as the current path (S17). Leases are implemented in `token/leases.ts`.
+ * `sys/leases` and its legacy aliases (`sys/renew`, `sys/revoke`, ...). They share one route table, so an alias gets
+ * the same checks as its `sys/leases` path (security statement S17). Leases are implemented in `token/leases.ts`.
  */
 import {
   type Field,
@@ -59,7 +59,7 @@ export function leaseRoutes({ leases, now }: SystemHost): Route[] {
     },
     {
       pattern: /(?:leases\/)?renew(?:\/(?<url_lease_id>.+))?/,
-      about: 'Renews a lease. Token leases are rejected: renew tokens through auth/token.',
+      about: 'Renews a lease. The lease of a token cannot be renewed here. Use auth/token instead.',
       fields: { url_lease_id: URL_LEASE_ID, lease_id: LEASE_ID },
       operations: { update: (request, parameters) => renew(leases, leaseId(request, parameters)) },
     },

@@ -11,7 +11,8 @@ export interface LoggersPort {
   /** Returns the log level of each component, by name. */
   levels(): Readonly<Record<string, LoggerLevel>>
   /**
-   * Sets a log level. An `undefined` level restores the configured one. If `part` is omitted, all components change.
+   * Sets the log level of the component `part`, or of all components if `part` is omitted. An `undefined` level
+   * restores the configured level.
    */
   setLevel(level: LoggerLevel | undefined, part?: string): void
 }

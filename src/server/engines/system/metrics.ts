@@ -1,6 +1,6 @@
 /**
- * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. If Vault has the same metric,
- * Vault's name for it is used.
+ * `sys/metrics`: server metrics in Vault's JSON format or the Prometheus text format. Metrics that also exist in Vault
+ * keep their Vault names.
  */
 import {
   invalidRequest,

@@ -1,9 +1,10 @@
 /**
- * Parses mount settings from requests and formats them for responses. Pure.
+ * Pure functions that parse mount settings from requests and format them for responses.
  *
- * Enabling and tuning accept the same fields, and omitted fields keep their values. As in Vault, reading a mount
- * returns its TTLs as stored (0 means that the system value applies), while reading its tune endpoint returns the
- * effective TTLs.
+ * A request to enable a mount accepts the same settings as a request to tune one. Omitted settings keep their values.
+ *
+ * TTLs are reported as in Vault. Reading a mount returns the stored TTLs, where 0 stands for the system value. Reading
+ * its tune endpoint returns the effective TTLs.
  */
 import { type Field, type Fields, invalidRequest, type JsonObject } from '../../logical/index.ts'
 import { boolField, durationField, objectField, stringField, stringListField } from '../../logical/fields.ts'
@@ -36,7 +37,7 @@ export const MOUNT_FIELDS: Fields = {
   description: DESCRIPTION,
   options: OPTIONS,
   config: { type: 'map', about: 'Mount settings, with the same fields as the tune endpoint.' },
-  local: { type: 'bool', about: 'Stored but has no effect, because this server is not clustered.' },
+  local: { type: 'bool', about: 'Stored, but has no effect because this server does not run in a cluster.' },
   seal_wrap: { type: 'bool', about: 'Stored but has no effect, because this server does not use an HSM.' },
   external_entropy_access: {
     type: 'bool',
@@ -63,7 +64,8 @@ export function tuningFields(family: MountFamily): Fields {
     },
     listing_visibility: {
       type: 'string',
-      about: '`unauth` makes the mount visible to unauthenticated clients. `hidden`, the default, does not.',
+      about:
+        'Whether unauthenticated clients can see the mount: `unauth` shows it, and `hidden` (the default) hides it.',
     },
     audit_non_hmac_request_keys: {
       type: 'list',
@@ -85,7 +87,7 @@ export function tuningFields(family: MountFamily): Fields {
       type: 'string',
       about:
         family === 'auth'
-          ? 'The type of token that logins through this auth method receive.'
+          ? 'The type of token that this auth method issues.'
           : 'Not allowed here: only auth methods have a token type.',
     },
     user_lockout_config: {
@@ -116,7 +118,7 @@ export function newMount(path: string, data: JsonObject, family: MountFamily, sy
   }
 }
 
-/** Resolves aliases: `kv-v2` and `kv-v1` stand for `kv` with that version. */
+/** Resolves the type aliases `kv-v1` and `kv-v2` to the type `kv` with version 1 or 2. */
 function engineOf(named: string, version: string | undefined): { type: string; version: string | undefined } {
   if (named === 'kv-v2') return { type: 'kv', version: '2' }
   if (named === 'kv-v1' || named === 'generic') return { type: 'kv', version: '1' }

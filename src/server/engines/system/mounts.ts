@@ -1,4 +1,4 @@
-/** `sys/mounts`, `sys/auth` and their tune endpoints. Both use the same route definitions. */
+/** `sys/mounts` and `sys/auth`, including their tune endpoints. The two paths share their route definitions. */
 import {
   type Field,
   invalidRequest,
@@ -68,8 +68,8 @@ function tuneRoute(host: SystemHost, below: string, family: Family): Route {
           isUpgraded = now.type === 'kv' && changes.options?.['version'] !== now.options?.['version']
           return changes
         })
-        // Vault warns that a KV upgrade is in progress. Here the upgrade has already finished, but clients and users
-        // expect the warning.
+        // Return Vault's warning that the KV upgrade is in progress, because clients and users expect it. On this
+        // server the upgrade has in fact already finished.
         return { kind: 'none', warnings: isUpgraded ? [UPGRADED] : [] }
       },
     },
@@ -93,7 +93,7 @@ function routesOf(host: SystemHost, family: Family): Route[] {
     tuneRoute(host, prefix, family),
     {
       pattern: new RegExp(`${prefix}/(?<path>.+?)/?`),
-      about: 'Enables, reads or disables a mount. Disabling it deletes all its data.',
+      about: 'Enables, reads or disables a mount. Disabling a mount deletes all its data.',
       fields: { path: PATH, ...MOUNT_FIELDS },
       operations: {
         read: (_, { path = '' }) => ({ kind: 'data', data: mountObject(find(family, `${path}/`)) }),

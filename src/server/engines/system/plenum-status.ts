@@ -1,7 +1,8 @@
 /**
- * `sys/plenum/status`: the server's status, for its operator. This is a Plenum extension that Vault does not have. It
- * reveals file paths on the host, so it requires a token with `read` on the path and is audited like any other request.
- * Counters reset on unseal.
+ * `sys/plenum/status`: reports the server's status. Vault does not have this endpoint.
+ *
+ * The response reveals file paths on the host. The endpoint therefore requires a token with the `read` capability, and
+ * requests to it are audited. The counters reset when the server is unsealed.
  */
 import type { JsonObject, LogicalResponse, Route } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'

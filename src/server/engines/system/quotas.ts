@@ -29,7 +29,7 @@ export function quotaRoutes(host: SystemHost): Route[] {
         block_interval: {
           type: 'duration',
           about:
-            'How long to block an address that exceeds the limit. With 0, it is blocked only while over the limit.',
+            'How long to block a client address that exceeds the limit. If 0, only the requests over the limit are rejected.',
         },
         path: {
           type: 'string',

@@ -20,7 +20,7 @@ export function raftRoutes(snapshots: SnapshotsPort, node: NodeView): Route[] {
     },
     {
       pattern: /storage\/raft\/snapshot-force/,
-      about: 'Restores a snapshot even if it uses different unseal keys.',
+      about: "Restores a snapshot even if its unseal keys differ from this server's.",
       operations: { update: (request) => restore(snapshots, request, true) },
     },
     {

@@ -1,6 +1,6 @@
 /**
- * `sys/rekey`. As in Vault, the endpoints return raw JSON, except that the backup endpoint uses the response envelope.
- * Unlike in Vault, rekeying requires a token with sudo (S15).
+ * `sys/rekey`. As in Vault, only the backup endpoint uses the standard response envelope, and the others return raw
+ * JSON. Unlike Vault, this server requires a token with sudo for a rekey (security statement S15).
  */
 import {
   type Fields,
@@ -59,7 +59,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey\/verify/,
-      about: 'Submits one new unseal key to verify that it was received, or restarts verification.',
+      about: 'Submits one new unseal key to confirm that its holder has it, or restarts the verification.',
       fields: SHARE_FIELDS,
       operations: {
         read: () => raw(verificationOf(rekey.verification())),
@@ -146,10 +146,7 @@ function statusOf(view: RekeyStatus): JsonObject {
   }
 }
 
-/**
- * Builds the response with the new key shares, then wipes them. This is the only place where shares are converted to
- * strings.
- */
+/** Builds the response with the new key shares, then wipes their buffers. No other code converts shares to strings. */
 function newShares(step: Extract<RekeyStep, { kind: 'complete' }>): JsonObject {
   const { nonce, keys, verificationNonce, pgpFingerprints, backup } = step
   const data = {

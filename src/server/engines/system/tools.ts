@@ -36,7 +36,7 @@ export function toolRoutes(tools: ToolsPort): Route[] {
       fields: {
         source: {
           type: 'string',
-          about: "The entropy source: `platform`, `seal` or `all`. This server always uses the platform's.",
+          about: 'The entropy source: `platform`, `seal` or `all`. This server treats all three as `platform`.',
         },
         urlbytes: {
           type: 'string',
@@ -69,7 +69,10 @@ export function toolRoutes(tools: ToolsPort): Route[] {
   ]
 }
 
-/** Generates random bytes. Every source uses the platform's generator, because the seal has no entropy source. */
+/**
+ * Generates random bytes. The seal provides no entropy, so the platform's generator is used whichever `source` is
+ * requested.
+ */
 function random(tools: ToolsPort, { data }: LogicalRequest, parameters: PathParameters): LogicalResponse {
   const bytes =
     (parameters['urlbytes'] === undefined ? intField(data, 'bytes') : Number(parameters['urlbytes'])) ?? DEFAULT_BYTES

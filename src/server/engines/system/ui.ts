@@ -1,6 +1,6 @@
 /**
- * `sys/internal/ui`: returns the mounts that a client can see, and the client's combined policy rules (S42). The Vault
- * CLI queries the mounts before every `kv` command.
+ * `sys/internal/ui`: returns the mounts that a client can see, and the client's combined policy rules (security
+ * statement S42). The Vault CLI queries the mounts before every `kv` command.
  */
 import {
   LogicalError,

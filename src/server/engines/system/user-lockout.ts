@@ -25,7 +25,7 @@ export function lockedUserRoutes({ lockout }: Pick<SystemHost, 'lockout'>): Rout
       operations: { read: ({ data }) => lockedUsers(lockout.locked(), stringField(data, 'mount_accessor')) },
     },
     {
-      // The auth method defines the alias format, so an alias may contain slashes.
+      // The alias may contain slashes, because each auth method has its own format for aliases.
       pattern: /locked-users\/(?<mount_accessor>[^/]+)\/unlock\/(?<alias_identifier>.+)/,
       about: 'Unlocks a locked-out user.',
       fields: {
