@@ -13,8 +13,8 @@ const fragment = new URLSearchParams(location.hash.slice(1))
 if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
 /**
- * Returns the link's wrapping token for `env`. Each token is returned only once. If `env` is omitted, returns the token
- * for the environment that the URL specifies.
+ * Returns the wrapping token for `env` from the link that opened this page. A second call for the same token returns
+ * null. `env` defaults to the environment in the URL.
  */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`
@@ -56,8 +56,8 @@ export function setParameter(name: string, value: string): void {
 }
 
 /**
- * The current position in the browser history, which is also stored in `history.state`. It is used to undo Back or
- * Forward if the user chooses to stay on the screen.
+ * The current position in the browser history, also stored in `history.state`. If the user presses Back or Forward and
+ * then decides to keep unsaved changes, the UI returns to this position.
  */
 let position: number = history.state ?? 0
 history.replaceState(position, '')
@@ -67,7 +67,10 @@ export function replace(address: string): void {
   dispatchEvent(new Event('popstate'))
 }
 
-/** Events that a form cancels if it has unsaved changes. See `useUnsaved`. */
+/**
+ * Events that fire before the user leaves a screen or dialog. A form with unsaved changes cancels the event. See
+ * `useUnsaved`.
+ */
 export const LEAVE = { screen: 'leave', dialog: 'leave-dialog' } as const
 
 export function confirmDiscard(): boolean {
@@ -80,8 +83,8 @@ export function mayLeave(events: readonly string[] = Object.values(LEAVE)): bool
 }
 
 /**
- * Navigates from code. Unsaved changes in an open dialog are ignored, because submitting the dialog is what triggers
- * the navigation.
+ * Navigates programmatically, for example after a dialog is submitted. That dialog may still be open, so dialogs are
+ * not checked for unsaved changes.
  */
 export function go(address: string): void {
   if (mayLeave([LEAVE.screen])) push(address)
@@ -103,7 +106,7 @@ function push(address: string): void {
 // it.
 addEventListener('popstate', (event) => {
   if (!event.isTrusted) return
-  // A history entry has no position if the user created it by typing a fragment into the address bar.
+  // Typing a fragment into the address bar creates a history entry that has no position in its `state` yet.
   if (typeof event.state !== 'number') return history.replaceState((position += 1), '')
   if (event.state === position) return
   if (mayLeave()) position = event.state

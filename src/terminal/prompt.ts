@@ -1,7 +1,7 @@
 /**
- * Reads one answer from the terminal, and draws it on one line of stderr.
+ * Prompts for one answer in the terminal. The prompt and the input are shown on one line of stderr.
  *
- * Invariant: a paste is read to its end, so that no part of it reaches the next prompt or the shell.
+ * Invariant: pasted text is always read in full, so that none of it spills into the next prompt or the shell.
  */
 import { StringDecoder } from 'node:string_decoder'
 import { S_BAR, S_PASSWORD_MASK, symbol } from '@clack/prompts'
@@ -10,8 +10,8 @@ import type { Io } from './io.ts'
 import { EMPTY_LINE, type Line, pause, receive, textOf } from './line-editor.ts'
 
 /**
- * How long input must stop before it counts as a pause. This is longer than the gaps within a paste, but short enough
- * that the user notices no delay after pressing Enter.
+ * Input counts as paused after this long without a new character. The gaps within a paste are shorter than this. The
+ * wait is still too short for the user to notice after pressing Enter.
  */
 const PAUSE_MS = 150
 
@@ -63,8 +63,8 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
     }
     const onData = (chunk: Buffer | string) => {
       line = receive(line, decoder.write(chunk))
-      // Delay showing the line count until the paste has ended. Without bracketed paste, an Enter pressed any earlier
-      // would be treated as part of the paste.
+      // During a multi-line paste, do not show the line count yet. The user might see it and press Enter too early. A
+      // terminal without bracketed paste would make that Enter look like part of the paste.
       if (!line.isInBurst || !textOf(line).includes('\n')) draw(line)
       stopWaiting()
       // On a busy machine, the timer can fire while input is still waiting to be read. A `setImmediate` callback runs
@@ -79,8 +79,8 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
 }
 
 /**
- * Returns the part of the answer around the cursor. Multi-line input is shown only as a line count, because it is often
- * a private key.
+ * Returns the text to show after the prompt: the part of the input around the cursor. Multi-line input is often a
+ * private key, so only its line count is shown.
  */
 function display(line: Line, isSecret: boolean, columns: number): string {
   const width = Math.max(columns - 4, 10)

@@ -33,8 +33,8 @@ async function confirm(question: string, initialValue: boolean, io: Io): Promise
 }
 
 /**
- * Prompts with hidden input, and repeats the prompt until `complaintOf` accepts the answer.
- * @throws {CommandError} with `hint`, if the user cancels.
+ * Prompts with hidden input. Repeats the prompt until the validator `complaintOf` accepts the answer.
+ * @throws {CommandError} if the user cancels. The error includes `hint`.
  */
 export async function askSecret(
   question: string,

@@ -1,7 +1,9 @@
 /**
- * Shows an operation's events on the command line: warnings with their hints, a progress bar for long-running work, and
- * errors from an embedded server in this process. A repeated server error is shown at most once a minute. One cause,
- * such as a full disk, could otherwise produce the same error for every request.
+ * Shows an operation's events on the command line: warnings, progress, and errors from an embedded server in this
+ * process.
+ *
+ * A problem such as a full disk can cause the same server error on every request, so each server error is shown at most
+ * once a minute.
  */
 import type { FilePosition } from '../base/findings/index.ts'
 import type { OperationEvent } from '../core/runtime/observer.ts'
@@ -9,7 +11,7 @@ import type { Io } from './io.ts'
 import { type Progress, startProgress } from './progress.ts'
 import { logEventOf, onceAMinute } from './server-events.ts'
 
-/** The part of the screen that shows warnings and errors. */
+/** The methods of `Screen` that print warnings and errors. */
 export interface Messages {
   readonly io: Io
   readonly quiet: boolean
@@ -20,7 +22,7 @@ export interface Messages {
   warn(text: string, hint?: string, code?: string, isUrgent?: boolean): void
   /** Prints an error to stderr, even with `-q`. */
   fail(message: string, hint?: string, code?: string): void
-  /** In a GitHub workflow, emits an annotation that shows the message at its location in the file under review. */
+  /** In GitHub Actions, emits an annotation, so that GitHub shows the message next to the affected line. */
   annotate(severity: 'error' | 'warning', code: string, text: string, at: FilePosition | undefined): void
 }
 
@@ -51,7 +53,7 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
         if (news.level === 'warn') screen.warn(news.text)
         return
       }
-      // The command that runs the operation prints these events itself.
+      // Ignore these events here, because each command prints them in its own format.
       case 'planned':
       case 'applied':
       case 'declared':

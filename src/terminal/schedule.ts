@@ -41,17 +41,20 @@ export function scheduleOptions(usual: Period = 'day') {
     '--every <period>': { help: 'how often the timer runs', choices: Object.keys(PERIODS) as Period[], default: usual },
     '--image <image>': 'for a CronJob: a container image that includes plenum',
     '--namespace <name>': {
-      help: 'for a CronJob: the Kubernetes namespace; also gives the job its own service account and files',
+      help: 'for a CronJob: the Kubernetes namespace; also sets up a separate service account and files for the job',
       needs: 'schedule',
     },
   } as const
 }
 
-/** The option for commands whose CronJob can log in with its service account. */
+/**
+ * The `--overwrite-role` option. It applies to commands that can run as a CronJob and log in with a Kubernetes service
+ * account.
+ */
 export const REPLACE_ROLE = {
   '--overwrite-role': {
     alias: '--replace-role',
-    help: 'for a CronJob: bind its Vault role to this namespace or audience instead; LOCKS OUT the job that is already installed',
+    help: "for a CronJob: change the namespace or audience of the job's Vault role; LOCKS OUT the job that is already installed",
     needs: 'namespace',
   },
 } as const
@@ -128,8 +131,8 @@ export async function writeService(
   const { shown } = await import('../core/runtime/open-hub.ts')
   const { scheduleService } = await import('../core/schedule/write.ts')
   const { variablesFile } = await import('../core/schedule/timer.ts')
-  // Drop `--trust`, because that option writes to the configuration folder, which is read-only in the service's
-  // sandbox.
+  // Leave `--trust` out of the service's command line. The option writes to the configuration folder, and the service's
+  // sandbox makes that folder read-only.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const dryRun = startDryRun(options, screen)
   const service = { ...job, program: process.argv.slice(0, 2), args, preview: dryRun?.preview }
@@ -142,7 +145,7 @@ export async function writeService(
   if (process.getuid?.() === 0)
     screen.warn(
       'the service will run as root, because this command was run as root',
-      'run this command as the user that the service should run as',
+      'to run the service as another user, run this command again as that user',
     )
   if (variables.length > 0)
     screen.warn(

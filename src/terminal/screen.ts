@@ -37,7 +37,7 @@ export interface ScreenOptions {
   readonly calls?: (text: string) => string
 }
 
-/** The output of one command. Operations report their events to it and prompt the user through it. */
+/** Handles all output of one command. Operations also use the screen to report events and to prompt the user. */
 export interface Screen extends Observer, Messages {
   /** The command-line arguments after `plenum`. */
   readonly argv: readonly string[]
@@ -47,7 +47,7 @@ export interface Screen extends Observer, Messages {
   /** Colours for stderr, for use with `say`. */
   readonly stderrPaint: Paint
   /**
-   * Adds the options for the selected hub and environment to any `plenum` commands mentioned in `text` (see
+   * Adds `--hub` and `--environment` as needed to the `plenum` commands that `text` suggests (see
    * `createHubFlagInserter`). All output methods except `print` do this automatically.
    */
   calls(text: string): string

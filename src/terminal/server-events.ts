@@ -1,8 +1,8 @@
 /**
  * Converts each `plenum server` event into a log line: level, text and fields (`facts`). Pure.
  *
- * Invariant (S10): a field is only ever a name, a number or a location on this machine. No event contains data that a
- * client sent.
+ * Invariant (security statement S10): fields contain only names, numbers and locations on this machine. No event
+ * contains data that a client sent.
  */
 import type { Flaw, LogLevel, ServerEvent } from '../server/index.ts'
 import { stackFramesOf, reasonOf } from './error-reason.ts'
@@ -20,7 +20,10 @@ export type ServingEvent =
   | { readonly kind: 'pid-file-left'; readonly path: string; readonly error: unknown }
   | { readonly kind: 'lines-lost'; readonly count: number }
 
-/** The server modules that have their own log level. If Vault has the same module, Plenum uses Vault's name for it. */
+/**
+ * The server modules whose log level can be set separately. Modules that also exist in Vault have the same names as in
+ * Vault.
+ */
 export const MODULES = ['core', 'audit', 'listener', 'expiration', 'server'] as const
 
 export type Fact = string | number | boolean | readonly string[]
@@ -141,8 +144,8 @@ export function logEventOf(event: ServingEvent): LogEvent {
 }
 
 /**
- * Returns a filter that passes a repeated error at most once a minute. One cause, such as a full disk, may produce many
- * events.
+ * Returns a filter that lets each distinct error through at most once a minute. Otherwise, a problem such as a full
+ * disk could flood the log.
  */
 export function onceAMinute(now: () => number): (news: LogEvent) => boolean {
   const told = new Map<string, number>()

@@ -22,7 +22,7 @@ export const DATABASE = {
   '--fernet-key-file <file>': 'file with the Fernet key, or several comma-separated keys',
   '--schema <name>': 'PostgreSQL schema of the tables, if not the default',
   '--write-dsn <url>': {
-    help: 'URL of the same database with write access, used to change rows',
+    help: 'database URL with write access, used to change rows (must be the same database)',
     env: 'PLENUM_IMPORT_WRITE_DSN',
   },
 } as const
@@ -34,7 +34,7 @@ export const PROJECT_RULES = {
     repeat: true,
   },
   '--project-map <file>': 'YAML, JSON or CSV file that maps ids or patterns to projects',
-  '--dags <dir>': "DAG folder; an id used in only one subfolder is assigned to that subfolder's project",
+  '--dags <dir>': "DAG folder; if only one subfolder uses an entry, the entry goes to that subfolder's project",
   '--holding <project>': { help: 'project for entries that are not otherwise assigned', default: 'unassigned' },
 } as const
 

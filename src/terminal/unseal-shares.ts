@@ -39,9 +39,9 @@ export async function keyFromFiles(paths: readonly string[], threshold: number, 
 }
 
 /**
- * Reads shares from files and returns them without combining them, so that they can be sent to a server. A file may
- * also be an encrypted message written by `plenum cluster init`.
- * @throws {CommandError} if a line is not a valid share, or no identity can decrypt a message
+ * Reads unseal shares from files, for sending to a server. The shares are not combined into a key. Also accepts the
+ * encrypted share files that `plenum cluster init` writes.
+ * @throws {CommandError} if a line is not a valid share, or none of the private keys can decrypt a file
  */
 export async function sharesFromFiles(
   paths: readonly string[],

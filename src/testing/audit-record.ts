@@ -1,11 +1,11 @@
 /**
  * Stores a test server's audit log in memory, so that a test can inspect it. The audit device is called `memory/`.
  *
- * Entries have the same format as for any audit device (values are HMACs), so a test sees what an operator would see.
- * The test server's own requests (seeding, credentials) are omitted.
+ * Entries look like those in a production audit log, with values replaced by HMACs. The log omits the requests that the
+ * test server makes to seed data and issue credentials.
  *
- * Invariant: `entries` returns the whole log or throws, because an incomplete log could falsely suggest that a secret
- * was never read.
+ * Invariant: `entries` throws if any entry was dropped. With an incomplete log, a test could wrongly conclude that a
+ * secret was never read.
  */
 import { TestServerError } from './errors.ts'
 import { matchesPath } from './path-pattern.ts'
@@ -54,7 +54,7 @@ export interface AuditFilter {
   readonly type?: AuditEntry['type'] | undefined
 }
 
-/** The maximum number of entries to store, about 60 MB. */
+/** The maximum number of entries to store. This many entries take about 60 MB. */
 const MAX_ENTRIES = 50_000
 
 export class AuditRecord {
@@ -78,7 +78,7 @@ export class AuditRecord {
     if (this.#lost > 0) {
       throw new TestServerError(
         'testing-audit',
-        `the audit log exceeded ${MAX_ENTRIES} entries and dropped ${this.#lost}: call clearAuditEntries() periodically during the test`,
+        `the audit log is limited to ${MAX_ENTRIES} entries and dropped ${this.#lost}: call clearAuditEntries() periodically during the test`,
       )
     }
     return this.#lines

@@ -1,6 +1,7 @@
 /**
- * Lets a program in another language control test servers by sending JSON calls, which docs/reference/library.md lists. `python/`
- * is one such client. Increment `PROTOCOL` on both sides for any incompatible change.
+ * A JSON protocol that lets programs in other languages control test servers. The package in `python/` uses it, and
+ * docs/reference/library.md lists the calls. After an incompatible change, increment `PROTOCOL` both here and in the
+ * Python package.
  */
 import { z } from 'zod'
 import { describeFailure } from '../base/findings/failure.ts'
@@ -103,7 +104,7 @@ function parseCall(line: string): z.infer<typeof CALL> {
   try {
     json = JSON.parse(line)
   } catch {
-    // Discard the parser's message, because it quotes the line, which may contain a secret.
+    // Discard the parser's error message. It quotes the input, and the input may contain a secret.
     throw invalid('the call is not valid JSON')
   }
   const parsed = CALL.safeParse(json)

@@ -21,8 +21,8 @@ export interface TestClock {
    */
   advance(by: number | string): Promise<void>
   /**
-   * Sets the clock to a `Date`, Unix milliseconds or a date string. The time may be in the past. Resolves like
-   * `advance`.
+   * Sets the clock to a `Date`, Unix milliseconds or a date string. The time may be in the past. The promise resolves
+   * once expired data has been deleted.
    * @throws {TestServerError} 'testing-clock' for an invalid time
    */
   set(to: Date | number | string): Promise<void>

@@ -27,8 +27,8 @@ export type FailureKind =
       /** The HTTP status, from 400 to 599. */
       readonly status: number
       /**
-       * The messages for the response body `{"errors": […]}`. By default there are no messages, as in a response from a
-       * load balancer or a sealed standby.
+       * The messages for the response body `{"errors": […]}`. Default: none, which imitates a load balancer or a sealed
+       * standby node.
        */
       readonly errors?: readonly string[] | undefined
       /** The delay before the response, in real-time milliseconds. Default 0. */
@@ -56,7 +56,7 @@ export type FailureOptions = FailureScope & FailureKind
 export interface Failure {
   /** The number of requests that this failure has affected. */
   readonly hits: number
-  /** Ends the failure, so that it affects no further requests. */
+  /** Cancels this injected failure, so that it affects no further requests. */
   end(): void
 }
 

@@ -1,10 +1,10 @@
 /**
- * Reads plenum.yaml for a test, and substitutes a placeholder for every value that the test does not provide.
+ * Reads plenum.yaml for a test. Values that the test does not provide are replaced by placeholders. Each placeholder is
+ * named after the environment variable or file that normally supplies the value.
  *
- * Invariant: this module reads plenum.yaml and the projects' own configuration files. It never reads the process
- * environment, env_files or any other file. A test therefore behaves the same on every machine, and a developer's
- * password never ends up in a test server. Each placeholder contains the name of the variable or file that the value
- * would come from.
+ * Invariant: this module reads only plenum.yaml and the projects' configuration files. In particular, it ignores the
+ * process environment and `env_files`. A test therefore behaves the same on every machine, and a developer's password
+ * never ends up in a test server.
  */
 import { statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
@@ -27,7 +27,7 @@ import { type Json, Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes } from '../base/text/index.ts'
 import { TestServerError } from './errors.ts'
 
-/** A plenum.yaml, specified as the path or URL of the file or its folder, as multi-line YAML text, or as an object. */
+/** The plenum.yaml to use. Pass a path or URL (of the file or its folder), a multi-line YAML string, or an object. */
 export type HubSource = string | URL | Readonly<Record<string, Json>>
 
 export type Clear = string | Sensitive<string>
@@ -41,11 +41,14 @@ export interface HubValues {
    * plenum.yaml.
    */
   readonly files?: Readonly<Record<string, Clear | Uint8Array>> | undefined
-  /** Whether a reference without a value gets a placeholder or causes an error. Default `placeholder`. */
+  /**
+   * What happens when the test provides no value for a reference in plenum.yaml: use a placeholder, or throw an error.
+   * Default `placeholder`.
+   */
   readonly missing?: 'placeholder' | 'error' | undefined
 }
 
-/** Returns a hub that declares no entries, with Airflow's role and the default paths. */
+/** Returns a minimal hub: Airflow's role, the default paths and no entries. */
 export function emptyHub(mount: string): Hub {
   const folder = process.cwd()
   return {
@@ -110,9 +113,9 @@ function textOf(source: HubSource): { readonly file: string; readonly text: stri
 }
 
 /**
- * Resolves all references, except references to another entry in Vault.
- * @throws {HubReferenceError} if a value is missing and `missing` is `error`, if a port is invalid, or if the provided
- * bytes are not text
+ * Resolves the references in plenum.yaml, except `vault` references.
+ * @throws {HubReferenceError} if a port is invalid or the provided bytes are not text. With `missing: 'error'`, also
+ * throws if the test provides no value for a reference.
  */
 export function resolveHub(hub: Hub, { env = {}, files = {}, missing = 'placeholder' }: HubValues): ResolvedEntry[] {
   const given = Object.entries(env).flatMap(([name, value]) =>
@@ -179,8 +182,8 @@ function sourceName(reference: Reference | undefined): string[] {
 const PLACEHOLDER_PORT = 65_535
 
 /**
- * Returns the placeholder for an entry's field: `placeholder-<id>-<field>`, or `placeholder-<key>` for a variable, or
- * 65535 for a port.
+ * Returns the placeholder for an entry's field, normally `placeholder-<id>-<field>`. A variable gets
+ * `placeholder-<key>`, and a port gets 65535.
  */
 export function placeholder(kind: DeclaredEntry['kind'], id: string, field: string): Sensitive<Json> {
   if (kind === 'connection' && field === 'port') return sensitive(PLACEHOLDER_PORT)

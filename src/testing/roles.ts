@@ -1,9 +1,8 @@
 /**
- * The hub's roles in a test server, by short name (`airflow`, `project-trading`, `ci`, `sync`, `operator`). Each role
- * provides credentials, a client that logs in with them, and environment variables for a program.
+ * Lets a test act as one of the hub's roles, such as `airflow`, `project-trading`, `ci`, `sync` or `operator`. For each
+ * role, the test can get credentials, a Vault client, or environment variables to pass to a program.
  *
- * Credentials are issued on first use. The requests that issue them are not affected by `failNext` and do not appear in
- * `auditEntries`.
+ * Credentials are issued on first use. These setup requests bypass `failNext` and do not appear in `auditEntries`.
  */
 import { BACKEND, backendKwargs } from '../airflow/index.ts'
 import {
@@ -44,7 +43,7 @@ export interface RolesOptions {
   readonly access: HubAccess
   /** An in-process client with the root token. */
   readonly local: VaultClient
-  /** Opens a client that connects to the server. It is closed with the server. */
+  /** Opens a client for the test server. Closing the server also closes the client. */
   readonly open: (tokens: TokenProvider, patience?: Patience) => VaultClient
   readonly address: string
   readonly hasConfigs: boolean
@@ -74,7 +73,8 @@ export class Roles {
     if (known !== undefined) return known
     const issuing = this.#issue(role)
     this.#credentials.set(role.name, issuing)
-    // Issuing fails while the server is sealed. Do not cache the failure, so that the next call tries again.
+    // Credentials cannot be issued while the server is sealed. Remove a failed attempt from the cache, so that the next
+    // call tries again.
     issuing.catch(() => this.#credentials.delete(role.name))
     return issuing
   }

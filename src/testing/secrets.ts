@@ -33,11 +33,14 @@ export interface TestSecrets {
    */
   readonly variables?: TestSecretRecord | undefined
   /**
-   * Configuration options, keyed by the name that Airflow's `*_secret` options refer to (such as
-   * `sql_alchemy_conn_value`). If any are set, Airflow's role is given permission to read `airflow/config`.
+   * Airflow configuration values to store in Vault. Each key is the value of a `*_secret` option, such as
+   * `sql_alchemy_conn_value`. If you pass any, Airflow's role gets read access to `airflow/config`.
    */
   readonly configs?: Readonly<Record<string, string | Sensitive<string>>> | undefined
-  /** The complete data of any other entry, keyed by path under the mount, such as `projects/trading/exchange`. */
+  /**
+   * Any other KV secrets. Each key is a path under the mount, such as `projects/trading/exchange`, and each value is
+   * the secret's complete data.
+   */
   readonly kv?: Readonly<Record<string, TestSecretRecord>> | undefined
 }
 

@@ -2,9 +2,10 @@
  * Writes a test's hub and secrets to the server. It uses the same plan and apply code as the CLI, so the mounts,
  * policies, roles and entries match what `plenum apply` creates.
  *
- * If a test provides a secret that the hub declares, its values replace the references in plenum.yaml. Secrets that
- * Plenum would not write (sources of `vault` references, `external` entries, undeclared entries) are written first, as
- * if by another user.
+ * For a declared entry, the test's values replace the references in plenum.yaml.
+ *
+ * `plenum apply` never writes undeclared entries, `external` entries, or the secrets that `vault` references point to.
+ * This module writes those first, as if another user had created them.
  */
 import { randomBytes } from 'node:crypto'
 import { applyPlan, readActual } from '../core/apply/index.ts'
@@ -121,8 +122,8 @@ function withSecret(one: ResolvedEntry, secrets: ReadonlyMap<string, EntryData>)
 }
 
 /**
- * Adds placeholders for external entries and for the sources of `vault` references. No placeholder is added where the
- * test provides a value.
+ * Adds placeholders for the values that the test did not provide. This covers `external` entries and the secrets that
+ * `vault` references point to.
  */
 function addPlaceholders(
   others: Map<string, EntryData>,
@@ -164,7 +165,10 @@ function kindAt({ vault }: Hub, path: string): DeclaredEntry['kind'] {
   return path.startsWith(`${vault.variables}/`) ? 'variable' : 'secret'
 }
 
-/** Lets Airflow's role read the test's configuration options, which a hub's policies do not cover. */
+/**
+ * Gives Airflow's role read access to the configuration values that the test stores in Vault. The hub's policies do not
+ * grant this access.
+ */
 export async function allowConfigs(client: VaultClient, hub: Hub, access: HubAccess): Promise<void> {
   await writePolicy(
     client,

@@ -1,7 +1,6 @@
 /**
- * Sets up a hub, secrets and their roles in a test server, and verifies the hub. This file is loaded only if a test
- * provides a hub or secrets. A test server that has neither therefore starts faster, because it does not load the
- * plenum.yaml parser.
+ * Sets up a hub, secrets and roles in a test server, and verifies the hub. This file imports the plenum.yaml parser,
+ * which slows startup. It is therefore loaded only when a test provides a hub or secrets.
  */
 import { accessOf } from '../hub/index.ts'
 import { enableSecretsEngine, type VaultClient } from '../vault/index.ts'

@@ -12,18 +12,18 @@ import type { Patience, TestCredentials } from './roles.ts'
 
 export interface TestServerOptions extends HubFixtureOptions {
   /**
-   * The hub to set up, as `plenum apply` would: the path or URL of plenum.yaml or its folder, YAML text, or an object.
-   * Nothing else is read from this machine. Default: none.
+   * The plenum.yaml to apply to the server. Pass a path or URL (of the file or its folder), YAML text, or an object.
+   * Values are never taken from this machine's environment variables or files. Default: none.
    */
   readonly hub?: HubFixtureOptions['hub']
   /**
-   * Secrets to store. Each one is either added to the hub's secrets or replaces one of them. If there is no hub,
-   * Airflow's role is still created, so that Airflow can read these secrets.
+   * Secrets to store in the server. If `hub` declares the same secret, the value given here wins. Airflow's role is
+   * created even without `hub`, so that Airflow can read the secrets.
    */
   readonly secrets?: HubFixtureOptions['secrets']
   /**
-   * The KV version 2 mount to create, or `null` for none. By default, only the hub's mount is created, or `secret` if
-   * there is no hub.
+   * A KV version 2 mount to create in addition to the mount that `hub` declares, or `null` for none. Without `hub`, the
+   * default is `secret`.
    */
   readonly mount?: string | null | undefined
   /** Whether to record the audit log for `auditEntries`. Default true. */
@@ -34,7 +34,10 @@ export interface TestServerOptions extends HubFixtureOptions {
   readonly folder?: string | undefined
   /** A folder in which file audit devices may write their logs. */
   readonly auditFolder?: string | undefined
-  /** The time source that `clock` follows until it is moved, in Unix milliseconds. Default: the system clock. */
+  /**
+   * Returns the current time in Unix milliseconds. The server's `clock` follows this function until the test moves the
+   * clock. Default: the system clock.
+   */
   readonly now?: (() => number) | undefined
 }
 
@@ -44,7 +47,7 @@ export interface TestServer {
   readonly rootToken: Sensitive<string>
   /** The complete unseal key. The server has one share and a threshold of one. */
   readonly unsealKey: Buffer
-  /** A client with the root token. It is closed with the server. */
+  /** A client with the root token. Closing the server also closes this client. */
   readonly client: VaultClient
   readonly core: Core
   readonly clock: TestClock
@@ -55,7 +58,8 @@ export interface TestServer {
    */
   credentials(role: string): Promise<TestCredentials>
   /**
-   * Returns a client that logs in as this role, and logs in again when its token expires. It is closed with the server.
+   * Returns a client that logs in as this role, and logs in again when its token expires. Closing the server also
+   * closes the client.
    * @throws the same errors as `credentials`
    */
   clientFor(role: string, patience?: Patience): Promise<VaultClient>
@@ -72,12 +76,13 @@ export interface TestServer {
    */
   put(secrets: Parameters<HubFixture['put']>[0]): Promise<void>
   /**
-   * Runs the checks of `plenum verify`: performs every lookup in the hub the way Airflow and the projects would.
+   * Runs the checks of `plenum verify`: looks up each declared entry the way that Airflow or a project's service would.
    * @throws {TestServerError} 'testing-role' if the server was started without `hub` or `secrets`
    */
   verify(): Promise<VerifyReport>
   /**
-   * Returns the audit entries for network requests since the server started or the entries were last cleared.
+   * Returns the audit entries recorded since startup or since the last `clearAuditEntries()`. Only requests that arrive
+   * over the network are recorded.
    * @throws {TestServerError} 'testing-audit'
    */
   auditEntries(filter?: AuditFilter): AuditEntry[]
@@ -221,7 +226,10 @@ async function prepareTestServer(
   return { token, unsealKey, local, equipment: undefined }
 }
 
-/** Enables an audit device that writes to standard output, which `auditPlace` redirects to the test's `AuditRecord`. */
+/**
+ * Enables an audit device that is configured for standard output. `auditPlace` captures the device's entries and stores
+ * them in the test's `AuditRecord`.
+ */
 async function enableMemoryAudit(client: VaultClient): Promise<void> {
   await client.request('POST', 'sys/audit/memory', { body: { type: 'file', options: { file_path: 'stdout' } } })
 }

@@ -10,7 +10,9 @@ export interface StoredToken {
   readonly path: string
   readonly policies: readonly string[]
   readonly isOrphan: boolean
-  /** The entity ID, which is shared by a login's tokens and their children. Empty if the token has no entity. */
+  /**
+   * The ID of the Vault entity that owns the token, or empty if there is none. Child tokens have the same entity ID.
+   */
   readonly entityId: string
   readonly metadata: Readonly<Record<string, string>>
   /** The creation time in Unix ms, with one-second precision. */

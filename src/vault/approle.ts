@@ -86,9 +86,10 @@ export async function writeRoleId(
 }
 
 /**
- * Generates a secret ID. If the response is lost, the request is retried only if the cluster had no active node. Other
- * retries are avoided because each could leave an unused secret ID behind. Throws 'vault-not-found' if the role does
- * not exist.
+ * Generates a secret ID. Throws 'vault-not-found' if the role does not exist.
+ *
+ * Retrying after a lost response could leave an unused secret ID behind. The request is therefore retried only when the
+ * cluster had no active node.
  */
 export async function generateSecretId(
   client: VaultRequester,
@@ -96,7 +97,7 @@ export async function generateSecretId(
   name: string,
   options: {
     readonly metadata?: Readonly<Record<string, string>> | undefined
-    /** A TTL shorter than the one configured on the role, such as `60s`. */
+    /** A shorter TTL for this secret ID, such as `60s`. By default, the role's TTL applies. */
     readonly ttl?: string | undefined
     /** Restricts logins with this secret ID to these addresses. */
     readonly cidr?: string | undefined

@@ -20,7 +20,9 @@ export type CertificateFiles = Pick<
   'caCertFile' | 'caCertText' | 'caCertFolder' | 'clientCertFile' | 'clientKeyFile'
 >
 
-/** The names of the settings that specify the files, for use in error messages. */
+/**
+ * For each certificate file, the name of the setting that points to it, such as `VAULT_CACERT`. Used in error messages.
+ */
 export interface CertificateNames {
   readonly caCertFile: string
   readonly clientCertFile: string

@@ -31,8 +31,8 @@ export interface VaultClientOptions {
    */
   readonly namespace?: string | undefined
   /**
-   * The name of an extra parameter to send with every read and login. Vault ignores it, but records it in the audit
-   * log. Default: none.
+   * Tags this client's reads and logins in the audit log. The string is sent as the name of an extra request parameter,
+   * which Vault logs but otherwise ignores. Default: none.
    */
   readonly mark?: string | undefined
   /** The CA certificates, in PEM format, used to verify the server. They replace the built-in CAs. */
@@ -50,8 +50,8 @@ export interface VaultClientOptions {
   /** The timeout for one call in ms, including retries and the delays between them. 0 disables it. Default 60,000. */
   readonly timeoutMs?: number | undefined
   /**
-   * The maximum number of retries. Default 2. If the cluster has no active node, the client also waits up to 30 s for
-   * one. Setting this option to 0 disables that wait.
+   * The maximum number of retries. Default 2. Separately, if the cluster has no active node, the client waits up to 30
+   * s for a node to become active. 0 disables both the retries and the wait.
    */
   readonly maxRetries?: number | undefined
   /** The maximum size of a response in bytes. Default 32 MiB. */
@@ -64,9 +64,10 @@ export interface VaultClientOptions {
    */
   readonly pace?: AdaptiveLimit | undefined
   /**
-   * Cluster state to share between all clients of the same server, so that each client can read what another client has
-   * just written. If this option is set, `writeSecret` also retries a write that was lost during a failover. In
-   * addition, after a 429 all clients wait for the rate limit together, without using up their retries.
+   * Pass the same `Cluster` to all clients of one server. This has three effects:
+   * - Each client can read what another client has just written.
+   * - `writeSecret` retries a write that was lost during a failover.
+   * - After a 429, all clients wait for the rate limit to reset. This wait does not count as a retry.
    */
   readonly cluster?: Cluster | undefined
   /** A Unix socket to use for all connections, regardless of the address. Default: none. */
@@ -92,9 +93,11 @@ export interface VaultRequestOptions {
   /** The JSON body. If it is `Sensitive`, its values are also redacted from the server's error messages. */
   readonly body?: Json | Sensitive<Json> | undefined
   /**
-   * Used for snapshots, which are binary. Pass the bytes to upload, or pass 'wanted' to download up to 1 GiB into the
-   * response's `archive`. Snapshot requests can take up to ten minutes and are sent without a namespace. They do not
-   * work with an in-process server.
+   * Transfers a binary snapshot. To upload a snapshot, pass its bytes. To download one, pass 'wanted' and read
+   * `archive` in the response (at most 1 GiB).
+   *
+   * Snapshot requests can take up to ten minutes and are sent without a namespace. They do not work with an in-process
+   * server.
    */
   readonly archive?: Uint8Array | 'wanted' | undefined
   readonly query?: Readonly<Record<string, string>> | undefined
@@ -102,7 +105,7 @@ export interface VaultRequestOptions {
   readonly signal?: AbortSignal | undefined
   /** Default: `application/merge-patch+json` for PATCH, otherwise `application/json`. */
   readonly contentType?: string | undefined
-  /** Requests a wrapping token with this TTL, in seconds, instead of the actual response. */
+  /** Asks Vault to wrap the response. The value is the TTL of the wrapping token, in seconds. */
   readonly wrapSeconds?: number | undefined
   /**
    * Whether to retry a write after a 5xx response. After such a response, it is unknown whether the write was applied.

@@ -51,7 +51,10 @@ interface AttemptResult {
 }
 
 const CONNECT_TIMEOUT_MS = 10_000
-/** The timeout per node when other nodes are available. A hung node accepts requests but never responds. */
+/**
+ * How long to wait for one node when the client has other nodes to try. This catches a hung node, which accepts
+ * requests but never responds.
+ */
 const NODE_TIMEOUT_MS = 15_000
 const ARCHIVE_TIMEOUT_MS = 600_000
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 307, 308])
@@ -60,8 +63,8 @@ export class VaultClient implements LoginTransport {
   /** The server's address, without a trailing slash. If there are several addresses, this is the first. */
   readonly address: string
   /**
-   * The recommended number of concurrent requests. The client measures this limit but does not enforce it, so code that
-   * sends many requests must apply it.
+   * The recommended number of concurrent requests. The client adjusts this limit but does not enforce it. Callers that
+   * send many requests must limit their own concurrency.
    */
   readonly pace: AdaptiveLimit
   readonly #addressFrom: string | undefined
@@ -82,8 +85,8 @@ export class VaultClient implements LoginTransport {
   readonly #throttle: Throttle | undefined
 
   /**
-   * Whether `writeSecret` retries a write after a lost response, provided that a read shows the secret to be unchanged.
-   * If false, the error is thrown to the caller.
+   * Controls what `writeSecret` does when the response to a write is lost. If true, it reads the secret and retries the
+   * write if the secret is unchanged. If false, it throws the error.
    */
   get repeatsCheckedWrites(): boolean {
     return this.#sharesCluster
@@ -194,8 +197,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends the request, and retries until the response is final. If any attempt may have changed something on the
-   * server, the error's `effect` stays 'unknown', regardless of the responses to later attempts.
+   * Sends the request, with retries. Once an attempt may have changed something on the server, any error that this
+   * method throws has `effect: 'unknown'`. Later attempts cannot rule out that change.
    */
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<AttemptResult> {
     let effect: VaultEffect = 'none'
@@ -249,8 +252,8 @@ export class VaultClient implements LoginTransport {
       } catch (error) {
         if (!(error instanceof ExchangeError)) throw error
         this.#cluster.nodes.leave(call.address)
-        // A redirect does not prove that a write had no effect: the standby may have forwarded it to the active node
-        // first.
+        // A redirected write may still have been applied. The standby may have forwarded the write to the active node
+        // before it sent the redirect.
         const harmless = reads || (!isRedirected && isHarmless(error))
         if (!harmless) effect = 'unknown'
         const failure = this.#attemptError(
@@ -289,8 +292,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Requests `sys/health` without a token. Returns undefined if there is no response; the actual request will then fail
-   * in the same way and report the cause.
+   * Requests `sys/health` without a token. Returns undefined if the node does not respond. No error is needed here,
+   * because the caller's next request fails too and reports the cause.
    */
   async #requestHealth(address: string, signal: AbortSignal): Promise<ExchangeResponse | undefined> {
     const { origin, pathname } = new URL(`${address}/v1/sys/health`)
@@ -329,8 +332,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends the request and, like Vault's Go client, follows one redirect, because standbys redirect to the active node.
-   * Never follows a redirect from HTTPS to HTTP.
+   * Sends the request. Standbys redirect to the active node, so this method follows one redirect, as Vault's Go client
+   * does. It never follows a redirect from HTTPS to HTTP.
    */
   async #exchange(
     call: AddressedRequest,

@@ -11,8 +11,8 @@ import { noToken } from './token-providers.ts'
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /**
- * The timeout for requesting a cluster ID from a configured address. It is short because the request often hangs: users
- * typically override the address precisely because a firewall drops traffic to it.
+ * The timeout for requesting the cluster ID from a configured address. Users often override the configured address
+ * because a firewall blocks it. The request then hangs, so keep this timeout short.
  */
 const PROBE_TIMEOUT_MS = 3000
 
@@ -26,7 +26,7 @@ const BLOCKED_BY_GATEWAY: ReadonlySet<VaultErrorCode> = new Set([
 ])
 
 /**
- * Returns the server's cluster ID, or undefined if it has none or a proxy blocks the request.
+ * Returns the server's cluster ID. Returns undefined if the server has no cluster ID or a proxy blocks the request.
  * @throws {VaultError} if the server is sealed or unavailable
  */
 export async function readClusterId(connection: Connection): Promise<string | undefined> {
@@ -45,7 +45,10 @@ export async function readClusterId(connection: Connection): Promise<string | un
   }
 }
 
-/** Returns the cluster IDs of the `addresses` that respond. `connection` supplies the TLS settings. */
+/**
+ * Requests the cluster ID from each address, skipping addresses that do not respond. `connection` supplies the TLS
+ * settings.
+ */
 export async function clusterIdsAt(addresses: readonly string[], connection: Connection): Promise<string[]> {
   const once = { ...connection, otherAddresses: [], cluster: undefined, maxRetries: 0, timeoutMs: PROBE_TIMEOUT_MS }
   const ids = addresses.map((address) =>

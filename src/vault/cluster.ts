@@ -1,13 +1,12 @@
 /**
  * State shared by the clients of one cluster. The cluster's address may be a single node or a load balancer.
  *
- * A standby serves reads from its own data, which lags about 80 ms behind the active node. A client could therefore
- * fail to see its own write. To prevent this, each request includes the newest `X-Vault-Index` seen in any response. A
- * node that has not caught up with that index forwards the request to the active node. Some servers return no index, so
- * the client sends them none. `own-writes.ts` handles lagging standbys on those servers.
+ * A standby's data lags about 80 ms behind the active node, so a client could fail to see its own write. To prevent
+ * this, each request includes the newest `X-Vault-Index` seen in any response. If a standby is behind that index, it
+ * forwards the request to the active node. For servers that do not support this header, see `own-writes.ts`.
  *
- * During a leader election, the cluster serves only reads. All requests share one wait for the election, of up to
- * `TIMEOUT_MS`. If no node is active by then, the waiting requests fail, and later requests fail without waiting.
+ * During a leader election, the cluster serves only reads. Other requests wait for a new active node, and share one
+ * deadline of `TIMEOUT_MS`. After the deadline, the waiting requests fail, and new requests fail without waiting.
  */
 import { Nodes } from './nodes.ts'
 import { type OwnRequest, OwnWrites, standbysLag } from './own-writes.ts'
@@ -27,8 +26,8 @@ export class Cluster {
   #troubledSince: number | undefined
 
   /**
-   * Headers for the next request. They ensure that the server does not respond with older data than this cluster's
-   * clients have already seen.
+   * Headers that prevent stale reads. With them, the next response is at least as recent as every earlier response from
+   * this cluster.
    */
   get headers(): Readonly<Record<string, string>> {
     if (this.#index === undefined) return {}
@@ -47,8 +46,8 @@ export class Cluster {
   }
 
   /**
-   * Returns how long the request must wait, in ms, for the writes that it depends on to reach every node. Relevant only
-   * if `lags` is true.
+   * Returns how long to delay `request`, in ms, so that related earlier writes have time to reach every node. The delay
+   * is needed only if `lags` returns true.
    */
   arrivesIn(request: OwnRequest, now: number): number {
     return this.#index === undefined ? this.#own.remaining(request, now) : 0
@@ -66,14 +65,17 @@ export class Cluster {
   }
 
   /**
-   * Returns whether to keep waiting when no node responds. Returns false if the server has never responded. Such a
-   * server is probably not running, so waiting for an election would not help.
+   * Returns whether to keep waiting when no node responds. Silence may mean that a leader election is in progress. A
+   * server that has never responded is probably not running, so in that case the result is false.
    */
   isPatientWithSilence(now: number): boolean {
     return this.#answered && this.isPatient(now)
   }
 
-  /** Checks whether a server that used to respond has been down for so long that requests no longer wait for it. */
+  /**
+   * Checks whether requests should stop waiting for the server: it responded earlier, but the current outage has
+   * exceeded the timeout.
+   */
   isGivenUp(now: number): boolean {
     return this.#answered && this.#troubledSince !== undefined && now - this.#troubledSince >= TIMEOUT_MS
   }
@@ -86,8 +88,8 @@ export class Cluster {
 }
 
 /**
- * Returns the newer of two indexes. Returns `seen` if they cannot be compared, because they come from different
- * clusters or have an unknown format.
+ * Returns the newer of two `X-Vault-Index` values. Values from different clusters or in an unknown format cannot be
+ * compared. In that case, returns `seen`.
  */
 export function newerOf(held: string | undefined, seen: string): string {
   if (held === undefined) return seen

@@ -1,8 +1,9 @@
 /**
- * Converts the credentials passed to a `VaultClient` (plain strings or a token provider) into a token provider.
+ * Converts the credentials passed to a `VaultClient` into a token provider.
  *
- * The credentials are validated when the client is created, because JavaScript callers can pass an invalid combination
- * and environment variables may be unset. Errors list option names, never their values.
+ * Types alone cannot guarantee valid credentials: a caller may use plain JavaScript, or pass an unset environment
+ * variable. The credentials are therefore validated when the client is created. Errors list option names, never their
+ * values.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
@@ -54,8 +55,8 @@ export function tokensOf(given: Credentials, now: () => number): TokenProvider {
 }
 
 /**
- * Wraps a non-empty string, and returns undefined for anything else. As in the Vault CLI, an empty variable counts as
- * unset.
+ * Wraps a non-empty string in `Sensitive`, and returns undefined for anything else. The Vault CLI also treats an empty
+ * environment variable as unset.
  */
 function wrapped(text: unknown): Sensitive<string> | undefined {
   return typeof text === 'string' && text !== '' ? sensitive(text) : undefined

@@ -25,7 +25,8 @@ export class Deadline {
       const expire = (): void => this.#controller.abort(new DOMException('the call timed out', 'TimeoutError'))
       this.#timer = setTimeout(expire, Math.min(timeoutMs, MAX_TIMER_MS))
     }
-    // Many concurrent calls share one signal, and Node would print a leak warning for more than ten listeners.
+    // Remove the listener limit. Many concurrent calls can share one signal, and Node prints a leak warning above ten
+    // listeners.
     if (caller !== undefined) setMaxListeners(0, caller)
     if (caller?.aborted === true) this.#onCallerAbort()
     else caller?.addEventListener('abort', this.#onCallerAbort, { once: true })

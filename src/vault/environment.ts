@@ -1,5 +1,5 @@
 /**
- * Parses the VAULT_* environment variables used by the Vault CLI. Pure: the files that they point to are read by
+ * Parses the VAULT_* environment variables used by the Vault CLI. Pure. Certificate files are read separately, by
  * `readCertificates`.
  *
  * As in the Vault CLI, an empty variable counts as unset. Not supported: VAULT_AGENT_ADDR, VAULT_PROXY_ADDR,

@@ -20,8 +20,8 @@ export type VaultErrorCode =
   /** 501: Vault has not been initialised. */
   | 'vault-uninitialized'
   /**
-   * 403, or 401 from a proxy. If the token provider can log in again, the client tries one new login before it throws
-   * this error.
+   * 403 from Vault, or 401 from a proxy. After a 403, the client first logs in again and retries once, if the token
+   * provider supports that.
    */
   | 'vault-denied'
   /** 400, or any other rejected request that has no more specific code. */
@@ -101,7 +101,7 @@ export type VaultUsageCode = 'vault-setting' | 'vault-credentials' | 'vault-path
 export class VaultUsageError extends Error {
   override readonly name = 'VaultUsageError'
   readonly code: VaultUsageCode
-  /** The name of the setting (`address`, `VAULT_SKIP_VERIFY`), or the path. */
+  /** The invalid path, or the name of the invalid setting, such as `address` or `VAULT_SKIP_VERIFY`. */
   readonly subject: string
 
   constructor(code: VaultUsageCode, subject: string, message: string, cause?: unknown) {

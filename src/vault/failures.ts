@@ -16,7 +16,10 @@ export interface Failure {
   readonly beforeEffect: boolean
 }
 
-/** A placeholder for the name of the setting that supplies the address (`addressFrom` in the client's options). */
+/**
+ * In the messages below, this placeholder is replaced by the name of the address setting, such as `VAULT_ADDR` (see the
+ * client option `addressFrom`).
+ */
 const ADDRESS_PLACEHOLDER = '<address>'
 
 const CONNECTION: Readonly<Record<string, string>> = {
@@ -34,11 +37,11 @@ const CONNECTION: Readonly<Record<string, string>> = {
   UND_ERR_CLOSED: 'the client has already been closed',
 }
 
-const TRUST = 'set VAULT_CACERT to the PEM file of the CA that signed it'
+const TRUST = 'set VAULT_CACERT to the PEM file of the CA that signed the certificate'
 
 const TLS: Readonly<Record<string, string>> = {
   ERR_TLS_CERT_ALTNAME_INVALID:
-    "the server's certificate does not match the host name; use a name from the certificate in the address or in VAULT_TLS_SERVER_NAME",
+    "the server's certificate does not match the host name; change the address or VAULT_TLS_SERVER_NAME to a name that the certificate lists",
   SELF_SIGNED_CERT_IN_CHAIN: `the server's certificate is signed by an untrusted CA; ${TRUST}`,
   DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is self-signed; set VAULT_CACERT to its PEM file",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: `the server's certificate is signed by an untrusted CA; ${TRUST}`,

@@ -1,7 +1,8 @@
 /**
- * Manages external groups in Vault's identity store. An alias links a group to a name that an auth method reports at
- * login. Vault resolves a group's policies on every request, so a change to those policies applies to existing tokens
- * as well as new ones.
+ * Manages external groups in Vault's identity store. At login, an auth method reports the names of the user's groups.
+ * An alias maps such a name to a Vault group.
+ *
+ * Vault looks up a group's policies on every request, so changing them also affects existing tokens.
  */
 import { requestVault } from './typed-request.ts'
 import type { JsonRecord } from './decode.ts'
@@ -17,7 +18,10 @@ export interface IdentityGroup {
   readonly hasParents: boolean
 }
 
-/** A group's name at the identity provider, and the accessor of the auth method. */
+/**
+ * Identifies a group at an identity provider. Contains the provider's name for the group and the accessor of the auth
+ * method.
+ */
 export interface GroupAlias {
   readonly name: string
   readonly accessor: string

@@ -5,8 +5,8 @@ import { VaultError } from './errors.ts'
 import { encodeName } from './path.ts'
 
 /**
- * Returns the AppRole role that logs in as this entity. Returns undefined if there is no such role, if there are
- * several, or if the token cannot read the entity. Vault's default policy lets every token read its own entity.
+ * Returns the AppRole role that this entity belongs to. Returns undefined unless exactly one role matches, and also if
+ * access to the entity is denied. Vault's default policy lets every token read its own entity.
  */
 export async function roleOfEntity(client: VaultClient, id: string, signal?: AbortSignal): Promise<string | undefined> {
   try {

@@ -12,7 +12,7 @@ export type SecretData = Sensitive<JsonRecord>
 
 type Marks = Readonly<Record<string, string>>
 
-/** A version of a secret, as it was when it was read. */
+/** A snapshot of one version of a secret, taken at read time. */
 export interface KvVersion {
   readonly path: string
   /** The version number, or 0 if the path has no versions. */
@@ -21,7 +21,9 @@ export interface KvVersion {
   readonly isLive: boolean
   /** The custom metadata of the path. */
   readonly marks: Marks
-  /** Change records (who wrote which version, and when) that still need to be saved to the secret's custom metadata. */
+  /**
+   * Records of who wrote each version and when. These records have not been saved to the secret's custom metadata yet.
+   */
   readonly unsaved?: Marks | undefined
 }
 
@@ -40,7 +42,7 @@ export interface KvValue extends KvVersion, KvWritten {
 export interface KvState extends KvVersion {
   /** All versions that Vault still lists, oldest first. */
   readonly versions: readonly number[]
-  /** When each version was written (Unix ms), and by whom if Vault records the writer. */
+  /** For each version, the time of the write in Unix ms. Also includes the writer, if Vault records that. */
   readonly writes: readonly { readonly version: number; readonly at: number; readonly by?: string | undefined }[]
   /** The versions that are neither deleted nor destroyed. */
   readonly liveVersions: readonly number[]
@@ -78,22 +80,22 @@ export interface KvMount {
   /** Creates the error for a secret that has changed since it was read. */
   conflict(path: string): Error
   /**
-   * Whether the token may belong to a human user. Human users can patch custom metadata, but cannot create or replace
-   * it.
+   * Whether to try PATCH first for custom metadata. Set this if the token may belong to a person, because people
+   * have no permission to create or replace custom metadata.
    */
   readonly patchesMarks: boolean
   /**
-   * Returns details about who is writing, which are recorded with each change. If omitted, changes are not recorded.
+   * Returns details about the writer, for the secret's change history. Without this callback, changes are not recorded.
    */
   readonly author?: (() => Promise<Readonly<Record<string, string | undefined>>>) | undefined
   /**
-   * Checks whether a path contains a connection. When a connection is written, its type, host and port are recorded
-   * along with the change. By default, no path counts as a connection.
+   * Checks whether the secret at `path` is an Airflow connection. For connections, the change history also includes the
+   * type, host and port. Default: false for every path.
    */
   readonly isConnection?: ((path: string) => boolean) | undefined
   /**
-   * Which writes to retry after a lost response. A write is retried only after a read has shown that it was not
-   * applied.
+   * Which kinds of write may be retried after a lost response. Before each retry, a read must confirm that the write
+   * was not applied.
    */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }
@@ -103,9 +105,11 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
 }
 
 /**
- * Writes a new version with check-and-set. If the response is lost, reads the secret before retrying: the write
- * succeeded if version `cas + 1` contains exactly this data. A blind retry could collide with the first attempt and
- * report a false conflict.
+ * Writes a new version with check-and-set.
+ *
+ * If the response is lost, the write may still have succeeded, and a retry would then report a false conflict. This
+ * function therefore reads the secret first. If version `cas + 1` contains exactly `data`, the write counts as
+ * successful.
  */
 export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown

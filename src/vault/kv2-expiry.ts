@@ -34,9 +34,10 @@ export async function readMountExpiry(
 }
 
 /**
- * Checks whether the latest version has expired and can be undeleted. Sometimes neither the timestamps nor the server's
- * response shows why the version was deleted. In that case, the version counts as expired if `delete_version_after` is
- * known to be set on the secret or on its mount.
+ * Checks whether the latest version was deleted by `delete_version_after` and can be undeleted.
+ *
+ * Vault's response does not always show why a version was deleted. If the cause is unclear, this function assumes
+ * expiry when it finds `delete_version_after` on the secret or the mount.
  */
 export async function hasExpired(
   client: VaultClient,

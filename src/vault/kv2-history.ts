@@ -19,8 +19,8 @@ export async function readVersions(
   const found: FoundSecret[] = []
   const gone: number[] = []
   for (const { version, destroyed } of versions) {
-    // A deletion time may be in the future, and Vault compares it with its own clock. The only way to know whether the
-    // version is deleted is therefore to read it.
+    // Read the version to find out whether it is deleted. The deletion time alone is not enough: a deletion can be
+    // scheduled for the future, and Vault's clock may differ from ours.
     const read = destroyed ? undefined : await readSecret(client, mount, path, { version, exactNumbers: true, signal })
     if (read?.kind === 'found') found.push(read)
     else gone.push(version)

@@ -1,4 +1,4 @@
-/** The client's implementation of `KvMount`, and `writeSecret`, which is built on it. */
+/** Implements `KvMount` on top of `VaultClient`. Also provides `writeSecret`, which uses this implementation. */
 import type { Json } from '../base/sensitive/index.ts'
 import { requestVault } from './typed-request.ts'
 import { VaultError } from './errors.ts'
@@ -100,11 +100,12 @@ export function kvState(path: string, stored: SecretVersions | undefined): KvSta
 }
 
 /**
- * Writes the version after `cas`; pass 0 if the secret must not exist yet. Throws 'vault-cas-mismatch' if the current
- * version differs from `cas`. For any other VaultError, `effect` shows whether the write may have been applied.
+ * Writes a new version with check-and-set. `cas` is the expected current version, or 0 if the secret must not exist
+ * yet. Throws 'vault-cas-mismatch' if the current version differs. For any other VaultError, `effect` shows whether the
+ * write may have been applied.
  *
- * After a lost response, this function reads the secret. If the version after `cas` contains exactly this data, the
- * write succeeded. If the secret is unchanged, a client with the `cluster` option retries the write.
+ * After a lost response, this function reads the secret. If version `cas + 1` contains exactly this data, the write
+ * succeeded. If the secret is unchanged and the client has the `cluster` option, the write is retried.
  */
 export async function writeSecret(
   client: VaultRequester,

@@ -24,8 +24,8 @@ export async function readSubkeys(
 }
 
 /**
- * Writes the version after `cas` by applying a JSON merge patch, in which null removes a key. Returns undefined if the
- * secret is deleted. Throws 'vault-cas-mismatch' if the current version differs from `cas`.
+ * Writes a new version by applying a JSON merge patch, in which null removes a key. Returns undefined if the secret is
+ * deleted. Throws 'vault-cas-mismatch' if the current version differs from `cas`.
  */
 export async function patchSecret(
   client: VaultRequester,

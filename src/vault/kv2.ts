@@ -34,12 +34,13 @@ export type SecretRead =
       readonly version: number
       readonly destroyed: boolean
       /**
-       * The deletion time in Unix ms, or the creation time if the version was destroyed without being deleted first.
+       * The deletion time in Unix ms. A version that was destroyed directly has no deletion time, so its creation time
+       * is used.
        */
       readonly changedAt: number
       /**
-       * Set if the timestamps show that the version was deleted by `delete_version_after`. If the version was ever
-       * undeleted, its timestamps no longer show the cause of the deletion.
+       * Set if `delete_version_after` deleted the version. This is inferred from the version's timestamps, which does
+       * not work once a version has been undeleted.
        */
       readonly isExpired?: true
       readonly customMetadata: Readonly<Record<string, string>>
@@ -68,7 +69,10 @@ export interface SecretVersion {
   readonly destroyed: boolean
   /** Who wrote the version, if the server records it. */
   readonly createdBy?: string
-  /** The writer's entity ID, if the server records it and the token had one. */
+  /**
+   * The entity ID of the token that wrote the version. Absent if the token had no entity or the server does not record
+   * writers.
+   */
   readonly createdByEntity?: string
   /**
    * Whether the version was deleted explicitly instead of expiring. HashiCorp Vault 1.21 and later record this, and
@@ -90,7 +94,10 @@ export interface SecretVersions extends SecretMetadata {
 export interface ReadSecretOptions {
   /** The version to read. Default: the latest. */
   readonly version?: number | undefined
-  /** See `VaultRequestOptions`. Use it for data that must be passed on unchanged. Default false. */
+  /**
+   * Preserves numbers that JavaScript would alter, such as `1.0` (see `VaultRequestOptions`). Use it for data that must
+   * be passed on unchanged. Default false.
+   */
   readonly exactNumbers?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
@@ -176,7 +183,7 @@ export async function deleteSecretVersion(
   await requestVault(client, 'POST', inMount(mount, 'delete', path), { body: { versions: [version].flat() }, signal })
 }
 
-/** Undoes a soft delete. A destroyed version stays destroyed, without an error. */
+/** Undoes a soft delete. Silently does nothing if the version was destroyed. */
 export async function undeleteSecretVersion(
   client: VaultRequester,
   mount: string,
@@ -382,9 +389,11 @@ function decodeDeleted(metadata: Field): SecretRead {
 }
 
 /**
- * Checks whether a version's timestamps show that `delete_version_after` scheduled its deletion. A scheduled deletion
- * comes a whole number of seconds after the creation. With millisecond timestamps, as on the embedded server, that can
- * happen by chance, so a whole number of minutes is required instead.
+ * Infers from a version's timestamps whether `delete_version_after` scheduled its deletion. If it did, the deletion
+ * time is a whole number of seconds after the creation time.
+ *
+ * Some servers, including the embedded server, have only millisecond precision, so a manual deletion could match by
+ * chance. For those timestamps, the difference must be a whole number of minutes.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()

@@ -31,7 +31,7 @@ export class LocalTransport implements Exchanger {
     const { maxResponseBytes, now } = this.#options
     const sentAt = now()
     const { status, text } = await untilAborted(this.#server.answer({ method, path, headers, body }), signal)
-    // The string length is a lower bound on the size in bytes.
+    // Each character takes at least one byte, so a string that is longer than the limit is certainly too large.
     if (text.length > maxResponseBytes) throw new ExchangeError('too-large', true, undefined)
     return { status, text, retryAfter: undefined, location: undefined, index: undefined, ms: now() - sentAt }
   }

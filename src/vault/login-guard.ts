@@ -1,8 +1,9 @@
 /**
- * Prevents a rejected secret ID from locking out its role. By default, Vault locks a role ID after five failed logins.
- * It resets the count only after a successful login or after 15 minutes without a failure. Rejected credentials are
- * therefore not retried until those 15 minutes have passed. A login with different credentials, or to a different
- * server, is sent immediately.
+ * Prevents repeated logins with a bad secret ID from locking out the role.
+ *
+ * By default, Vault locks a role ID after five failed logins. The count resets after a successful login, or after 15
+ * minutes without a failure. This module therefore waits 15 minutes before it retries rejected credentials. The wait
+ * applies only to the same credentials on the same server.
  */
 import { createHash } from 'node:crypto'
 import { lstatSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
@@ -15,8 +16,8 @@ import { encodeFolder } from './path.ts'
 const PAUSE_MS = 16 * 60_000
 
 /**
- * Returns the folder in which to record rejected logins. The files must survive a restart, so systemd's StateDirectory
- * is preferred: systemd clears a service's private /tmp when the service restarts.
+ * Returns the folder in which to record rejected logins. The files must survive a restart of the service. systemd
+ * clears a service's private /tmp on restart, so StateDirectory is used if it is set.
  */
 export function refusalFolderOf(env: NodeJS.ProcessEnv): string {
   return env['STATE_DIRECTORY']?.split(':')[0] || env['TMPDIR'] || tmpdir()
@@ -29,8 +30,8 @@ export class LoginGuard {
   #last: { readonly digest: string; readonly at: number; readonly error: VaultError } | undefined
 
   /**
-   * If `folder` is set, a rejected login is recorded there as an empty file. The user's other processes see that file
-   * and do not retry the same credentials either.
+   * If `folder` is set, each rejected login is recorded as an empty file in that folder. The file tells the same user's
+   * other processes not to retry those credentials.
    */
   constructor(now: () => number, folder: string | undefined) {
     this.#now = now
@@ -60,7 +61,10 @@ export class LoginGuard {
     }
   }
 
-  /** Uses the absolute difference, so that setting the clock back cannot block the credentials indefinitely. */
+  /**
+   * Checks whether a login was rejected too recently to retry. Compares the absolute time difference, so that setting
+   * the clock back cannot block logins indefinitely.
+   */
   #isRecent(at: number): boolean {
     return Math.abs(this.#now() - at) < PAUSE_MS
   }
@@ -94,6 +98,6 @@ function record(file: string, at: number): boolean {
 function loginPausedError(address: string, mount: string, file: string, refusedAt: number): VaultError {
   const path = `auth/${encodeFolder(mount)}/login`
   const until = `${new Date(refusedAt + PAUSE_MS).toISOString().slice(11, 19)} UTC`
-  const message = `POST ${path}: Vault rejected this role ID and secret ID. To avoid locking out the role, they will not be retried until ${until}. Install a new secret ID, or delete ${file} to retry now`
+  const message = `POST ${path}: Vault rejected this role ID and secret ID. To avoid locking out the role, Plenum will not retry the login until ${until}. Install a new secret ID, or delete ${file} to retry now`
   return new VaultError('vault-bad-request', message, { method: 'POST', path, address }, { status: 400 })
 }

@@ -1,6 +1,8 @@
 /**
- * Logs in to Vault by exchanging credentials for a token. Token providers use this file rather than `approle.ts`, which
- * needs a `VaultClient`. That avoids a dependency cycle, because a `VaultClient` itself needs a token provider.
+ * Logs in to Vault by exchanging credentials for a token.
+ *
+ * This code is separate from `approle.ts` to avoid a dependency cycle. `approle.ts` depends on `VaultClient`, which
+ * depends on the token providers, and the token providers need to log in.
  */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { Field } from './decode.ts'

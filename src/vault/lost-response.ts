@@ -4,7 +4,7 @@
  */
 import { VaultError } from './errors.ts'
 
-/** Three attempts allow for two lost responses. A failover loses one response, and occasionally a second. */
+/** A failover usually causes one lost response, and occasionally two. Three attempts cover both cases. */
 export const MAX_ATTEMPTS = 3
 
 export function isLostAnswer(error: unknown): error is VaultError {

@@ -1,8 +1,8 @@
 /** Determines which requests include the namespace header. */
 
 /**
- * The `sys/` paths, including their subpaths, that Vault Enterprise documents as restricted to the root namespace.
- * OpenBao also rejects most of them inside a namespace.
+ * The `sys/` paths that work only in the root namespace, according to the Vault Enterprise docs. Subpaths are included.
+ * OpenBao restricts most of these paths in the same way.
  */
 const ROOT_ONLY: readonly string[] = `
   audit audit-hash config/auditing config/cors config/group-policy-application config/reload config/state config/ui

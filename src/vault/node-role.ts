@@ -1,6 +1,6 @@
 /**
- * Determines a node's role in its cluster. The role affects what the node writes to its audit log. None of these
- * requests needs a token.
+ * Determines whether a node is active or a standby, which affects what the node writes to its audit log. The requests
+ * in this file need no token.
  */
 import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
@@ -19,7 +19,8 @@ export async function readNodeRole(client: VaultClient, signal?: AbortSignal): P
   const [sealed, standby] = [health.at('sealed').boolean(), health.at('standby').boolean()]
   const version = health.at('version').string()
   const enterprise = health.at('enterprise').optional()?.boolean()
-  // Only HashiCorp Vault reports `enterprise`. In OpenBao 2.5 and later, standbys serve reads themselves.
+  // A response without the `enterprise` field is not from HashiCorp Vault, so check the OpenBao version. Since OpenBao
+  // 2.5, standbys serve reads instead of forwarding them.
   const standbysForward = enterprise === undefined ? /^2\.[0-4]\./.test(version) : !enterprise
   if (sealed || standby || !standbysForward) return { isStandby: standby && !sealed, standbysForward }
   const { body } = await requestVault(client, 'GET', 'sys/leader', { signal })

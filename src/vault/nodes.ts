@@ -1,11 +1,11 @@
 /**
- * Selects the active node when a cluster has several addresses. The active node is found with `sys/health`, which every
- * node serves without a token. The search is repeated if the selected node does not respond, is sealed, or reports that
- * there is no active node.
+ * Selects the node to send requests to when a cluster has several addresses. Nodes are checked with `sys/health`, which
+ * needs no token. They are checked again if the selected node stops responding, is sealed, or reports that no node is
+ * active.
  *
- * If no node is active, a standby is selected. The standby forwards the requests that it cannot serve. If there is no
- * standby either, the addresses are tried in turn. A node that was removed from its cluster has stale data, and this
- * order makes such a node the last resort.
+ * The first choice is the active node. The second is a standby, which forwards the requests that it cannot serve. As a
+ * last resort, each address is tried in turn. This step comes last because it may reach a node that was removed from
+ * the cluster and has stale data.
  */
 
 /** Returns the HTTP status of `sys/health`, or undefined if the node does not respond. */
@@ -35,7 +35,7 @@ export class Nodes {
     return this.#search
   }
 
-  /** Marks a node as failed, so that the next request searches for a node again. */
+  /** Deselects a node after a failure, so that the next request selects a node again. */
   leave(address: string): void {
     if (this.#current !== address) return
     this.#current = undefined

@@ -16,8 +16,8 @@ export interface OidcRequest {
 }
 
 /**
- * Returns the URL of the identity provider's login page. It is empty if the role does not exist or does not allow
- * `CLI_CALLBACK`.
+ * Returns the URL of the identity provider's login page. The URL is empty if the role does not exist, or if
+ * `CLI_CALLBACK` is missing from the role's allowed redirect URIs.
  */
 export async function startOidcLogin(
   client: VaultClient,

@@ -1,16 +1,16 @@
 /**
- * Provides read-your-writes consistency on OpenBao 2.5 and 2.6. Their standbys serve reads locally, lag about 80 ms
- * behind the active node, and do not report their replication index. (Later versions do; see `cluster.ts`.)
+ * Provides read-your-writes consistency on OpenBao 2.5 and 2.6. In these versions, standbys serve reads and lag about
+ * 80 ms behind the active node. Only later versions report a replication index (see `cluster.ts`).
  *
- * On these servers, a request that depends on a write waits until LAG_MS has passed since that write. Retrying after a
- * stale response would not work, for two reasons. The client cannot recognise an old version as stale. Also, deleting a
- * secret that has not been replicated yet succeeds without deleting anything.
+ * After each write, this module delays related requests until LAG_MS has passed. Retrying is not an alternative,
+ * because stale responses look normal. A read simply returns the old version. A delete succeeds without effect if the
+ * secret has not been replicated yet.
  */
 
 /** The time to allow for replication. The highest standby lag measured on a busy machine was half a second. */
 const LAG_MS = 600
 
-/** Matches POST paths, such as logins and lookups, that later requests never need to wait for. */
+/** Matches POST requests that do not count as writes, such as logins and lookups. They never delay later requests. */
 const NO_WRITE = /\/login$|\/lookup$|^sys\/capabilities/
 
 export interface OwnRequest {
@@ -35,7 +35,7 @@ export class OwnWrites {
     else this.#secrets.set(secretOf(path), now)
   }
 
-  /** Returns how long the request must wait, in ms, for the writes that it depends on to reach every node. */
+  /** Returns how long to delay the request, in ms, so that related earlier writes have time to reach every node. */
   remaining({ method, path }: OwnRequest, now: number): number {
     return Math.max(0, this.#newestBelow(method, path) + LAG_MS - now)
   }
@@ -58,9 +58,8 @@ function secretOf(path: string): string {
 }
 
 /**
- * Checks whether a `sys/health` response comes from OpenBao 2.5 or 2.6. The standbys of these versions can return stale
- * data without any sign that the data is stale. HashiCorp Vault may have the same version number, but its response has
- * an `enterprise` field.
+ * Checks whether a `sys/health` response comes from OpenBao 2.5 or 2.6, whose standbys can silently return stale data.
+ * HashiCorp Vault may use the same version numbers, so responses with Vault's `enterprise` field are excluded.
  */
 export function standbysLag(health: string): boolean {
   return /"version":\s*"2\.[56]\./.test(health) && !health.includes('"enterprise"')

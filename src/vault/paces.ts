@@ -8,7 +8,10 @@ export const CONNECTIONS = 32
  */
 const MAX_CONNECTIONS = 256
 
-/** Creates an adaptive `pace` for clients that send many requests to a server that may have high latency. */
+/**
+ * Creates a concurrency limit that adapts to the server, for the client's `pace` option. It helps when a client sends
+ * many requests over a high-latency connection.
+ */
 export function newPace(): AdaptiveLimit {
   return new AdaptiveLimit({ least: CONNECTIONS, most: MAX_CONNECTIONS })
 }

@@ -1,8 +1,8 @@
 /**
  * Encodes mounts, paths and names for URLs under `/v1/`.
  *
- * Invariant: for any input, an encoded path cannot escape the prefix that it is appended to. It contains no empty, `.`
- * or `..` segments, no query and no fragment, and gains no extra separators when the server percent-decodes it.
+ * Invariant: no input can cause path traversal. An encoded path has no query, no fragment, and no empty, `.` or `..`
+ * segments. Percent-decoding on the server produces no additional `/`.
  */
 import { VaultUsageError } from './errors.ts'
 
@@ -26,7 +26,7 @@ export function encodeName(name: string): string {
 }
 
 /**
- * Throws if the path could not have been produced by `encodePath`. `VaultClient.request` calls this as a final
+ * Throws unless the path is in the format that `encodePath` produces. `VaultClient.request` calls this as a final
  * safeguard.
  */
 export function checkEncoded(path: string): void {

@@ -14,8 +14,8 @@ export interface RaftMember {
 }
 
 /**
- * Asks an unsealed node for the active node's address and for its own latest Raft log index. Returns undefined during
- * an election. Does not require a token.
+ * Queries an unsealed node. Returns the active node's address and the queried node's latest Raft log index, or
+ * undefined during an election. Does not require a token.
  */
 export async function readLeader(
   client: VaultClient,
@@ -29,8 +29,8 @@ export async function readLeader(
 }
 
 /**
- * Returns the leader's list of members. This is the only reliable source of membership, because a removed node keeps
- * responding like a standby.
+ * Returns the cluster's members according to the leader. Asking each node would be unreliable, because a removed node
+ * still responds as if it were a standby.
  */
 export async function readRaftMembers(client: VaultClient, signal?: AbortSignal): Promise<RaftMember[]> {
   const read = async (path: string) => (await requestVault(client, 'GET', path, { signal })).body.at('data')

@@ -1,9 +1,9 @@
 /**
- * Forwards another client's request to Vault and returns the response unchanged. Unlike `VaultClient`, it has no token
- * of its own and does not interpret responses.
+ * Forwards another client's request to Vault and returns the response unchanged. Unlike `VaultClient`, the relay does
+ * not add a token or interpret responses.
  *
- * Invariants: requests are sent only to the configured addresses, even if a node redirects elsewhere. A failed request
- * is retried on another node only if it was a read or was never sent.
+ * Invariants: requests are sent only to the configured addresses, even if a node redirects elsewhere. A failed read can
+ * be retried on another node. A failed write is retried only if it was never sent.
  */
 import { parseAddress, parseUrl } from './address.ts'
 import type { VaultClientOptions } from './client-options.ts'
@@ -17,7 +17,7 @@ import { type ExchangeResponse, ExchangeError, Transport } from './transport.ts'
 
 export interface Relayed {
   readonly method: VaultMethod
-  /** The percent-encoded path relative to `/v1/`. The caller must ensure that it cannot escape that prefix. */
+  /** The percent-encoded path relative to `/v1/`. The caller must reject path traversal, such as `..` segments. */
   readonly path: string
   /** The query string including the leading `?`, or an empty string. */
   readonly query: string
@@ -78,7 +78,7 @@ export class Relay {
     this.#nodes.leave(address)
     const second = active === undefined ? answered : await this.#send(active, request)
     if (second.location === undefined) return second
-    const message = `Vault at ${address} redirected to an address that is not one of its configured nodes`
+    const message = `Vault at ${address} redirected the request to an address that is not in the configured list of nodes`
     throw new VaultError('vault-unreachable', message, { ...request, address })
   }
 

@@ -12,7 +12,8 @@ export interface VaultRequester {
   /** The maximum number of concurrent requests. */
   readonly pace: ConcurrencyLimit
   /**
-   * Whether `writeSecret` retries a write after a lost response, provided that a read shows the secret to be unchanged.
+   * Controls what `writeSecret` does when the response to a write is lost. If true, it reads the secret and retries the
+   * write if the secret is unchanged.
    */
   readonly repeatsCheckedWrites: boolean
   /**

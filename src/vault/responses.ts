@@ -22,8 +22,8 @@ export interface RawVaultResponse {
 }
 
 /**
- * Limits on the server messages included in one error, so that a hostile server or a proxy's error page cannot flood
- * the screen.
+ * Limits on how much of the server's error text goes into one error. They stop a hostile server or a proxy's error page
+ * from flooding the screen.
  */
 const MAX_MESSAGES = 20
 const MAX_MESSAGE_LENGTH = 1000
@@ -72,9 +72,10 @@ export function isSealed(raw: RawVaultResponse): boolean {
 }
 
 /**
- * Patterns for the server's size limit errors, each with a description of the limit. Storage backends respond with a
- * 500, and the size that they report may be that of the encrypted data. Plenum's error therefore reports the size of
- * the request instead.
+ * Patterns for the server's size limit errors, each with a description of the limit.
+ *
+ * A storage backend reports its limit in a 500 response, and may quote the size of the data after encryption. Plenum's
+ * error shows the size of the request instead.
  */
 const LIMITS: readonly (readonly [RegExp, string])[] = [
   [
@@ -128,10 +129,11 @@ function classify(status: number, texts: readonly string[], path: string): { cod
     }
   }
   if (status === 400 && mentions('Vault is not initialized')) return UNINITIALIZED
-  // Login requests carry no token, so the advice about tokens does not apply.
+  // A 403 normally gets a hint about the token. A login request has no token, so it needs a different hint.
   if (status === 403 && /^auth\/.+\/login$/.test(path) && !path.includes('/role/'))
     return { code: 'vault-denied', advice: 'the auth method rejected the login' }
-  // If a token is malformed, HashiCorp Vault treats the text after its dot as a namespace, and responds with 500.
+  // A malformed token can also cause a 500. HashiCorp Vault treats the part of a token after the dot as a namespace,
+  // and fails to find that namespace.
   if (status === 401 || status === 403 || mentions('failed to look up namespace from the token')) {
     return {
       code: 'vault-denied',
@@ -173,8 +175,8 @@ function parseBody(text: string): Json | undefined {
 }
 
 /**
- * Checks whether the body of a 404 came from Vault: it either has `errors` or is a response envelope (for a deleted KV
- * v2 version, or a warning about the path).
+ * Checks whether the body of a 404 came from Vault. Vault normally sends an `errors` field. It sends its usual response
+ * envelope instead for a deleted KV v2 version, or to warn about the path.
  */
 function isVaultBody(body: Json): boolean {
   return typeof body === 'object' && body !== null && ('errors' in body || 'request_id' in body || 'data' in body)

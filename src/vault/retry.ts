@@ -2,8 +2,8 @@
  * Decides whether to retry a request and how long to wait first. The rules follow Vault's Go client, so that Plenum
  * behaves like the `vault` CLI.
  *
- * There is one deliberate difference. After a broken connection, the Go client retries a write in any case. Plenum
- * retries the write only if it cannot have reached the server.
+ * There is one deliberate difference. After a broken connection, the Go client always retries a write. Plenum retries
+ * only when it is certain that the server never received the write.
  */
 import { TIMEOUT_MS } from './cluster.ts'
 
@@ -19,8 +19,8 @@ export function isRetryable(status: number): boolean {
 }
 
 /**
- * Checks whether the status means that the server rejected the request without processing it, so that even a write is
- * safe to retry.
+ * Checks whether the status shows that the server never processed the request. In that case, even a write is safe to
+ * retry.
  */
 export function isBeforeEffect(status: number, sealed: boolean): boolean {
   return status === 429 || status === 412 || (status === 503 && sealed)
@@ -32,8 +32,8 @@ export function isSettingUp(status: number, text: string): boolean {
 }
 
 /**
- * Checks whether a standby reported that no node is active. A write may still have been applied: the standby may have
- * forwarded it to an active node that crashed after processing it.
+ * Checks whether a standby reported that no node is active. A write can succeed despite this error: the standby
+ * forwards the write, and the active node applies it but crashes before responding.
  */
 export function isLeaderless(status: number, text: string): boolean {
   return status >= 500 && text.includes('active cluster node not found')
@@ -81,8 +81,8 @@ export interface RetryContext {
 }
 
 /**
- * Returns the delay in ms before a retry: the `Retry-After` value of a 429 or 503, or otherwise 1-1.5 s multiplied by
- * the retry number.
+ * Returns the delay in ms before a retry. Uses the `Retry-After` header of a 429 or 503, if present. Otherwise, the nth
+ * retry waits n times 1-1.5 s.
  */
 export function retryDelay(moment: RetryContext): number {
   if (moment.status === 429 || moment.status === 503) {

@@ -5,9 +5,11 @@ import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 
 /**
- * Generates a root token. Returns undefined if there are too few shares. An unfinished attempt is always cancelled.
- * OpenBao has two endpoints: `generate-root-token` is for administrators, and `generate-root` is open to anyone if the
- * listener's configuration allows it. HashiCorp Vault has only `generate-root`.
+ * Generates a root token. Returns undefined if there are too few shares. If generation does not finish, this function
+ * cancels it in Vault.
+ *
+ * OpenBao has two endpoints. `generate-root-token` is for administrators. `generate-root` needs no token, but the
+ * listener's configuration must allow it. HashiCorp Vault has only `generate-root`.
  */
 export async function generateRoot(
   client: VaultClient,

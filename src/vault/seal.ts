@@ -65,7 +65,8 @@ export async function initialize(
 }
 
 /**
- * Generates recovery keys for a self-initialised OpenBao, which starts without any. Requires an administrator's token.
+ * Generates recovery keys. An OpenBao server that initialised itself has none at first. Requires an administrator's
+ * token.
  */
 export async function makeRecoveryKeys(
   client: VaultClient,

@@ -25,12 +25,13 @@ export interface AuditDeviceHealth {
   readonly place: string
   readonly stored: number
   readonly refused: number
-  /** When the device started failing. Undefined while it accepts log entries. */
+  /** When the audit device started failing. Undefined while the device works. */
   readonly failingSince: number | undefined
   /** The most recent failure. Remains set after the device has recovered. */
   readonly lastFailure: { readonly time: number; readonly reason: string } | undefined
   /**
-   * Disk space in bytes. Undefined if the device does not write to disk; individual values are undefined if unknown.
+   * Disk space in bytes. Undefined if the audit device does not write to disk. A figure that is unknown is also
+   * undefined.
    */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }

@@ -1,7 +1,8 @@
 /**
- * Reads a service's credential folder. In addition to `role_id` and `secret_id`, the folder contains `service.json`,
- * which specifies Vault's address and the secrets to read. The file names these secrets because a service's role is not
- * allowed to list them in Vault. `service.json` contains no secret values.
+ * Reads a service's credential folder, which contains `role_id`, `secret_id` and `service.json`.
+ *
+ * `service.json` holds Vault's address and the names of the secrets to read, but no secret values. The service needs
+ * these names because its role has no permission to list secrets in Vault.
  */
 import { join } from 'node:path'
 import { sensitive } from '../base/sensitive/index.ts'
@@ -36,7 +37,10 @@ export interface ServiceFile extends FolderVault {
   readonly secrets: readonly string[]
   /** The fields that contain base64-encoded binary data, each as `secret.field`. */
   readonly binary: readonly string[]
-  /** The names of the environment variables that contain an operator's credentials. */
+  /**
+   * The names of the environment variables that Plenum itself uses to log in to Vault. These variables are not passed
+   * on to the service.
+   */
   readonly withheld: readonly string[]
   /** The files that `service.json` was generated from. `stamp` records their modification times. */
   readonly sources: readonly string[]
@@ -67,8 +71,8 @@ export function readServiceFile(folder: string): ServiceFile {
 }
 
 /**
- * Returns the client options for the Vault described in the file `name`. The `VAULT_*` variables override the folder's
- * settings, except for VAULT_TOKEN, which is ignored.
+ * Returns the client options for the Vault settings in a credential folder. `name` is the file that the settings come
+ * from. `VAULT_*` environment variables override these settings. VAULT_TOKEN is ignored.
  */
 export async function folderConnection(
   folder: string,
@@ -117,16 +121,16 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
  * Throws if VAULT_ADDR points to a different Vault than the one that issued the folder's credentials. The check
  * compares cluster IDs.
  *
- * Folders written by older releases store no cluster ID, so it is requested from the addresses that the folder lists.
- * If they are unreachable, the check is skipped, so that upgrading Plenum cannot break a container that relies on
- * VAULT_ADDR.
+ * Older releases did not save the cluster ID in the folder. In that case, the expected ID is requested from the Vault
+ * addresses saved in the folder. If none of them responds, the check is skipped. Otherwise, upgrading Plenum could
+ * break a container that reaches Vault only through VAULT_ADDR.
  */
 async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)
   if (connection.addressFrom !== 'VAULT_ADDR' || addresses.includes(connection.address)) return
   const known = clusterId === undefined ? await clusterIdsAt(addresses, connection) : [clusterId]
   if (known.length === 0 || known.includes((await readClusterId(connection)) ?? '')) return
-  const message = `VAULT_ADDR points to a different Vault than the one that issued the credentials in ${folder}, or sys/seal-status is blocked at that address; unset or correct VAULT_ADDR`
+  const message = `cannot confirm that the Vault at VAULT_ADDR issued the credentials in ${folder}: it is a different Vault, or sys/seal-status is blocked; unset or correct VAULT_ADDR`
   throw new VaultUsageError('vault-setting', 'VAULT_ADDR', message)
 }
 

@@ -21,8 +21,8 @@ export interface ServiceOptions {
   /** The delay between refreshes in ms. 0 disables refreshing. Default 30,000. */
   readonly refreshMs?: number | undefined
   /**
-   * Called with the names of the changed secrets, after `get` starts returning the new values. If the callback fails,
-   * it is called again after the next refresh.
+   * Called with the names of the secrets that changed. By then, `get` already returns the new values. If the callback
+   * fails, it is called again after the next refresh.
    */
   readonly onChange?: ((secrets: readonly string[]) => void | Promise<void>) | undefined
   /** Called when a refresh, `onChange` or the logout fails. Default: emits a process warning. */
@@ -51,7 +51,7 @@ export interface ServiceSecrets {
 }
 
 const LOGOUT_MS = 2000
-/** The maximum timer delay. Node fires timers with a longer delay immediately. */
+/** The longest delay that Node's timers support. With a longer delay, a timer fires immediately. */
 const MAX_PAUSE_MS = 2 ** 31 - 1
 
 /**
@@ -70,7 +70,10 @@ export async function openSecrets(options: ServiceOptions = {}): Promise<Service
   return followFolder(folder, () => readServiceFile(folder), options)
 }
 
-/** Like `openSecrets`, but `describe` selects the secrets instead of the folder's `service.json`. */
+/**
+ * Like `openSecrets`, but the `describe` callback decides which secrets to read. `openSecrets` takes that list from
+ * `service.json`.
+ */
 export async function followFolder(
   folder: string,
   describe: SecretSource['describe'],
@@ -91,7 +94,10 @@ interface SecretSource {
   readonly ownsToken: boolean
 }
 
-/** Like `openSecrets`, but uses an existing client with any kind of login. @throws {VaultError | VaultUsageError} */
+/**
+ * Like `openSecrets`, but uses an existing client, so it works with any auth method.
+ * @throws {VaultError | VaultUsageError}
+ */
 export async function followSecrets(source: SecretSource, options: FollowOptions): Promise<ServiceSecrets> {
   const { client } = source
   const { refreshMs = 30_000, onChange, onRecovery, onError = (error) => process.emitWarning(error) } = options
@@ -136,7 +142,11 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
     get(secret, field) {
       const found = held.find((one) => one.secret === secret && one.field === field)
       if (found !== undefined) return found.value.reveal()
-      throw new VaultUsageError('vault-path', secret, `secret ${secret} with field ${field} not found for this service`)
+      throw new VaultUsageError(
+        'vault-path',
+        secret,
+        `this service has no secret ${secret} with a field named ${field}`,
+      )
     },
     close: () => (closing ??= leave()),
   }

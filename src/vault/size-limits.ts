@@ -1,7 +1,9 @@
 /**
- * Checks whether a server would reject data as too large, without writing the data. A token cannot read the server's
- * limits, so this module sends dummy data of the same size and structure to an endpoint that changes nothing. This does
- * not test the storage limit (`max_entry_size`), which only a real write can hit.
+ * Checks whether a server would reject data as too large, without writing the data.
+ *
+ * The server's limits cannot be read through the API. Instead, this module sends dummy data of the same size and
+ * structure to an endpoint that has no side effects. The storage limit (`max_entry_size`) is not tested, because it
+ * applies only to real writes.
  */
 import { exactJsonText, type Json } from '../base/sensitive/index.ts'
 import type { VaultClient } from './client.ts'
@@ -10,8 +12,8 @@ import type { SecretData } from './kv-mount.ts'
 import { describeSizeLimit } from './responses.ts'
 
 /**
- * Only JSON of at least this length is tested against the server's limits. Apart from the depth limit, shorter JSON
- * cannot exceed any default limit: the smallest JSON that can is a list of 10,000 single digits.
+ * JSON shorter than this is not tested against the server's limits. The smallest JSON that reaches a default limit is a
+ * list of 10,000 single digits, or about 20,000 characters. The limit on nesting depth is the only exception.
  */
 const MIN_TESTED_LENGTH = 20_000
 

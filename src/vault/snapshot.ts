@@ -5,8 +5,8 @@ import { VaultError } from './errors.ts'
 const PATH = 'sys/storage/raft/snapshot'
 
 /**
- * Downloads a snapshot. The caller must verify the archive, because a server that fails midway has already sent status
- * 200.
+ * Downloads a snapshot. The caller must verify the archive: if the server fails during the download, the archive is
+ * incomplete but the status is still 200.
  */
 export async function saveSnapshot(client: VaultClient, signal?: AbortSignal): Promise<Buffer> {
   const { archive } = await client.request('GET', PATH, { archive: 'wanted', signal })

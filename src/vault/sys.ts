@@ -41,7 +41,7 @@ export interface EnableOptions {
    * The maximum TTL, as a duration (`2160h`) or in seconds. Longer TTLs on the mount's roles are capped at this value.
    */
   readonly maxLeaseTtl?: string | number | undefined
-  /** Whether the auth method is listed without authentication, so that sign-in pages can show it. Default false. */
+  /** Whether unauthenticated clients, such as sign-in pages, can see this auth method. Default false. */
   readonly isListed?: boolean | undefined
 }
 
@@ -65,8 +65,8 @@ export async function health(client: VaultRequester, signal?: AbortSignal): Prom
 }
 
 /**
- * Checks whether the server is HashiCorp Vault's community edition, which accepts any namespace but always uses the
- * root namespace. Does not require a token. Returns false if a gateway blocks `sys/health`.
+ * Checks whether the server ignores the namespace of a request. HashiCorp Vault's community edition does this, and
+ * always uses the root namespace. Does not require a token. Returns false if a gateway blocks `sys/health`.
  */
 export async function ignoresNamespaces(client: VaultRequester, signal?: AbortSignal): Promise<boolean> {
   try {
@@ -149,8 +149,9 @@ export async function readEngines(client: VaultRequester, signal?: AbortSignal):
 }
 
 /**
- * Reads one secrets engine, or one auth method if the path starts with `auth/`. Does not require permission to list
- * mounts: any capability under the mount is enough. Returns undefined if the path belongs to a different mount.
+ * Reads the mount at `path`: a secrets engine, or an auth method if `path` starts with `auth/`. Any capability under
+ * the mount is enough, so the token does not need permission to list mounts. Returns undefined if `path` is only a
+ * subpath of another mount.
  */
 export async function readMount(
   client: VaultRequester,

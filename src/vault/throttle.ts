@@ -4,13 +4,16 @@
  */
 
 /**
- * The default interval of a rate limit quota. Vault sends `Retry-After` only if `enable_rate_limit_response_headers` is
- * set.
+ * How long to pause after a 429 without `Retry-After`. This matches the default interval of a rate limit quota. Vault
+ * sends the header only if `enable_rate_limit_response_headers` is set.
  */
 const DEFAULT_PAUSE_MS = 1000
 /** The minimum pause, needed because `Retry-After` is in whole seconds and can be 0. */
 const MIN_PAUSE_MS = 250
-/** If the server returns only 429s for this long, pending requests fail and later requests fail without waiting. */
+/**
+ * How long to keep waiting while the server returns only 429s. After that, pending requests fail, and new requests no
+ * longer wait.
+ */
 const MAX_WAIT_MS = 60_000
 
 export class Throttle {

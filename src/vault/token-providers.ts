@@ -2,7 +2,7 @@
  * Token providers, which supply a client with its Vault token.
  *
  * Invariant: a provider runs one login at a time, regardless of the number of concurrent requests. A 403 triggers at
- * most one new login per token. This prevents a policy denial from causing a login for every request.
+ * most one new login per token. Otherwise, every request that a policy denies would cause another login.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { readBytes, decodeLossy } from '../base/text/index.ts'
@@ -82,13 +82,16 @@ export function appRoleToken(options: AppRoleTokenOptions): TokenProvider {
 }
 
 export interface PlatformTokenOptions extends Omit<PlatformCredentials, 'jwt'> {
-  /** The file in which the platform provides a current token. It is read at each login. */
+  /**
+   * The file that contains the platform-issued JWT, such as a pod's service account token. The file is read at each
+   * login.
+   */
   readonly tokenFile: string
   /** Returns the current time in Unix ms. */
   readonly now: () => number
 }
 
-/** Like `appRoleToken`, but logs in with the token that the platform provides to this process. */
+/** Like `appRoleToken`, but logs in with a JWT from `tokenFile`, such as a pod's service account token. */
 export function platformToken({ mount, role, tokenFile, now }: PlatformTokenOptions): TokenProvider {
   return new LoginTokens(now, (transport) => loginPlatform(transport, { mount, role, jwt: readToken(tokenFile) }))
 }
@@ -99,9 +102,8 @@ export function issuedPlatformToken(credentials: PlatformCredentials, now: () =>
 }
 
 /**
- * Wraps a provider so that it waits for `check` to pass before it returns a token. After a token is denied, `check`
- * runs again before the provider replaces the token. This is needed because a different server may now be at the same
- * address.
+ * Wraps a token provider so that `check` must pass before a token is handed out. After a 403, `check` runs again before
+ * the token is replaced, because the address may now point to a different server.
  */
 export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): TokenProvider {
   let passed: Promise<void> | undefined
@@ -122,13 +124,13 @@ export function afterCheck(check: () => Promise<void>, tokens: TokenProvider): T
   }
 }
 
-/**
- * The earliest that a token is replaced before it expires. Within this limit, a token is replaced when a fifth of its
- * TTL remains.
- */
+/** A token is replaced shortly before it expires. The margin is a fifth of the token's TTL, capped at this value. */
 const MAX_MARGIN_MS = 60_000
 
-/** A 403 triggers a new login. A second 403 within this time does not, because a policy is then the likely cause. */
+/**
+ * The minimum time between logins that are triggered by a 403. If a fresh token is denied too, the cause is probably a
+ * policy, and another login would not help.
+ */
 const RELOGIN_PAUSE_MS = 30_000
 
 interface HeldToken {
@@ -161,8 +163,8 @@ class LoginTokens implements TokenProvider {
       this.#login ??= this.#logIn(transport).finally(() => {
         this.#login = undefined
       })
-      // A token with limited uses may run out before all waiting callers are served, so the loop may need to log in
-      // again.
+      // Several callers may be waiting for this login. If the new token has a use limit, they may use it up, and the
+      // loop then logs in again.
       await this.#login
     }
   }

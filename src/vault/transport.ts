@@ -1,12 +1,13 @@
 /**
- * Sends HTTP requests over pooled connections and returns the status and body. No other file uses undici. This file
- * loads undici's Agent on the first request. It does not load the whole package (with fetch and WebSockets), because
- * that takes 0.1 s longer.
+ * Sends HTTP requests over pooled connections and returns the status and body.
+ *
+ * This is the only file that uses undici. It loads just undici's Agent, on the first request. Loading the whole
+ * package, including fetch and WebSockets, would take 0.1 s longer.
  *
  * Invariants: at most `maxResponseBytes` of a response is held in memory. The size is checked while the response
  * streams in. Every failure reports whether the request may have been sent.
  *
- * The transport does not deal with Vault, tokens or retries. It ignores proxy environment variables and does not
+ * The transport knows nothing about Vault, tokens or retries. It ignores proxy environment variables and does not
  * decompress responses.
  */
 import type { Agent, Dispatcher } from 'undici'
@@ -26,7 +27,7 @@ export interface TransportOptions {
   readonly tlsServerName: string | undefined
   readonly skipVerify: boolean
   readonly socketPath?: string | undefined
-  /** Returns the time in ms. Only differences are used, so the origin does not matter. */
+  /** Returns the time in ms. It is used only to measure durations, so the clock can start at any value. */
   readonly now: () => number
 }
 

@@ -24,7 +24,7 @@ export async function requestVault(
 }
 
 /**
- * Returns the keys of a LIST response. Vault responds with 404 for an empty list, which is returned as an empty array.
+ * Returns the keys of a LIST response. Vault responds with 404 if there are no keys, so a 404 produces an empty array.
  */
 export async function requestKeys(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const reply = await requestVault(client, 'LIST', path, { signal })

@@ -1,6 +1,6 @@
 /**
- * undici has no type declarations for its internal files. Its version is pinned, so this path cannot change
- * unexpectedly.
+ * Declares the types of an internal undici file, because undici does not ship them. undici's version is pinned, so the
+ * file's path cannot change unexpectedly.
  */
 declare module 'undici/lib/dispatcher/agent.js' {
   import { Agent } from 'undici'

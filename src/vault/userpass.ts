@@ -40,7 +40,7 @@ export async function writeUser(
   await requestVault(client, 'POST', pathOf(user), { body: settings, signal })
 }
 
-/** Changes a user's password. The token needs permission to change that user's password, and no other permission. */
+/** Changes a user's password. Requires only the permission to change that password. */
 export async function setOwnPassword(
   client: VaultRequester,
   user: UserPlace,
@@ -55,9 +55,10 @@ export async function deleteUser(client: VaultRequester, user: UserPlace, signal
 }
 
 /**
- * Revokes all of a user's login tokens. Requires `sudo`. Vault accepts user names in any case, but stores each token's
- * lease under the name as it was typed at login. This function therefore first lists all spellings of the name that
- * have leases.
+ * Revokes all of a user's login tokens. Requires `sudo`.
+ *
+ * User names are case-insensitive, but Vault stores each lease under the name as typed at login, such as `Ada` or
+ * `ada`. This function therefore lists the leases first, to find every spelling.
  */
 export async function revokeLogins(
   client: VaultRequester,

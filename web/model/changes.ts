@@ -17,11 +17,11 @@ export interface Change {
 /** A group of related changes, newest first. */
 export type Batch = readonly [Change, ...Change[]]
 
-/** The maximum time between two writes that count as part of the same command. */
+/** Two writes can be attributed to the same command only if they are at most this far apart. */
 const MAX_GAP = 2 * MINUTE
 /**
- * The minimum number of entries in a batch. Smaller groups are listed change by change, so that the changed fields are
- * visible.
+ * A command's changes are collapsed into one batch only if they affect at least this many entries. Otherwise each
+ * change is listed separately, with its changed fields.
  */
 const MIN_BATCH = 4
 
@@ -54,8 +54,8 @@ export function recentChanges(items: readonly Versioned[]): Batch[] {
 }
 
 /**
- * Returns the entries in a batch, without duplicates. An entry can appear more than once in a batch, because a
- * promotion writes several versions of it.
+ * Returns the entries in a batch, without duplicates. Duplicates occur because `plenum promote` writes several versions
+ * of the same entry.
  */
 export function entriesOf(batch: Batch): Entry[] {
   return [...new Set(batch.map(({ entry }) => entry))]

@@ -44,7 +44,8 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
       ...(replacesKey ? FERNET_KEY_WARNINGS.map(sentence) : []),
       ...[...written].flatMap(([name, value]) => {
         const text = value.reveal()
-        // Do not warn about the final line break of a multi-line value, which is normal for the contents of a file.
+        // Multi-line values often come from files, which normally end with a line break. Do not warn about that line
+        // break.
         const isPadded = typeof text === 'string' && text !== text.trim() && !/^\S.*\n.*\S\r?\n$/s.test(text)
         return isPadded ? `${name} starts or ends with a space or a line break.` : []
       }),
@@ -53,8 +54,8 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
 }
 
 /**
- * Returns a warning if the changed fields affect credentials that Plenum rotates. `plenum restore` tests the
- * credentials after such a change, but a browser cannot.
+ * Returns a warning if the user changes credentials that Plenum rotates. The changed credentials may not work, and the
+ * web UI cannot test them as `plenum restore` does.
  */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate
@@ -62,11 +63,14 @@ export function rotationWarnings(env: string, entry: Entry, changed: readonly st
   const check = `plenum rotate ${entryName(entry.catalog?.entries ?? [], entry)} --check -e ${env}`
   const advice = rule.by === 'hand' ? 'Test the credentials after saving.' : `After saving, run \`${check}\`.`
   return [
-    `This entry has a rotation rule. Saving updates Vault, but not the service that the credentials are for. Logins will fail if that service expects a different ${rule.field}, for example after a rotation. ${advice}`,
+    `This entry has a rotation rule. Saving updates only Vault, not the target service. Logins will fail if the service expects a different ${rule.field}, for example after a rotation. ${advice}`,
   ]
 }
 
-/** Returns an error for each required part that a complete entry lacks. `plenum add` rejects the same data. */
+/**
+ * Returns an error for each required part that is missing. `data` must be the whole entry, not a patch. `plenum add`
+ * applies the same checks.
+ */
 export function missingParts({ kind }: Entry, data: JsonObject): string[] {
   if (kind === 'secret')
     return Object.entries(data).flatMap(([name, value]) =>
@@ -77,8 +81,8 @@ export function missingParts({ kind }: Entry, data: JsonObject): string[] {
 }
 
 /**
- * Normalizes data the way `plenum add` does. Drops empty fields, and parses `extra` into an object. `extra` stays a
- * string if parsing it would change a number.
+ * Normalizes data the way `plenum add` does: drops empty fields, and parses `extra` into an object. `extra` stays a
+ * string if it contains a number that JavaScript cannot preserve exactly.
  */
 export function inStoredForm({ kind }: Entry, data: JsonObject): JsonObject {
   if (kind !== 'connection') return data

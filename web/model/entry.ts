@@ -1,6 +1,6 @@
 /**
- * The web UI's model of an entry, without its values: where it is stored, where its fields are managed, and its
- * problems. Pure.
+ * The web UI's model of an entry. Describes the entry's path, the source of each field, and any problems. Contains no
+ * values. Pure.
  */
 import type { ChangeRecord } from '../../src/hub/change-records.ts'
 import { checkConnectionId, checkVariableKey } from '../../src/airflow/ids.ts'
@@ -14,8 +14,8 @@ export type Kind = CatalogEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
 
 /**
- * The catalogs (each project's declarations from plenum.yaml, as stored in Vault) that the user can read. Hub-wide
- * settings are taken from the first catalog.
+ * The catalogs that the user can read. A catalog is a copy in Vault of one project's declarations from plenum.yaml.
+ * Hub-wide settings are taken from the first catalog.
  */
 export type Catalogs = readonly [Catalog, ...Catalog[]]
 
@@ -25,8 +25,8 @@ export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly catalog: Catalog | undefined
   readonly declared?: CatalogEntry
   /**
-   * The project that owns this entry and shares it, read-only, with the project in `catalog`. With `teams: apart`,
-   * `path` points to a copy of the entry.
+   * For a shared entry, the project that owns it. The project in `catalog` has read-only access. With `teams: apart`,
+   * `path` points to a copy of the owner's entry.
    */
   readonly sharedBy?: string | undefined
 }
@@ -39,7 +39,7 @@ export interface Written {
 
 export interface Version extends Written {
   readonly number: number
-  /** Set if this version is a copy of a shared entry: who wrote the version that was copied, and when. */
+  /** If this version was copied from a shared entry, the author and time of the source version. */
   readonly origin?: Written | undefined
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
@@ -93,8 +93,8 @@ export function folderOf({ vault, vaultName, teams }: Catalog, kind: Kind): stri
 }
 
 /**
- * Builds an entry in the catalog's project. `name` is the path under the folder: the id, or a service secret's name
- * without its project.
+ * Builds an entry in the catalog's project. For a connection or variable, `name` is the id. For a service secret, it is
+ * the name without the project prefix.
  */
 export function entryIn(catalog: Catalog, kind: Kind, name: string): Entry {
   return {
@@ -134,8 +134,8 @@ export function isDefinedInConfig({ declared }: Entry): boolean {
 }
 
 /**
- * Returns the declared source of a field. A key that is nested in a field has the same source as that field. If the
- * connection has a `uri` reference, that reference is the source of every field.
+ * Returns where a field's value comes from, according to plenum.yaml. A nested key, such as `extra.sslmode`, inherits
+ * the source of its parent field. If a connection is declared with `uri`, every field has the source of the URI.
  */
 export function sourceOf({ declared, kind }: Entry, field: string): Reference | undefined {
   const found = Object.entries(declared?.fields ?? {}).find(([name]) => name === field || field.startsWith(`${name}.`))
@@ -162,8 +162,9 @@ export function isWrittenByPlenum({ marks, number }: History): boolean {
 }
 
 /**
- * Returns whether the value in Vault should still match its declaration in the catalog. False if the value was changed
- * outside Plenum, or with `plenum set`, which does not update the catalog.
+ * Returns whether the value in Vault should still match the catalog (the copy of plenum.yaml's declarations in Vault).
+ * Returns false after a change outside Plenum. Also returns false after `plenum set`, because that command does not
+ * update the catalog.
  */
 export function matchesCatalog(history: History): boolean {
   return isWrittenByPlenum(history) && history.marks[PENDING_SET] === undefined

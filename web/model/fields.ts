@@ -1,7 +1,7 @@
 /**
- * Flattens an entry's data into fields, and compares the fields. Nested objects are always flattened. This matches how
- * a PATCH works: it merges an object key by key, and replaces any other kind of value whole. Messages never contain a
- * value. Pure.
+ * Flattens an entry's data into fields such as `extra.sslmode`, and compares the fields. Nested objects are always
+ * flattened, because a PATCH also merges objects key by key. All other values are replaced as a whole. Messages never
+ * contain a value. Pure.
  */
 import { isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from '../../src/airflow/connection.ts'
 import { providerOf, readStoredConnection, readStoredVariable } from '../../src/airflow/index.ts'
@@ -30,7 +30,10 @@ export function fieldsOf(data: JsonObject, above: readonly string[] = []): Field
   )
 }
 
-/** Builds nested data from flat fields. Uses the `secret` kind because it preserves every value, including `null`. */
+/**
+ * Builds nested data from flat fields. The data is always treated as a service secret, because that conversion
+ * preserves every value, including `null`.
+ */
 export function dataOf(fields: Iterable<readonly [string, Json]>): JsonObject {
   return assembleData('secret', new Map(Array.from(fields, ([name, value]) => [name, sensitive(value)]))).reveal()
 }
@@ -95,10 +98,7 @@ export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): 
   return reading.kind === 'lost' ? reading.reason : undefined
 }
 
-/**
- * Like `unusableReason`, but for an entry whose field names are known and whose values are not. Each field is checked
- * with a valid placeholder value.
- */
+/** Like `unusableReason`, but needs only the entry's field names. Valid placeholders stand in for the values. */
 export function unusableReasonFromNames(
   entry: Entry,
   names: readonly string[],

@@ -39,7 +39,8 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       kind: 'text',
       isUsual: !hasKeys && !form.extra.some((one) => one.isUsual),
     },
-    // If `extra` is stored as a string, do not offer its keys: writing one would replace the whole string.
+    // If `extra` is stored as a string, do not offer form fields for its keys. Saving a single key would replace the
+    // whole string.
     ...form.extra.map((one) => ({
       ...one,
       name: joinFieldPath(['extra', one.name]),

@@ -27,7 +27,10 @@ export function connectionFrom(id: string, text: string): JsonObject {
   return assembleData('connection', reading.fields).reveal()
 }
 
-/** Returns `extra` as a string if parsing it would change one of its numbers, otherwise undefined. */
+/**
+ * Returns `extra` as a string if it contains a number that JavaScript cannot preserve exactly. Otherwise returns
+ * undefined.
+ */
 function inexactExtra({ extra = null }: JsonObject): string | undefined {
   const { text } = editOf(extra)
   return numbersSurvive(text) ? undefined : text
@@ -53,8 +56,8 @@ export function asEnvLine(entry: Entry, data: JsonObject): string {
 }
 
 /**
- * Formats an entry for plenum.yaml. `open` contains the values that are safe to write in the file. Every other field
- * gets a reference.
+ * Formats an entry for plenum.yaml. The values in `open` are not secret, so they are written as they are. Every other
+ * field is written as a reference to its value.
  */
 export function asYaml(entry: Entry, names: readonly string[], open: Fields): string {
   const fields = isDefinedInConfig(entry)

@@ -1,8 +1,8 @@
 /**
- * Validates a project's index, the summary of its entries that is stored in Vault. Pure.
+ * Validates a project's index. The index is a summary of the project's entries, stored in Vault. Pure.
  *
- * With `teams: apart` each team writes its own index, so the content is untrusted. Only paths in the project's folders
- * are accepted. As an exception, an entry that is shared with the project may be in the folder that all teams read.
+ * With `teams: apart`, each team writes its own index, so the content is untrusted. Every path must be in one of the
+ * project's folders. Entries that are shared with the project may also be in the folder that all teams can read.
  */
 import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -122,8 +122,8 @@ function rowOf(
     useTotals: totalsOf(fieldsIn(useTotals)),
     isNeeded: isNeeded === true || undefined,
   }
-  // Drop the whole row if any part of it is invalid. If the invalid part alone were dropped, its absence would be
-  // misread as "no value", "no rotation" or "unused".
+  // Drop the whole row if any field is invalid. Dropping only that field would mislead, because a missing field means
+  // "no value", "no rotation" or "unused".
   const isComplete =
     (newest === undefined || row.newest) && (rotation === undefined || row.rotation) && row.uses.length === uses.length
   return isComplete ? row : undefined
@@ -178,7 +178,10 @@ function missingOf({ count, ids }: Fields): EntryIndex['missing'] {
     : undefined
 }
 
-/** Parses a row for an id that DAGs need. The id is validated strictly because it becomes part of a link. */
+/**
+ * Parses an index row about a connection or variable that DAG code looks up. The id becomes part of a link, so it is
+ * validated strictly.
+ */
 function needOf({ kind, id, uses, useTotals }: Fields): IndexedNeed | undefined {
   if (!isOneOf(kind, ['connection', 'variable']) || typeof id !== 'string' || id !== textOf(id)) return undefined
   if (nameProblem(kind, id) !== undefined || /(?:^|\/)\.{0,2}(?:\/|$)/.test(id)) return undefined

@@ -20,8 +20,8 @@ type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
 /**
- * Returns the outcome of each pasted line. Variables unrelated to Airflow become fields of the service secret named
- * `secret`, or are skipped if `secret` is empty.
+ * Decides how to import each pasted line. Environment variables that are unrelated to Airflow become fields of one
+ * service secret. The `secret` parameter is that secret's name. If it is empty, these variables are skipped.
  */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)

@@ -1,4 +1,7 @@
-/** Derives information about an entry from the index and its metadata, without reading its value. Pure. */
+/**
+ * Describes an entry without reading its value. Uses the entry's metadata and the project's index (a summary of the
+ * project's entries, stored in Vault). Pure.
+ */
 import { type ConnectionSummary, readSummaryRecord, summarize } from '../../src/hub/connection-summary.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import type { ComputedUses, IndexedEntry, IndexedNeed, IndexedVersion } from '../../src/hub/entry-index.ts'
@@ -10,19 +13,22 @@ export interface Indexed {
   /** Undefined if the entry was created after the index was published. */
   readonly row: IndexedEntry | undefined
   readonly at: number
-  /** When the DAG code was last scanned. Null if no apply has found DAG code. */
+  /** When `plenum apply` last scanned the DAG code. Null if it has never found any DAG code. */
   readonly usesAt: number | null
   /** The number of DAG files that could not be read or parsed. */
   readonly unreadFiles?: number | undefined
-  /** Lookups of this kind of entry whose id is only known at run time. */
+  /**
+   * Lookups in DAG code that compute the id at run time. Includes only lookups of this entry's kind (connection or
+   * variable).
+   */
   readonly computed?: ComputedUses | undefined
   /** The project that the index belongs to. */
   readonly project?: string | undefined
 }
 
 /**
- * Returns the version that the index row describes, if that is still the entry's current version. Compares the write
- * time as well as the version number, because version numbers restart when a path is removed and recreated.
+ * Returns the entry's current version if the index row is up to date with it. Both the version number and the write
+ * time must match, because version numbers restart when a secret is removed and recreated.
  */
 export function indexedVersion(
   row: IndexedEntry | undefined,
@@ -33,9 +39,10 @@ export function indexedVersion(
 }
 
 /**
- * Returns the type, host and port of the current version, or undefined if they are unknown. If `isPartial` is set, a
- * missing field is unknown rather than empty. This happens when the values come from plenum.yaml and one of them is a
- * reference, such as `env`.
+ * Returns the type, host and port of the current version, or undefined if they are unknown.
+ *
+ * These values may come from plenum.yaml, where a field can be a reference such as `env`. The result then sets
+ * `isPartial`, which means that a missing field is unknown rather than empty.
  */
 export function summaryOf(
   entry: Entry,
@@ -83,8 +90,8 @@ export function nextRotation(
     return unknown('The rotation status is not available in the web UI yet. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
-  // If the entry has changed since the index was published, the change may have been a rotation. In that case, report
-  // the problem as possibly out of date.
+  // The entry may have been rotated since the index was published. If the entry has changed at all, show the problem in
+  // the past tense, such as "was overdue".
   const problem = (text: string, detail: string, tone: 'quiet' | 'warn' | 'bad'): NextRotation =>
     isChanged
       ? {
@@ -112,7 +119,7 @@ export interface DagUsage {
   readonly dags: readonly string[]
   /** Other DAGs that might use the entry, because they build an id at run time. */
   readonly possible: readonly string[]
-  /** Files that use the entry and belong to no known DAG. */
+  /** Files that use the entry but could not be matched to a DAG. */
   readonly files: readonly string[]
   /** The index truncates long lists, so these counts can exceed the lengths of `dags` and `possible`. */
   readonly dagCount: number

@@ -7,14 +7,14 @@ import type { Attention, Entry, History } from './entry.ts'
 import { type Indexed, indexedVersion } from './published.ts'
 
 /**
- * How many recent versions to check for writes made outside Plenum. Plenum may no longer have metadata about who wrote
- * an older version, so checking it could raise a false alarm.
+ * How many recent versions to check for writes made outside Plenum. Plenum keeps writer details only for recent
+ * versions, so an older version could wrongly look like an outside write.
  */
 const RECORDED_VERSIONS = 5
 
 /**
- * The history of each copy, by path. The value is undefined if the copy does not exist. A path that is absent from the
- * map was not requested.
+ * The history of each copy of a shared entry, by path. The value is undefined if the copy does not exist. The map
+ * contains only the paths that were requested from Vault.
  */
 export type Copies = ReadonlyMap<string, History | 'hidden' | undefined>
 
@@ -24,8 +24,8 @@ function teamAt({ vault }: Catalog, kind: Entry['kind'], path: string): string {
 }
 
 /**
- * For a copy of a shared entry, returns the project that shares it, as named in Vault. Returns undefined if the entry
- * is not a copy.
+ * If the entry is a copy of a shared entry, returns the owning project according to the copy's metadata. Otherwise
+ * returns undefined.
  */
 export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefined): string | undefined {
   const original = history && copiedFrom(history.marks)
@@ -33,16 +33,16 @@ export function ownerOfCopy({ catalog, kind }: Entry, history: History | undefin
 }
 
 /**
- * Returns the copies of a shared entry that the project's index lists as stale. Returns undefined if the index does not
- * cover the entry's current version, or was written without checking the copies.
+ * Returns the stale copies of a shared entry, according to the project's index. Returns undefined if the index cannot
+ * tell: either it describes another version of the entry, or the copies were not checked.
  */
 export function publishedStale(indexed: Indexed | undefined, history: History): readonly string[] | undefined {
   return indexedVersion(indexed?.row, history) && indexed?.row?.staleCopies
 }
 
 /**
- * Returns the first problem with a shared entry's copies at `paths`. Falls back to the project's index for any path
- * that is missing from `copies`.
+ * Checks the copies of a shared entry at `paths`, and returns the first problem. If `copies` has no history for a path,
+ * uses the project's index instead.
  */
 export function copyIssue(
   {
@@ -70,19 +70,19 @@ export function copyIssue(
     else if (!isUnchangedCopy(copy.marks, copy.number))
       return stale(`${its} was changed outside Plenum. To replace it, run ${apply} --overwrite.`)
     else if (isBehind(history, copy, path, indexed))
-      return stale(`${its} missed a change, so DAGs may get an old value. Run ${apply}.`)
+      return stale(`${its} did not receive an update, so DAGs may get an old value. Run ${apply}.`)
   }
   return undefined
 }
 
 function isBehind(original: History, copy: History, path: string, indexed: Indexed | undefined): boolean {
-  // Prefer the index's verdict, which comes from comparing the actual values. Timestamps alone would flag a copy as
-  // stale even if the shared entry was rewritten with the same value.
+  // Prefer the result stored in the index, which is based on the actual values. Timestamps are less reliable: saving
+  // the shared entry again with the same value would make its copies look stale.
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A copy can be stale even if it is newer than the shared entry. Only changed fields are written to a copy, so a
-  // later write does not repair a change that the copy missed earlier.
+  // A copy can be stale even if it is newer than the shared entry. Each update writes only the changed fields to the
+  // copy. If one update fails, its fields stay out of date even after other fields are updated.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)
@@ -91,11 +91,14 @@ function isBehind(original: History, copy: History, path: string, indexed: Index
   return later.some(({ at, reported }, index) => reported === undefined && !isCopied(at, later[index - 1]?.at))
 }
 
-/** Returns the issue to show when a team's own entry has the same id as an entry that `owner` shares with the team. */
+/**
+ * Returns the issue for an id conflict: `owner` shares an entry with a team, but the team already has an entry with
+ * that id.
+ */
 export function hidingIssue(env: string, { kind, catalog }: Entry, owner: string): Attention {
   return {
     tone: 'bad',
     label: 'conflict',
-    text: `In ${env}, this entry has the same id as the ${kind} that ${owner} shares with ${catalog?.project}. The conflict blocks plenum apply. Save this entry’s values under another id, then delete it.`,
+    text: `In ${env}, this entry has the same id as the ${kind} that ${owner} shares with ${catalog?.project}. The conflict blocks plenum apply. Save the values under another id, then delete this entry.`,
   }
 }

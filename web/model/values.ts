@@ -1,5 +1,6 @@
 /**
- * Determines which of an entry's values can be shown without revealing a secret, and how reliable each one is. Pure.
+ * Determines which of an entry's values are safe to show. Also tracks whether each value was read from the entry or
+ * comes from a less reliable source, such as metadata. Pure.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
@@ -21,7 +22,7 @@ export interface Reading {
 export function readingOf(entry: Entry, data: JsonObject): Reading {
   const summary = entry.kind === 'connection' ? summarize(sensitive(data)) : undefined
   const loss = unusableReason(entry, data)
-  // Do not unpack a URI that Airflow cannot parse, because any part of it might be the password.
+  // Split a URI into fields only if Airflow can parse it. In a malformed URI, any part might be the password.
   const unpacked = summary ? [...unpackedFields(entry, sensitive(data))] : []
   const all = [...fieldsOf(data), ...unpacked.map(([name, value]) => [name, value.reveal()] as const)]
   const settings = new Map(all.filter(([name, value]) => isSetting(entry, summary?.type ?? '', name, value)))
@@ -55,8 +56,8 @@ export function isWhole(one: KnownValue | undefined): one is KnownValue & { cert
 export type KnownValues = ReadonlyMap<string, KnownValue>
 
 /**
- * The fields that can be shown without reading the secret, because writing a connection also records them in its
- * metadata.
+ * The fields that can be shown without reading the secret. Plenum copies them to a connection's metadata when it writes
+ * the connection.
  */
 export const SUMMARIZED: readonly string[] = ['conn_type', 'host', 'port']
 
@@ -101,7 +102,9 @@ function summaryFields(summary: ConnectionSummary | undefined): Record<string, s
   return { conn_type: summary?.type, host: summary?.host, port: summary?.port }
 }
 
-/** Returns the literal values declared in plenum.yaml, or an empty list if Vault may contain different values. */
+/**
+ * Returns the literal values declared in plenum.yaml. Returns an empty list if those values may no longer match Vault.
+ */
 function appliedLiterals(entry: Entry, history: History, summary: ConnectionSummary | undefined): [string, Json][] {
   if (!isDefinedInConfig(entry) || !matchesCatalog(history)) return []
   const literals = Object.entries(entry.declared?.fields ?? {}).flatMap(([name, source]): [string, Json][] =>

@@ -29,8 +29,8 @@ interface Area {
 }
 
 /**
- * Returns the areas to show as columns. Access to a folder is tested with the paths of its declared entries, and with a
- * placeholder name that no policy mentions.
+ * Returns the columns of the access table. To test access to a folder, the screen checks the path of each declared
+ * entry in the folder. It also checks a made-up name that no policy mentions.
  */
 function areasOf(catalogs: Catalogs): Area[] {
   const pathsOf = (some: readonly Catalogs[0][], kinds: readonly Kind[]) => [

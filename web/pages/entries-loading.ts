@@ -15,8 +15,8 @@ import { MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * The last loaded inventories. They are shown during a reload, so that returning to the list is instant and can restore
- * the scroll position.
+ * The most recently loaded entries of each environment. When the user returns to the list, these are shown while fresh
+ * data loads. The list then appears instantly, and the scroll position can be restored.
  */
 const latest = new WeakMap<object, Inventory>()
 
@@ -76,8 +76,8 @@ export function useRefresh(reload: () => void) {
 }
 
 /**
- * Fetches the missing details of rows whose project has no index. Fetches one batch at a time, so that it can skip the
- * rows that the user has scrolled past in the meantime.
+ * Fetches row details for projects that have no entry index in Vault. Requests are sent one batch at a time, so that
+ * rows can be skipped once the user has scrolled past them.
  */
 export function useCompletion(rows: readonly Row[], onFetched: () => void): unknown {
   const busy = useRef(new Set<string>())

@@ -10,7 +10,7 @@ export function rememberPosition({ target, ctrlKey, metaKey, shiftKey }: MouseEv
     left = { path: link.pathname, search: location.search, top: scrollY, link: link.href }
 }
 
-// The position is restored when the user goes Back, and also when they follow a plain link from the opened entry to the
+// Restore the list's position when the user returns from an entry, either with Back or through a plain link to the
 // list. Navigating to any other screen discards the saved position.
 addEventListener('popstate', () => {
   if (left === undefined || location.pathname === left.path) return

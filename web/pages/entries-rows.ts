@@ -16,7 +16,7 @@ export interface Row {
   readonly entry: Entry
   readonly project: string
   readonly items: Item[]
-  /** The detail that matched the search. Not set if the match was in the name, type or project. */
+  /** The detail that matched the search, such as a host or a DAG. Not set if the name, type or project matched. */
   readonly match?: string
 }
 
@@ -40,8 +40,8 @@ export function rowsOf(columns: readonly Column[]): Row[] {
 }
 
 /**
- * Returns whether an item gets a row. The check is needed because an index or a change list can still mention an
- * undeclared entry that no longer exists.
+ * Returns whether to show the item in the list. This filters out undeclared entries that no longer exist but still
+ * appear in a project's index or change list.
  */
 function isShown(item: Item): boolean {
   if (item.entry.sharedBy !== undefined) return item.history ? item.history.state === 'there' : item.lacks !== undefined
@@ -57,8 +57,8 @@ export function detailsOf(item: Item, now: number) {
   const { entry, history, indexed } = item
   const version = history?.origin ?? history
   return {
-    // If the current version is unknown, show no summary, because the value in Vault may differ from the value in
-    // plenum.yaml.
+    // Show the type, host and port only if the entry's current version is known. Otherwise they would come from
+    // plenum.yaml, which may not match Vault.
     summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
     by: history?.state === 'there' ? version?.by : undefined,
     rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,
@@ -74,7 +74,7 @@ export function sharingText({ sharedBy, declared }: Entry): string | undefined {
 }
 
 interface Searchable {
-  /** The text that the row shows regardless of the window's width, in lowercase. */
+  /** The row's text in lowercase, limited to the columns that are visible at every window width. */
   readonly evident: string
   /** Other searchable strings, in lowercase, each with the label to show when it matches. */
   readonly details: readonly (readonly [text: string, label: string])[]
@@ -102,8 +102,8 @@ function searchableOf(row: Row): Searchable {
 }
 
 /**
- * Returns the rows that match every word of the query, in any environment. Rows that match only through a detail, such
- * as the host or a DAG, come last and have `match` set to that detail.
+ * Returns the rows that match every word of the query, in any environment. Some rows match only in a detail, such as
+ * the host or a DAG. These rows come last, and their `match` property contains the detail.
  */
 export function search(rows: readonly Row[], query: string): readonly Row[] {
   const words = query.toLowerCase().split(' ').filter(Boolean)

@@ -10,8 +10,8 @@ import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * Shows how fresh the list is: the age of the oldest version information in each environment, and the age of the DAG
- * usage and rotation data in `env`.
+ * Shows how old the list's data is. For each environment, shows the age of the least recently checked row. For `env`,
+ * also shows the age of the DAG usage and rotation data.
  */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)
@@ -26,7 +26,8 @@ export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows:
   }
   const ages = Array.from(oldest, ([where, at]) => ({ where, text: agoText(now - at) }))
   const indexes = columns.find((column) => column.env === env)?.value?.indexes.values() ?? []
-  // Each project's index counts the run-time lookups of the whole hub, so take the maximum rather than the sum.
+  // Count the DAG lookups whose id is computed at run time. Every project's index contains the total for the whole hub,
+  // so take the maximum rather than the sum.
   const lookups = Array.from(indexes, ({ index }) => (typeof index === 'string' ? 0 : computedCount(index))).reduce(
     (max, count) => Math.max(max, count),
     0,
@@ -59,7 +60,7 @@ export function Gaps({
     [...indexes.values()].some(({ hasOverflowed }) => hasOverflowed)
   const toApply = [
     absent.length > 0 &&
-      `Some details are unknown for ${abridged(absent, 3)} in ${env}, because no entry index has been written to Vault.`,
+      `Some details are unknown for ${abridged(absent, 3)} in ${env}, because Plenum has not written an index of the entries to Vault.`,
     damaged.length > 0 && `The entry index for ${abridged(damaged, 3)} in ${env} is corrupt and was ignored.`,
     unchecked > 0
       ? `${entryCount(unchecked)} in ${env} changed since the last apply and may be out of date here. Click Refresh to check.`

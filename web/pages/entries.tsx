@@ -191,7 +191,7 @@ export function Entries() {
           </h2>
           {all.length === 0 && writable.size > 0 && (
             <>
-              <p>Paste the lines of a .env file, or declare entries in plenum.yaml and apply it.</p>
+              <p>Paste the lines of a .env file, or declare entries in plenum.yaml and run plenum apply.</p>
               <Command text={applyCommand(env)} />
             </>
           )}
@@ -200,8 +200,8 @@ export function Entries() {
       )}
       {columns.some(({ value }) => value?.isWhole === false && !value.isPreview) && (
         <p class="quiet">
-          You do not have permission to list the folders that all projects share. Undeclared entries that were added
-          outside Plenum since the last apply are not shown. Use Lookup to find them.
+          You do not have permission to list the folders that all projects share. This list therefore omits undeclared
+          entries added outside Plenum since the last apply. Use the Lookup screen to find them.
         </p>
       )}
       {dialog === 'new' && <NewEntry places={writable} onClose={() => setDialog(undefined)} />}

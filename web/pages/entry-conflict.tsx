@@ -34,8 +34,8 @@ export async function readEditConflict(before: EntrySnapshot, mayRead: boolean):
 }
 
 /**
- * Finds the new name of an entry that was deleted by a rename. This needs a search, because the rename is recorded on
- * the new entry and not on the deleted one.
+ * Finds the new name of a renamed entry. A rename deletes the old entry and is recorded only on the new entry, so this
+ * function has to search the other entries.
  */
 async function findRenamed({ env, entry, history }: EntrySnapshot): Promise<Entry | undefined> {
   if ((history?.deletion?.reported?.via ?? 'rename') !== 'rename') return undefined
@@ -90,7 +90,7 @@ export function EditConflictDialog({
       <p>
         {history.by ?? 'Someone'} saved version {history.number} at {timeText(history.at)}.{' '}
         {!theirs && 'You cannot see what changed. Only the fields that you edited will be overwritten.'}{' '}
-        {contested.length > 0 && 'Choose which value to keep where you both changed a field.'}
+        {contested.length > 0 && 'You both changed some of the same fields. Choose which values to keep.'}
       </p>
       <table>
         <thead>

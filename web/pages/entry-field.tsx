@@ -1,9 +1,8 @@
 /**
  * One row of an entry's form.
  *
- * The value of the input element is always either a complete stored value or what the user typed. The dots that mask a
- * secret are shown as the element's placeholder, and so is a truncated host name. This way, neither can be saved by
- * accident.
+ * The input's `value` is always a complete stored value or text that the user typed. Masking dots and truncated host
+ * names go in the input's `placeholder` instead, so that they cannot be saved by accident.
  */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
@@ -57,7 +56,7 @@ export function FieldRow(props: RowProps) {
   const stored: KnownValue | undefined =
     isRevealed && revealed.value !== undefined ? { value: revealed.value, certainty: 'read' } : known.get(name)
   const isSecret = isSet && !isWhole(known.get(name)) && (showsSettings || !mayBeSetting(entry, type, name))
-  // A variable is masked while it is typed only if its name suggests a secret.
+  // For an Airflow variable, mask the input only if the variable's name suggests a secret.
   const isMasked = row.isSecret || (isSecret && entry.kind === 'connection')
   const missing = isSecret ? DOTS : SUMMARIZED.includes(name) ? 'Not known' : 'Hidden'
   const secretActions = (
@@ -203,11 +202,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
           {problem}
         </small>
       )}
-      {isRotated && (
-        <small>
-          This field has a rotation rule. Saving updates Vault, but not the service that the credentials are for.
-        </small>
-      )}
+      {isRotated && <small>This field has a rotation rule. Saving updates only Vault, not the target service.</small>}
     </div>
   )
 }

@@ -15,7 +15,8 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   const { versions } = history
   const linked = Number(parameter('version'))
   const events = versions.flatMap((version, index) => [
-    // Omit a deletion if a newer version already existed at the time, because such a deletion did not affect clients.
+    // Show a deletion only if the version was the latest at that time. Deleting an older version does not affect
+    // clients.
     ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
       ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
       : []),

@@ -122,7 +122,8 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const row = indexed?.row
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
-    // Older releases published no index, and their catalogs may not include rotation rules.
+    // A missing index may mean that an older release ran the last apply. Older releases did not always store rotation
+    // rules in Vault, so the entry may still have a rule.
     const text = isDefinedInConfig(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }

@@ -38,7 +38,8 @@ interface SideProps {
 export function EntrySide(props: SideProps) {
   const { seen, indexed, mayRead, mayWrite, prepare } = props
   const { entry, history } = seen
-  // For a shared entry, only the owner's index has the DAG usage and rotation status.
+  // DAG usage and rotation status are not available for an entry that another project shares. They are stored only in
+  // that project's index.
   const isOwn = entry.sharedBy === undefined
   const restore = (number: number) => {
     setParameter('version', String(number))

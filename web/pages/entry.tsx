@@ -1,8 +1,8 @@
 /**
  * The Entry screen: one connection, variable or service secret in one environment.
  *
- * Edits are always based on the version that the form shows. The form moves to another version in two cases only: after
- * a write from this screen, and after the user has seen an edit conflict.
+ * Edits are always based on the version that the form shows. The form loads a newer version only after the user saves a
+ * change on this screen or is shown an edit conflict.
  */
 import { useState } from 'preact/hooks'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -126,8 +126,9 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Do not take the previous type, host and port from plenum.yaml, which may differ from Vault. They are saved in the
-    // entry's metadata, and `plenum apply` then trusts them without reading the stored value.
+    // Find the type, host and port before this edit, without using plenum.yaml, which may differ from Vault. These
+    // three fields must be accurate: they are saved in the entry's metadata, and `plenum apply` later trusts that
+    // metadata without reading the entry.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })
   }
@@ -290,7 +291,7 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           {isDefinedInConfig(entry) && (!isThere || editedIn(entry) !== 'here') && (
             <p class="quiet">
               {isThere
-                ? 'To change a field that plenum.yaml sets, edit its source and run'
+                ? 'To change a field declared in plenum.yaml, edit the value at its source and run'
                 : 'This entry is declared in plenum.yaml. To write it to Vault, run'}{' '}
               <Command text={applyCommand(env)} />
             </p>

@@ -1,6 +1,6 @@
 /**
- * Warns before sessions expire. The user signs in again in a dialog, so that the form behind it keeps its unsaved
- * input.
+ * Warns before sessions expire. The user signs in again in a dialog, so that unsaved input on the current screen is
+ * preserved.
  */
 import { useState } from 'preact/hooks'
 import { mayLeave } from '../address.ts'
@@ -13,8 +13,8 @@ import { MINUTE } from '../format.ts'
 import { SignInCommand, SignInForm } from './sign-in.tsx'
 
 /**
- * Shows one notice or dialog at a time, because sessions that were started from the same link all expire together. The
- * `current` environment comes first.
+ * Shows the expiry notice or dialog for one environment at a time, starting with `current`. One sign-in link can start
+ * sessions in several environments, and those sessions all expire together.
  */
 export function Expiry({ current, onSignOut }: { current: string; onSignOut: (environments: string[]) => void }) {
   const now = useNow(5000)

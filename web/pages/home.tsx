@@ -1,6 +1,6 @@
 /**
- * The `/ui/` route: redirects to the overview if something needs attention, and to the entry list otherwise. Shows no
- * content until it has decided.
+ * The `/ui/` route. Runs health checks and shows nothing in the meantime. Then redirects to the overview if something
+ * needs attention, or to the entry list otherwise.
  */
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { replace } from '../address.ts'
@@ -14,11 +14,14 @@ import { checkStatus, hasProblems, readPublishedStatus } from '../vault/status.t
 import { rowsOf } from './entries-rows.ts'
 import { findGaps, findIssues, environmentsWithProblems } from './overview-findings.ts'
 
-/** How long to wait for the remaining checks after the first environment has loaded, before opening the entry list. */
+/**
+ * Once the first environment has loaded, the remaining checks get this long to finish. After that, the entry list opens
+ * anyway.
+ */
 const GRACE_MS = 600
 /**
- * The maximum number of entries for which the home screen runs a live status check. The check sends one request per
- * entry, so on a larger hub it would slow down the entry list.
+ * The home screen skips the live status check if the hub has more entries than this. The check sends one request per
+ * entry, which would slow down loading the entry list.
  */
 const MAX_LIVE_ENTRIES = 500
 
@@ -27,7 +30,7 @@ export function Home() {
     let isOpen = true
     const stop = new AbortController()
     const open = (address: string) => {
-      // Cancel the pending checks when the overview opens, because it runs them again.
+      // The overview runs the same checks itself, so cancel the pending ones when it opens.
       if (address === '/ui/overview') stop.abort()
       if (isOpen) replace(address)
       isOpen = false
@@ -60,8 +63,8 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // Treat the error as a problem, so that the overview opens. The overview repeats these requests and shows the
-    // error. A missing role or an expired session does not count, because neither is a problem with the hub.
+    // Report a problem, so that the user is sent to the overview. That screen repeats the requests and shows the error.
+    // Ignore denied requests and expired sessions, because they concern only this user.
     return !isRequestFailure(error, 'denied', 'ended')
   }
 }

@@ -51,7 +51,7 @@ export function LookupPage(asked: LookupQuery) {
     <>
       <div>
         <h1>Lookup</h1>
-        <p class="quiet">Check whether Airflow can read a connection or variable, and if not, why.</p>
+        <p class="quiet">Check whether Airflow can read a connection or variable, and find out why a lookup fails.</p>
       </div>
       <Form look={asked.id === '' ? 'tools first' : 'tools'} onSubmit={submit}>
         <Choice<ObjectKind>
@@ -102,7 +102,7 @@ const STAGES = [
   ['Log in as Airflow', 'Whether Vault accepts the role that Airflow uses.'],
   [
     'Read from Vault',
-    'Whether the entry exists at the path that Airflow requests, and Airflow’s policy allows reading it.',
+    'Whether the entry exists at the path that Airflow requests, and whether Airflow’s policy allows the read.',
   ],
   ['Check the format', 'Whether your provider version can use the stored fields.'],
 ] as const
@@ -183,7 +183,7 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
           {isLost
             ? 'Unless the entry is also set outside Vault, Airflow reports'
             : isExact
-              ? 'Checked with Airflow’s own requests'
+              ? 'Checked with the same requests that Airflow sends'
               : 'Checked without reading a value'}
         </p>
         <h2>

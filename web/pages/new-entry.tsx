@@ -31,8 +31,8 @@ import { sharedIdErrors } from '../vault/new-entry-checks.ts'
 let draft: Edits | undefined
 
 /**
- * Returns and clears the draft that the dialog left for the entry screen. It is passed in memory, because a URL must
- * never contain a value.
+ * Returns and clears the values that the user entered in the "New entry" dialog. They reach the Entry screen through
+ * memory, because a URL must never contain a value.
  */
 export function takeDraft(): Edits {
   const taken = draft

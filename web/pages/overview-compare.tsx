@@ -1,4 +1,4 @@
-/** The overview panel that compares secrets across environments when the user clicks its button. */
+/** The overview panel that compares secrets across environments. The comparison runs only on request. */
 import { useEffect, useState } from 'preact/hooks'
 import { groupBy } from '../../src/base/collections/groups.ts'
 import { abridged, plural } from '../../src/base/text/plural.ts'
@@ -28,8 +28,8 @@ export function Compare({ rows, columns }: { rows: readonly Row[]; columns: read
   const [outcome, setOutcome] = useState<Finished | { error: unknown } | 'cancelled'>()
   useEffect(() => () => running?.stop.abort(), [running])
   const compared = columns.flatMap(({ env, value }) => (value ? env : []))
-  // The index may be out of date, so do not rely on it to skip an entry. Skip the entry only if a live check found that
-  // it has no value.
+  // Skip an entry only if Vault has confirmed that the entry has no value. The project's index is not enough, because
+  // it may be out of date.
   const wanted = rows.map(({ items }) =>
     items.filter((item) => !isKnown(item) || item.asOf !== undefined || item.history?.state === 'there'),
   )

@@ -9,8 +9,8 @@ export interface Gap {
   readonly env: string
   readonly entry: Entry
   /**
-   * `left-out`: other environments declare the entry, but this one does not. `undeclared`: no environment declares the
-   * entry. Both cases may be intentional.
+   * Why the entry is absent from this environment. `left-out`: it is declared only for other environments.
+   * `undeclared`: it is not declared for any environment. These two cases may be intentional.
    */
   readonly reason: 'missing' | 'deleted' | 'left-out' | 'undeclared'
 }
@@ -37,8 +37,8 @@ export function isRequired({ reason }: Gap): boolean {
 }
 
 /**
- * Returns, for each entry that is missing somewhere, the environments that lack it. Entries that are declared but
- * missing come first.
+ * Finds the entries that are missing from at least one environment, and lists those environments. Declared entries that
+ * are missing come first.
  */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows

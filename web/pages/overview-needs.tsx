@@ -11,14 +11,14 @@ import { type Column, isKnown } from './entries-rows.ts'
 interface Need extends IndexedNeed {
   readonly env: string
   readonly usesAt: number
-  /** The id's project. Known only if the id once had an entry. */
+  /** The project that owned the entry with this id. Undefined if no such entry ever existed. */
   readonly project: string | undefined
   readonly isDeleted: boolean
 }
 
 /**
- * Returns the ids that DAG code needs and that have no value. Each was either missing at the last apply, or has been
- * deleted or renamed since then. Declared entries are reported by `findGaps` instead.
+ * Returns the connections and variables that DAG code looks up but that are missing from Vault. This includes entries
+ * that were deleted or renamed since the last apply. Declared entries are reported by `findGaps` instead.
  */
 export function findNeeds(columns: readonly Column[]): Need[] {
   return columns.flatMap(({ env, value }) => (value ? needsIn(env, value) : []))
@@ -61,7 +61,7 @@ export function needLine(need: Need) {
         </a>
       </p>
       <small>
-        Airflow may still have it in its database or environment. DAG code scanned {agoText(Date.now() - usesAt)}.
+        Airflow may still find this id in its database or environment. DAG code scanned {agoText(Date.now() - usesAt)}.
       </small>
     </div>
   )
@@ -70,7 +70,7 @@ export function needLine(need: Need) {
 /** Describes what `findNeeds` could not check, or returns undefined if it checked everything. */
 export function uncheckedNeeds(env: string, { indexes }: Inventory): string | undefined {
   const index = indexes.get(WHOLE_HUB)?.index
-  const all = 'whether every id that DAGs need exists.'
+  const all = 'whether all connections and variables used by DAGs exist.'
   if (index === undefined) return `${all} This check requires a role in all projects.`
   if (typeof index === 'string' || index.missing === undefined)
     return `${all} Run ${applyCommand(env)} for the whole hub, in a folder with the DAG code.`

@@ -43,8 +43,8 @@ export interface StatusLoad extends Loaded<Status | undefined> {
 }
 
 /**
- * Loads an environment's status, and reloads it when `round` changes. Each call of `checkFully` reads the values once.
- * Other reloads do not read them.
+ * Loads an environment's status, and reloads it when `round` changes. Secret values are read only by `checkFully`, once
+ * per call.
  */
 export function useStatus(env: string, round: number): StatusLoad {
   const token = sessions.get(env)?.token

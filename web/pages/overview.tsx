@@ -77,7 +77,7 @@ export function Overview() {
     isLoading ? (
       <Pending of={{}} />
     ) : (
-      <p class="quiet">{isPartial || mayLack ? 'None found in what was checked.' : text}</p>
+      <p class="quiet">{isPartial || mayLack ? 'None found, but not everything was checked.' : text}</p>
     )
   const [tone, heading] =
     needing.length > 0
@@ -92,7 +92,7 @@ export function Overview() {
               ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete).length)} not checked`]
               : unconfirmed.length > 0
                 ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
-                : ['good', 'No problems found in what was checked']
+                : ['good', 'The completed checks found no problems']
   // An environment that failed to load gets no card. The banner above the cards shows its error.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (

@@ -46,8 +46,8 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
   }[action]
   const close = () => isBusy || onClose()
 
-  // Plans the steps of the change. After a failure, it plans them again from Vault's current state, as rerunning the
-  // command would.
+  // Plans the steps of the access change. After a failure, this function runs again and plans the remaining steps from
+  // Vault's current state.
   const review = async () => {
     const asked = requestOf(task, draft)
     setRequest(asked)
@@ -88,7 +88,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
     </>
   )
   return (
-    // The key remounts the dialog for each stage, which moves the focus to its first control.
+    // Changing `key` remounts the dialog at each stage. Remounting moves the focus to the dialog's first control.
     <Dialog key={stage.name} title={title} onClose={isBusy ? undefined : onClose}>
       {stage.name === 'form' && (
         <Form onSubmit={() => run(review)}>
@@ -164,8 +164,8 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
 }
 
 /**
- * Returns whether the change must be made on the command line, by someone with more permissions or with access to the
- * audit log.
+ * Returns whether the error means that the change must be made with the CLI. This is the case if the change needs more
+ * permissions, or access to the audit log.
  */
 function needsCommand(error: unknown): boolean {
   return (

@@ -97,7 +97,7 @@ export function DraftFields({ task: { action }, choices, draft, onChange }: Fiel
           label="Name"
           hint={
             action === 'invite'
-              ? 'The username they sign in with: letters and digits, with . _ - between them.'
+              ? 'The username for signing in. Use letters and digits, optionally separated by dots, underscores or hyphens.'
               : 'Exactly as your identity provider reports it.'
           }
           value={draft.name}

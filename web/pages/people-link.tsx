@@ -1,6 +1,6 @@
 /**
- * Shows a new invite link. Anyone with the link can claim the account. The link is therefore shown as plain text rather
- * than as a clickable link, and is hidden after two minutes.
+ * Shows a new invite link. Anyone with the link can claim the account. As a precaution, the link is not clickable and
+ * is hidden after two minutes.
  */
 import { useState } from 'preact/hooks'
 import { isLoopbackHost } from '../../src/base/text/loopback.ts'
@@ -25,7 +25,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
   const [isCopied, setCopied] = useState(false)
   const { run, error } = useAction()
   useWindowEvent('pagehide', () => setUntil(0))
-  // Compare with the clock, because timers pause while the machine sleeps.
+  // Check the current time instead of setting a timeout, because timers pause while the machine sleeps.
   const isShown = useNow(1000) < until
   const isLocal = isLoopbackHost(location.hostname)
   const isEmbedded = kindOf(env) === 'embedded'
@@ -56,7 +56,7 @@ export function InviteLink({ env, name, link: { url, expiresAt } }: LinkProps) {
         <Notice tone="warn">
           This link points at {location.hostname}, so a colleague cannot open it on another machine.{' '}
           {isEmbedded
-            ? `The Vault for ${env} also runs on this machine, so they need an SSH tunnel to port ${location.port}.`
+            ? `The Vault for ${env} also runs on this machine, so your colleague needs an SSH tunnel to port ${location.port}.`
             : 'They can accept the invite with the command below.'}
         </Notice>
       )}

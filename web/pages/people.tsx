@@ -27,8 +27,8 @@ export function People({ env }: { env: string }) {
   const [find, setFind] = useState('')
   const [task, setTask] = useState<Task>()
   const screen = loaded.value
-  // In a `confined` environment, only Vault's administrator can change access. The same dialogs open, but they end by
-  // showing what to request from the administrator.
+  // `confined` means that Plenum may not change access in this Vault. Only Vault's administrator can. The dialogs still
+  // open, but their last step shows what to request from the administrator.
   const start = screen && (screen.mayManage || kindOf(env) === 'confined') ? setTask : undefined
   return (
     <>
@@ -93,8 +93,8 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
       {!mayManage &&
         (kindOf(env) === 'confined' ? (
           <Notice>
-            In {env}, only Vault’s administrator can change who has access. Prepare a change here to see what to request
-            from them.
+            In {env}, only Vault’s administrator can change who has access. You can prepare a change here to see what to
+            ask the administrator for.
           </Notice>
         ) : (
           people !== 'hidden' && (
@@ -131,7 +131,7 @@ function Holders({ env, screen: { signedIn, isOwn }, holders, find, start }: Hol
         <h2>{holders.length === 0 ? `No people in ${env} yet` : 'No matches'}</h2>
         <p>
           {holders.length === 0
-            ? 'An invite gives a teammate their own sign-in, with a role in some projects or in all.'
+            ? 'Invite a teammate to create an account for them, with a role in some or all projects.'
             : 'Try another name, role or project.'}
         </p>
       </div>

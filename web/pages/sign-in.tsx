@@ -42,8 +42,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Another tab may share its token with this tab at any time, which normally completes the sign-in. If the sign-in
-  // link failed, stay on this screen even after a token arrives, so that the error remains visible.
+  // Sign-in normally completes as soon as this tab has a token, even one shared by another tab. If the sign-in link
+  // failed, stay on this screen anyway, so that the user can see the error.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isSsoTab()
   useLayoutEffect(() => {
@@ -97,14 +97,14 @@ export function SignInCommand({ env }: { env: string }) {
   )
 }
 
-/** Returns whether this tab was opened by another tab, in order to complete an SSO sign-in for that other tab. */
+/** Returns whether this tab was opened only to complete an SSO sign-in on behalf of another tab. */
 export function isSsoTab(): boolean {
   return parameter('way') === 'sso'
 }
 
 /**
- * The sign-in form. If `onDone` is omitted, the form is in a dialog. SSO then opens in a new tab, because a redirect
- * would discard any unsaved input behind the dialog.
+ * The sign-in form. Omit `onDone` when showing the form in a dialog. SSO then opens in a new tab, because redirecting
+ * the current tab would discard unsaved input.
  */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => listSignInMethods(env))

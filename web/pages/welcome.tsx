@@ -1,6 +1,6 @@
 /**
- * The screen for accepting an invite. The link's token is not unwrapped until the user has chosen a password, so
- * opening the link does not consume the token.
+ * The screen for accepting an invite. The invite link contains a single-use wrapping token. The token is unwrapped only
+ * after the user chooses a password, so just opening the link does not use it up.
  */
 import { useRef, useState } from 'preact/hooks'
 import { addressOf, replace, takeWrapped } from '../address.ts'

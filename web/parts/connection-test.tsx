@@ -1,6 +1,6 @@
 /**
- * Tests a connection from the machine that runs a local `plenum ui`. If the web UI is not local, it shows the command
- * to run instead.
+ * Tests a connection. The test runs in the `plenum ui` process on the user's machine. If the web UI is hosted
+ * elsewhere, this component shows the equivalent CLI command instead.
  */
 import { useEffect, useState } from 'preact/hooks'
 import { shellQuote } from '../../src/airflow/settings.ts'
@@ -105,7 +105,8 @@ function Outcome({ status, method, message, address, note, hint, differs, versio
   const now = useNow(MINUTE)
   const [tone, heading] = HEADINGS[status]
   const isOnlyReachable = status === 'unverified' && method === 'reachability'
-  const difference = differs.length > 0 && `plenum.yaml differs from the tested value: ${differs.join(', ')}`
+  const difference =
+    differs.length > 0 && `These fields differ between plenum.yaml and the tested connection: ${differs.join(', ')}`
   return (
     <>
       <p>

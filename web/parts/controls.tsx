@@ -1,4 +1,4 @@
-/** Wrappers for native form controls, with the attributes that they use throughout the web UI. */
+/** Wrappers that give native form controls the same attributes throughout the web UI. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 

@@ -34,8 +34,8 @@ export interface Loaded<Value> {
 }
 
 /**
- * Loads a value. The value is reloaded when `inputs` change and after a new sign-in, and is also retried periodically
- * while Vault is unavailable. The previous value stays available during a reload.
+ * Loads a value, and reloads it when `inputs` change or the user signs in again. While Vault is unavailable, the hook
+ * retries periodically. The previous value stays available during a reload.
  */
 export function useLoad<Value>(
   load: () => Promise<Value>,
@@ -60,7 +60,9 @@ export function useLoad<Value>(
   return { ...state, reload }
 }
 
-/** Runs a button's action, one at a time, and exposes its busy state and its error. */
+/**
+ * Runs the action behind a button, and prevents overlapping runs. Exposes whether the action is running and any error.
+ */
 export function useAction() {
   const [state, setState] = useState<{ isBusy: boolean; error?: unknown }>({ isBusy: false })
   const run = (work: () => Promise<unknown>): void => {

@@ -1,11 +1,14 @@
-/** Warns if the web UI ignored part of a project's catalog (its declarations, as stored in Vault). */
+/**
+ * Warns if the web UI ignored part of a project's catalog. The catalog is a copy in Vault of the project's declarations
+ * from plenum.yaml.
+ */
 import { readIgnored } from '../vault/read-catalogs.ts'
 import { useLoad } from './hooks.ts'
 import { Notice } from './notices.tsx'
 
 /**
- * Shows the warning for the project `vaultName`, or for all projects by default. Errors from loading the catalogs are
- * not shown here, because the screen also loads the catalogs and reports the same errors.
+ * Shows which parts of a catalog were ignored. `vaultName` selects one project, and the default is all projects. If the
+ * catalogs fail to load, the surrounding screen shows the error.
  */
 export function Ignored({ env, vaultName }: { env: string; vaultName?: string | undefined }) {
   const { value = [] } = useLoad(() => readIgnored(env), [env])

@@ -1,4 +1,7 @@
-/** The dialog that confirms every write. It shows what will change, without values, and then any failures. */
+/**
+ * The confirmation dialog for every write. Before saving, it lists the changes without their values. After saving, it
+ * shows any failures.
+ */
 import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/ui-format.ts'

@@ -2,7 +2,10 @@
 import { addressOf, here } from '../address.ts'
 import { localStoreOf } from '../vault/local.ts'
 
-/** If the environment was never started, the link reads "Not started" and leads to the command that starts it. */
+/**
+ * For an environment that was never started, the link text is "Not started". The link then opens a screen that shows
+ * the start command.
+ */
 export function SignInLink({ env }: { env: string }) {
   const isNew = localStoreOf(env) === 'none'
   return (

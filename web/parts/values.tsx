@@ -28,7 +28,7 @@ export function useValues(seen: EntrySnapshot) {
   useWindowEvent('pagehide', hide)
   useLayoutEffect(hide, [seen])
   useLayoutEffect(() => {
-    // Compare with the clock, because timers pause while the machine sleeps.
+    // Check the current time instead of setting a timeout, because timers pause while the machine sleeps.
     const timer = secret && setInterval(() => Date.now() >= secret.until && hide(), 250)
     return () => clearInterval(timer)
   }, [secret])

@@ -1,6 +1,6 @@
 /**
- * Reads which roles, users and groups have which Vault policies, as far as the current user can see. Policies are
- * evaluated with the embedded server's ACL code.
+ * Reads the Vault policies of all roles, users and groups that the current user can see. To evaluate the policies, it
+ * reuses the ACL code of Plenum's embedded server.
  */
 import { aclOf, holderFolders } from '../../src/core/access/permissions.ts'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
@@ -22,8 +22,8 @@ export interface Holder {
   readonly isPlenums: boolean
   readonly acl: Acl
   /**
-   * False if this role, user or group, or one of its policies, could not be read or parsed. Its real permissions may
-   * then differ from `acl`.
+   * Whether `acl` is reliable. False if reading or parsing failed, either for the role, user or group itself or for one
+   * of its policies.
    */
   readonly isKnown: boolean
   readonly oldest: SecretId | undefined

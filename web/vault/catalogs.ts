@@ -52,9 +52,12 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
 }
 
 /**
- * Returns the paths of an entry's copies that are safe to write to. A team can list any path as a copy in its catalog,
- * so each path needs independent evidence. Either its custom metadata identifies it as a copy of this entry, or the
- * team's pipeline policy, which the team cannot edit, allows writing to it.
+ * Returns the paths of an entry's copies that are safe to write to.
+ *
+ * The paths come from the team's catalog, where the team could list any path. A path is therefore accepted if one of
+ * these checks confirms it:
+ * - The custom metadata at the path identifies it as a copy of this entry.
+ * - The team's CI policy allows writing to the path. The team cannot edit this policy.
  */
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
@@ -67,8 +70,8 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // A user who cannot read the policy has roles only in individual projects. It is safe to accept a path outside
-    // those projects' folders, because Vault rejects the user's write there unless the path is a real copy.
+    // If the user cannot read the CI policy, their access is limited to specific projects. Outside those projects'
+    // folders, Vault lets the user write only to real copies. A path outside those folders is therefore safe to accept.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
@@ -76,8 +79,9 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
 
 /**
  * With `teams: moving`, each connection and variable has a copy in its team's folder. Returns the copy's path, so that
- * a write can update both. If an existing entry has no copy yet, returns nothing, because only `plenum apply` may
- * create the copy.
+ * a write can update both the entry and the copy.
+ *
+ * Returns an empty list if the entry exists but its copy does not. Only `plenum apply` may copy an existing entry.
  */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []
@@ -116,7 +120,10 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   const claims = found.filter(({ entry, state }) => entry.declared !== undefined || state === 'there')
   if (claims.length > 1) {
     const projects = claims.map(({ entry }) => entry.catalog?.project).join(', ')
-    throw new RequestFailure('refused', `Several projects have ${id} in ${env}: ${projects}. Choose one in Entries.`)
+    throw new RequestFailure(
+      'refused',
+      `Several projects have an entry named ${id} in ${env}: ${projects}. Choose the entry on the Entries screen.`,
+    )
   }
   return readEntrySnapshot(
     env,

@@ -1,4 +1,7 @@
-/** Updates the catalogs from the current plenum.yaml of a local `plenum ui`, so that lists match `plenum list`. */
+/**
+ * Adds unapplied changes from plenum.yaml to the declarations read from Vault, so that the web UI matches `plenum
+ * list`. This works only with a local `plenum ui`, which can read the file.
+ */
 import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { DeclaredProject } from '../../src/hub/ui-format.ts'
 import { type Catalogs, entryIn, nameOf } from '../model/entry.ts'
@@ -7,8 +10,8 @@ import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
 
 /**
- * The last queued request. Requests are sent one at a time, because the local server runs only a few actions at once
- * and must also serve the status checks.
+ * The last queued request. The `plenum ui` process runs only a few actions at once. Sending these requests one at a
+ * time leaves room for the status checks.
  */
 let previous: Promise<unknown> = Promise.resolve()
 
@@ -44,8 +47,8 @@ function updated(catalog: Catalog, projects: readonly DeclaredProject[]): Catalo
   if (current === undefined) return catalog
   const applied = new Map(catalog.entries.map((entry) => [entry.path, entry]))
   const entries = current.entries.map((entry) => {
-    // Compute the path from the applied catalog, because plenum.yaml may also have an unapplied change to the team
-    // folders.
+    // Compute the path with the folder layout from the last apply. The layout in plenum.yaml may have changed since
+    // then.
     const { path } = entryIn(catalog, entry.kind, nameOf(entry))
     return applied.get(path) ?? { ...entry, path, copies: [] }
   })

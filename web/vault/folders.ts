@@ -52,8 +52,8 @@ export function listFolders(env: string, catalogs: Catalogs): Promise<Folder[]> 
     const { kind, catalog, path } = folder
     const ofCopies =
       catalog.teams === 'moving' && kind !== 'secret' ? [SHARED, ...catalogs.map(({ vaultName }) => vaultName)] : []
-    // Catch errors per folder, so that one team cannot break the whole listing by creating a name that is invalid in a
-    // request.
+    // Catch errors per folder. Otherwise, one team could break the list for everyone by creating a name that is invalid
+    // in a request path.
     const listed = await listFolder(env, path, ofCopies).catch((error: unknown) => {
       if (!isRequestFailure(error, 'denied', 'refused')) throw error
       return isRequestFailure(error, 'denied') ? ('denied' as const) : ('refused' as const)

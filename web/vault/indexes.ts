@@ -1,6 +1,7 @@
 /**
- * Reads each accessible project's index (a summary of its entries, written by `plenum apply`) and change list (the
- * entries changed since then). An unusable index affects only its own project.
+ * Reads the index and the change list of each project that the user can access. The index is a summary of the project's
+ * entries, written by `plenum apply`. The change list names the entries that have changed since then. A corrupt index
+ * does not affect other projects.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { parseChangeList } from '../../src/core/store/index.ts'
@@ -47,7 +48,10 @@ export interface Published {
 /** The published indexes, keyed by the project's name in Vault or by `WHOLE_HUB`. */
 export type Indexes = ReadonlyMap<string, Published>
 
-/** Caches the result of `read` for as long as the catalogs are cached, because the result is validated against them. */
+/**
+ * Caches the result of `read`. The result is validated against the catalogs, so it expires together with the cached
+ * catalogs.
+ */
 function cached(read: (env: string, catalogs: Catalogs) => Promise<Indexes>): (env: string) => Promise<Indexes> {
   const recent = new WeakMap<Catalogs, Promise<Indexes>>()
   return async (env) => {
@@ -84,8 +88,8 @@ export const readIndexes = cached(async (env, catalogs) => {
   const withChanges = await mapBounded([...indexes], MAX_PARALLEL_REQUESTS, async ([name, { catalog, index }]) => {
     const list = await readRecord(env, changeListPath(site.hub, name))
     const seen = typeof index === 'string' ? 0 : index.changesSeen
-    // If the change list's version is lower than the index expects, the list was removed and recreated, so all its
-    // changes are new.
+    // Keep only the changes made after the index was published. The index stores the change list's version at that
+    // time. A lower version now means that the list was removed and recreated, so all its changes are new.
     const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
     const named = newer.flatMap(({ path }) => entryAt(catalog ?? catalogs[0], path) ?? [])
     const changed = named.filter((entry) => isOwn(catalog, entry))
@@ -95,8 +99,8 @@ export const readIndexes = cached(async (env, catalogs) => {
 })
 
 /**
- * Returns a predicate that checks whether a project's index and change list are allowed to describe an entry. An
- * undefined catalog stands for the whole hub.
+ * Returns a predicate that checks whether an entry may appear in a project's index and change list. To check the
+ * hub-wide index, pass undefined as the predicate's catalog.
  */
 function ownership(catalogs: Catalogs) {
   const owners = new Map<string, string>()
@@ -111,7 +115,7 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-/** Searches the index for an entry with the same id that another project shares with this entry's project. */
+/** Looks for an entry that has the same id and is shared with this entry's project. Searches only the index. */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
   return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined
@@ -144,8 +148,8 @@ export function indexedIn(indexes: Indexes, entry: Entry): Indexed | undefined {
     )
   }
   if (own?.row || declared || (catalog && hasOwnFolder(catalog, kind))) return own
-  // If an undeclared entry is in a common folder, its project is a guess and may be wrong. Search the other projects'
-  // indexes too.
+  // An undeclared entry may be in a folder that all projects use. Its project is then only a guess, so search the other
+  // projects' indexes too.
   return Array.from(indexes.values(), findIn).find((one) => one?.row) ?? own
 }
 
@@ -163,8 +167,8 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
     computed: parts[0]?.computed,
-    // Accept a list of missing ids only from the hub's own index. Otherwise a team could use its index to show
-    // arbitrary ids to other teams.
+    // `missing` lists the ids that DAGs use but Vault lacks. Accept it only from the hub-wide index. Teams can write
+    // their own indexes, and could otherwise show arbitrary ids to other teams.
     missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),

@@ -1,9 +1,9 @@
 /**
- * Loads all entries of one environment without sending a request for each. Versions come from the folder listing if the
- * server supports `detailed-metadata`, and from the index otherwise. A limited number of entries are then checked
- * individually.
+ * Loads all entries of one environment without sending a request per entry. If the server supports `detailed-metadata`,
+ * versions come from the folder listing. Otherwise they come from the index that `plenum apply` stores in Vault. A
+ * limited number of entries are then checked individually.
  *
- * Invariant: an item that was not read live has `asOf` or `lacks` set.
+ * Invariant: each item either was just read from Vault, or has `asOf` (older data) or `lacks` (missing data) set.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -41,8 +41,8 @@ import { readOwnCapabilities } from './session.ts'
 import { knownSharer, readCopies } from './sharing.ts'
 
 /**
- * The maximum number of entries that one load checks individually, with one request for the metadata and one for the
- * field names.
+ * The maximum number of entries to check individually each time the list loads. A check takes two requests: one for the
+ * metadata and one for the field names.
  */
 const MAX_CHECKS = 100
 /** If a hub has more declared entries than this, the list first shows a preview. */
@@ -53,8 +53,8 @@ export interface Item {
   readonly env: string
   entry: Entry
   /**
-   * Which data `complete()` still needs to fetch from Vault, or `'right'` if the user has no permission to read the
-   * entry.
+   * The data that `complete()` still needs to fetch from Vault. The special value `'right'` means that the user has no
+   * permission to read the entry.
    */
   lacks: 'history' | 'names' | 'copies' | 'right' | undefined
   /** If the history comes from the index, it contains only the newest version. */
@@ -73,7 +73,8 @@ export interface Item {
 
 export interface Inventory {
   /**
-   * The catalogs from the last apply, which writes are based on. `items` may also reflect later changes to plenum.yaml.
+   * The catalogs as of the last apply. Writes always use these catalogs, even if `items` includes later changes to
+   * plenum.yaml.
    */
   readonly catalogs: Catalogs
   /** The catalogs of the projects in which the user can add entries. */
@@ -102,8 +103,8 @@ const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
- * Starts loading an inventory, which the next `readInventory` reuses. This lets the home route inspect the inventory
- * before it redirects, without the next screen repeating the requests.
+ * Starts loading an environment's entries, and keeps the result for the next `readInventory` call. The home route needs
+ * the entries to decide where to redirect. The next screen can then reuse them.
  */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
@@ -228,7 +229,10 @@ function isIn(folders: ReadonlySet<string>, { id, path }: Entry): boolean {
   return folders.has(path.slice(0, -id.length - 1))
 }
 
-/** Returns the entries that are shared with the user's projects by projects that the user cannot see, keyed by path. */
+/**
+ * Returns the entries that are shared with the user's projects, keyed by path. Includes an entry only if the user
+ * cannot see the project that owns it.
+ */
 function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entry> {
   const open = new Set(catalogs.map(({ project }) => project))
   const entries = [...indexes.values()].flatMap(({ catalog, index }) =>
@@ -247,7 +251,7 @@ function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entr
 function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
   const known = new Map<string, Metadata | undefined>()
   for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
-    // With `teams: moving`, the listing of a common folder omits the copies.
+    // With `teams: moving`, copies are left out when a folder that all projects use is listed.
     if (typeof listed === 'string' || catalog.teams !== 'apart') continue
     const names = new Map(listed)
     for (const copy of copies) {
@@ -259,7 +263,10 @@ function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<
   return known
 }
 
-/** Returns the projects in which the user can create entries. Tests a placeholder name that no policy mentions. */
+/**
+ * Returns the projects in which the user can create entries. Checks the permission with a made-up entry name that no
+ * policy mentions.
+ */
 async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
   const pathsOf = (catalog: Catalog) =>
     KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
@@ -268,8 +275,8 @@ async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
 }
 
 /**
- * Returns the known entries of a folder that cannot be listed, from the indexes, the change lists and this tab's
- * writes.
+ * A fallback for a folder that cannot be listed. Collects the folder's entries from the indexes, the change lists and
+ * the writes made in this tab.
  */
 function knownIn({ kind, catalog, path }: Folder, indexes: Indexes, written: readonly Entry[]): Entry[] {
   const named = [...indexes.values()].flatMap(({ index, changed }) => [
@@ -287,8 +294,8 @@ function attachIndexData(item: Item, history: History | undefined, isIndexed = f
   const { catalogs, indexes } = item.sources
   if (!entry.declared && entry.sharedBy === undefined && !hasOwnFolder(catalogs[0], entry.kind))
     item.entry = { ...entry, catalog: projectOf(catalogs, entry.id, history) }
-  // Only metadata read from Vault shows whether this is a copy of a shared entry or the team's own entry. The index
-  // does not.
+  // An undeclared entry may belong to the team, or it may be a copy of another team's shared entry. The index cannot
+  // tell these apart, so use the entry's metadata from Vault.
   if (!entry.declared && catalogs[0].teams === 'apart' && history && !isIndexed) {
     const owner = ownerOfCopy(entry, history)
     const isOwn =
@@ -349,8 +356,8 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
 }
 
 /**
- * Fills in the metadata of copies that are not in any folder listing. The metadata comes from an earlier request or
- * from the index. If neither has it, this function marks the copies as still to be fetched.
+ * Fills in the metadata of a shared entry's copies if the folder listings did not include them. Uses an earlier
+ * response or the index. If neither has the metadata, flags the copies to be fetched later.
  */
 function fillCopiesFromCache(item: Item, history: History): void {
   const { env, entry, indexed } = item
@@ -366,8 +373,10 @@ function fillCopiesFromCache(item: Item, history: History): void {
 }
 
 /**
- * Returns the items to fetch individually from Vault, most urgent first. For a project without an index, these are only
- * its changed entries and its copies of shared entries. An unchecked copy would be counted as a separate entry.
+ * Returns the items to fetch individually from Vault, most urgent first.
+ *
+ * If a project has no index, only changed entries and copies of shared entries are fetched. The copies must be fetched,
+ * or the list would mistake them for separate entries.
  */
 function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalogs: Catalogs): Item[] {
   const copies = new Set(catalogs.flatMap(({ entries }) => entries.flatMap((entry) => entry.copies ?? [])))
@@ -425,7 +434,7 @@ export async function complete(item: Item): Promise<void> {
   try {
     const isOld = item.lacks === 'history' || item.asOf !== undefined
     const current = isOld ? await readHistory(env, entry.path) : item.history
-    // Read a shared entry before its copies, which is the order in which a write updates them.
+    // Read the shared entry first and its copies second. Writes use the same order.
     if (current?.state === 'there' && entry.declared?.copies?.length)
       item.copies = await readCopies(env, entry.declared.copies)
     setItemHistory(item, current)

@@ -168,7 +168,10 @@ export function kvMount(env: string): KvMount {
   }
 }
 
-/** Reads a change list with a single data request, because users cannot read its metadata. */
+/**
+ * Reads a project's list of recently changed entries. Uses only the `data/` endpoint, because users have no permission
+ * to read the list's metadata.
+ */
 async function readChangeList(env: string, path: string): ReturnType<KvMount['readValue']> {
   const found = await requestVault<{ data: JsonObject; metadata: { version: number } }>(
     env,

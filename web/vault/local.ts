@@ -6,14 +6,14 @@ import { requestVault, sessions } from './session.ts'
 import { site, vaultIdOf } from './site.ts'
 
 /**
- * Whether a local `plenum ui` serves the web UI. It is false on a company's shared server, for example. Screens should
- * then show the equivalent command instead of offering the action.
+ * Whether the web UI is served by `plenum ui` on the user's machine, rather than by a shared server. If false, local
+ * actions are unavailable, and screens should show the equivalent CLI command instead.
  */
 export const isLocal = site.localOrigins?.includes(location.origin) === true
 
 /**
- * Returns the state of an environment's local store. Undefined unless the environment is embedded and served by a local
- * `plenum ui`.
+ * Returns the state of the embedded server's store. Available only if the environment uses the embedded server and
+ * `plenum ui` runs on the user's machine.
  */
 export function localStoreOf(env: string): UiEnvironment['store'] {
   return isLocal ? site.environments.find(({ name }) => name === env)?.store : undefined

@@ -1,6 +1,6 @@
 /**
- * Reproduces Airflow's lookup step by step. If the user can create a secret ID for Airflow's role, it sends the same
- * requests as Airflow. Otherwise it checks the role's policy and the field names.
+ * Reproduces Airflow's lookup step by step. If the user can create a secret ID for Airflow's role, this module sends
+ * the same requests as Airflow. Otherwise it checks only the role's policy and the entry's field names.
  */
 import { aclOf, grantedBy } from '../../src/core/access/permissions.ts'
 import type { JsonObject } from '../../src/airflow/connection.ts'
@@ -35,7 +35,7 @@ type Outcome =
 export interface Lookup {
   readonly outcome: Outcome
   readonly steps: readonly LookupStep[]
-  /** Whether the lookup sent the same requests as Airflow, logged in with Airflow's role. */
+  /** Whether the lookup logged in with Airflow's role and sent the same requests as Airflow. */
   readonly isExact: boolean
   /** The project whose task performs the lookup. */
   readonly asker: Catalog
@@ -54,7 +54,7 @@ interface LookupRequest {
   readonly kind: ObjectKind
   readonly id: string
   readonly project: string
-  /** False if the user opened the screen but did not submit the form. No value may be read in that case. */
+  /** Whether the lookup may read secret values. False until the user submits the form. */
   readonly mayRead: boolean
 }
 
@@ -108,7 +108,7 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
       ? {
           ...first,
           state: 'passed',
-          text: 'Used a single-use secret ID. Airflow’s own secret ID was not checked.',
+          text: 'Logged in with a new single-use secret ID. The secret ID that Airflow uses was not checked.',
         }
       : {
           ...first,

@@ -1,6 +1,6 @@
 /**
- * Caches what this tab has read about entries since sign-in. The cache ensures that the entry list never replaces that
- * information with older data from the index. It contains no values.
+ * Caches the entry metadata that this tab has read since sign-in. Without the cache, the entry list could fall back to
+ * older data from the index. Values are never cached.
  */
 import type { Entry, History, Version } from '../model/entry.ts'
 import { sessions } from './session.ts'
@@ -26,7 +26,10 @@ export function memoryOf(env: string): Memory {
   return memory
 }
 
-/** Records a write, so that the list shows and checks the entry even if the change list could not be updated. */
+/**
+ * Remembers that this tab wrote an entry. The entry list then shows and checks the entry, even if the write could not
+ * be added to the project's change list in Vault.
+ */
 export function rememberWrite(env: string, entry: Entry): void {
   const { histories, written } = memoryOf(env)
   histories.delete(entry.path)

@@ -43,8 +43,8 @@ async function exists(env: string, path: string): Promise<boolean> {
 }
 
 /**
- * Returns an error if a new entry would hide a shared one, because Airflow checks the team's own folder first. `plenum
- * add` rejects this too.
+ * Returns an error if a new entry has the same id as a shared entry. Airflow checks the team's folder first, so the new
+ * entry would hide the shared entry. `plenum add` applies the same check.
  */
 export async function sharedIdErrors(env: string, entry: Entry): Promise<string[]> {
   const owner = await findSharer(env, entry)

@@ -1,6 +1,7 @@
 /**
- * Tracks the paths where Vault differs from the index. The paths are stored in `sessionStorage` until sign-out. The
- * entries at these paths are fetched from Vault on every load, so that a reload does not show stale index data again.
+ * Tracks the entries whose index data is known to be out of date. These entries are fetched from Vault every time the
+ * list loads. Their paths are kept in `sessionStorage` until sign-out, so that stale data does not reappear after a
+ * page reload.
  */
 import { sessions } from './session.ts'
 import { ENVIRONMENTS, vaultIdOf } from './site.ts'

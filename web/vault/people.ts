@@ -97,14 +97,15 @@ export async function planRequest(env: string, request: PeopleRequest): Promise<
 
 function refuseAdministrator(_: unknown, name: string): never {
   throw new CommandError('people-needs-administrator', `${name} is a cluster administrator`, {
-    hint: 'finding their tokens and invite links requires the audit log, which the web UI cannot read',
+    hint: "the web UI cannot read the audit log, which is needed to find this user's tokens and invite links",
   })
 }
 
 /**
- * Records removed access in Vault's revocation log, so that restoring a backup does not bring the access back. Unlike
- * the CLI, the web UI does this even if Vault knows of no backup, because a browser cannot check the machine that makes
- * the backups.
+ * Records a removal of access in the revocation log in Vault, so that restoring a backup does not restore the access.
+ *
+ * Unlike the CLI, the web UI does this even if Vault has no record of any backup. Backups may exist anyway, and a
+ * browser cannot check the machine that makes them.
  */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
@@ -114,7 +115,7 @@ async function logRemoval(env: string, at: PeopleVault, removal: Revocation, com
   } catch (error) {
     return warn(
       observer,
-      `the removal is not in the revocation log, so restoring a backup would undo it. ${messageOf(error)}`,
+      `the removal could not be recorded in the revocation log, so restoring a backup would bring the access back. ${messageOf(error)}`,
       removal.kind === 'removed-person'
         ? `run \`${command}\` to record the removal; this works even though the user no longer exists`
         : `after a restore, run \`${command}\``,

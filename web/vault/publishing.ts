@@ -1,6 +1,6 @@
 /**
- * Waits for a local `plenum ui` to publish the indexes. The command publishes them while the browser is opening. Fires
- * the `published` event once the indexes are published.
+ * Waits for a local `plenum ui` to write the entry indexes to Vault, then fires the `published` event. The command
+ * opens the browser without waiting for these writes.
  */
 import type { UiHub } from '../../src/hub/ui-format.ts'
 import { pause } from './pause.ts'

@@ -1,7 +1,9 @@
 /**
- * Reads the catalogs that the user has access to. With `teams: apart`, each team writes its own catalog, so the
- * catalogs cannot be trusted. Folders and names are therefore taken from plenum.yaml instead. An unusable catalog
- * affects only its own project.
+ * Reads the catalogs that the user can access. A catalog is a copy in Vault of one project's declarations from
+ * plenum.yaml.
+ *
+ * With `teams: apart`, each team writes its own catalog, so catalogs cannot be trusted. Folders and names are therefore
+ * taken from plenum.yaml instead. A corrupt catalog does not affect other projects.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { abridged } from '../../src/base/text/plural.ts'
@@ -100,7 +102,10 @@ async function readAll(env: string): Promise<Read> {
       const place = { ...hub, vault: foldersOf(stored), vaultName, project: projectOf(vaultName) }
       const { catalog, ignored: dropped } = trustCatalog(one, place)
       if (dropped.length > 0)
-        report(vaultName, `contains items that are invalid or outside its folders. Ignored: ${abridged(dropped, 3)}`)
+        report(
+          vaultName,
+          `contains items that are invalid or outside the project’s folders. Ignored: ${abridged(dropped, 3)}`,
+        )
       return [catalog]
     } catch (error) {
       return skip(vaultName, error)
@@ -148,11 +153,11 @@ export function projectOf(vaultName: string): string {
 }
 
 /**
- * Returns the `teams:` mode that was applied in this environment, which may lag behind plenum.yaml.
+ * Returns the `teams:` mode that was last applied in this environment. It may differ from the mode in plenum.yaml.
  *
- * Teams can write their catalogs only in `apart` mode, so a catalog cannot falsely claim `apart`, but it can falsely
- * claim another mode. Other modes are therefore verified in Vault: if Airflow's hub-wide read policy exists, teams are
- * not isolated.
+ * The catalogs state the mode, but in `apart` mode a team can edit its catalog to state a different one. So `apart` is
+ * trusted, and any other mode is verified in Vault. If Airflow's hub-wide read policy exists, that confirms that teams
+ * are not isolated.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'

@@ -73,8 +73,8 @@ export async function send<Data>(
 ): Promise<VaultResponseBody<Data>> {
   const { token, body, query, exact, wrapSeconds } = sending
   const segments = path.split('/')
-  // Reject empty, `.` and `..` segments. The browser would normalize the URL, so a crafted link could send the token to
-  // any path.
+  // Reject empty, `.` and `..` segments. Browsers resolve such segments, so a crafted link could otherwise make the UI
+  // send the user's token to any path.
   if (segments.some((one) => /^\.{0,2}$/.test(one)))
     throw new RequestFailure('refused', 'A name cannot be empty, "." or "..".')
   const search = new URLSearchParams(method === 'LIST' ? { list: 'true' } : query).toString()
@@ -103,14 +103,17 @@ export async function send<Data>(
         'unavailable',
         error instanceof DOMException
           ? `Vault in ${env} did not respond within ${REQUEST_TIMEOUT_MS / 1000} s. Try again.`
-          : 'The web UI’s server is not responding. Check your network, and that plenum ui is still running.',
+          : 'The web UI’s server is not responding. Check your network connection and make sure that plenum ui is still running.',
       )
     })
   const json: unknown = parseJsonText(text || '{}')?.value
   if (status < 300 && json !== undefined) return (exact ? parseExactJson(text) : json) as VaultResponseBody<Data>
   const errorText = (json as { errors?: string[] } | undefined)?.errors?.join(' ') ?? ''
   if (status === 421)
-    throw new RequestFailure('unavailable', 'This address now serves another hub or Vault. Reload the page.')
+    throw new RequestFailure(
+      'unavailable',
+      'The hub or Vault at this URL has changed since the page was loaded. Reload the page.',
+    )
   if (status === 404)
     throw new RequestFailure(
       'absent',

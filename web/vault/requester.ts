@@ -1,4 +1,7 @@
-/** Lets code that is shared with the CLI send its requests as the signed-in user. */
+/**
+ * Implements `VaultRequester` for the browser, so that the web UI can reuse CLI code. Requests use the signed-in user's
+ * token.
+ */
 import { type Json, Sensitive } from '../../src/base/sensitive/index.ts'
 import { VaultError, type VaultErrorCode, type VaultRequester } from '../../src/vault/index.ts'
 import { MAX_PARALLEL_REQUESTS } from './kv.ts'
@@ -6,7 +9,7 @@ import { RequestFailure } from './request.ts'
 import { requestVaultResponse } from './session.ts'
 
 /**
- * The failure reasons that shared code handles, mapped to `VaultError` codes. Other failures are rethrown as a
+ * Maps failure reasons to the `VaultError` codes that the reused CLI code expects. Other failures are rethrown as a
  * `RequestFailure`.
  */
 const CODES: Partial<Record<RequestFailure['reason'], VaultErrorCode>> = {

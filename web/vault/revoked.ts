@@ -19,8 +19,8 @@ export interface Revoked {
 }
 
 /**
- * Finds the fields whose values were revoked. Fields listed in `secrets` are checked against the digests of every
- * entry, so that renaming an entry does not hide a revoked value.
+ * Finds the fields whose values were revoked. The fields in `secrets` are also compared with the revoked values of all
+ * other entries. This catches a revoked value even after its entry was renamed.
  */
 export async function findRevoked(
   { env, entry }: EntrySnapshot,

@@ -25,7 +25,10 @@ interface TokenFacts {
 
 type SessionMessage = 'who-is-there' | readonly [env: string, session: Session | undefined]
 
-/** How long the first screen waits, at most, for other tabs to reply and for Vault to confirm the stored tokens. */
+/**
+ * Startup timeouts. `tabs` limits the wait for other tabs to share their sessions. `vault` limits the wait for Vault to
+ * confirm the stored tokens.
+ */
 const WAIT_MS = { tabs: 80, vault: 1500 }
 
 export const sessions = new Map<string, Session>()
@@ -71,8 +74,8 @@ export async function resumeSessions(): Promise<void> {
 }
 
 /**
- * Checks a stored token with Vault, because another tab may have revoked or renewed it while this tab was closed. Keeps
- * the session if Vault is unavailable.
+ * Asks Vault whether a stored token is still valid. If this tab was closed and reopened, another tab may have revoked
+ * or renewed the token in between. Keeps the session if Vault is unavailable.
  */
 async function confirmSession(env: string, { token }: Session): Promise<void> {
   const facts = await describeToken(env, token).catch((error: unknown) =>
@@ -106,8 +109,8 @@ export async function beginSession(env: string, token: string): Promise<void> {
 }
 
 /**
- * Starts several sessions at the same moment, so that the first screen has every environment. A failed login does not
- * prevent the others.
+ * Starts the sessions for several environments together, so that the first screen can show all of them. If one login
+ * fails, the other sessions still start.
  */
 export async function beginSessions(
   logins: readonly Promise<{ readonly env: string } & Omit<Login, 'id'>>[],
@@ -182,7 +185,7 @@ async function endLogin(env: string, { id, token, isLent }: Login): Promise<void
     if (!isLent) await Promise.allSettled([noteSignOut(id)])
     throw new Error(
       isLent
-        ? `You are signed out here, but plenum ui did not respond. A closed tab may still be signed in to ${env} if you reopen it.`
+        ? `You are signed out in this tab, but plenum ui did not respond. If you reopen a closed tab, it may still be signed in to ${env}.`
         : `You are signed out, but your token for ${env} could not be revoked. It stays valid until it expires.`,
       { cause },
     )
@@ -190,8 +193,8 @@ async function endLogin(env: string, { id, token, isLent }: Login): Promise<void
 }
 
 /**
- * Records a sign-out on the server. A closed or suspended tab misses the broadcast, and its token may still be valid.
- * Such a tab learns of the sign-out from hub.json instead.
+ * Reports a sign-out to the web UI's server, which lists it in hub.json. Open tabs learn of a sign-out through a
+ * broadcast. Closed or suspended tabs miss the broadcast and may still have a valid token, so they check hub.json.
  */
 async function noteSignOut(id: string): Promise<void> {
   if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })

@@ -23,8 +23,8 @@ function mayHide({ kind, catalog, declared, sharedBy }: Entry): boolean {
 }
 
 /**
- * Returns the project, if any, that shares an entry with this team under the same id as the team's undeclared `entry`.
- * Uses only the catalogs and indexes.
+ * Checks whether a team's undeclared `entry` has the same id as an entry that is shared with the team. If so, returns
+ * the project that owns the shared entry. Uses only the catalogs and indexes.
  */
 export function knownSharer(entry: Entry, catalogs: Catalogs, indexes: Indexes): string | undefined {
   if (!mayHide(entry) || entry.catalog === undefined) return undefined
@@ -86,8 +86,8 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
 }
 
 /**
- * Returns an entry's sharing problem, if any. `paths` limits which copies are checked (default: all). If the entry is
- * itself a copy, it is checked only if the user can see the entry that it was copied from.
+ * Returns an entry's sharing problem, such as a stale copy. `paths` limits which copies are checked (default: all). If
+ * the entry is itself a copy, the check requires access to the source entry and is otherwise skipped.
  */
 export async function sharingIssue(seen: EntrySnapshot, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen

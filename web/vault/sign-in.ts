@@ -19,8 +19,8 @@ export const DEFAULT_SIGN_IN_METHODS: readonly [SignInMethod, ...SignInMethod[]]
 ]
 
 /**
- * Returns the available sign-in methods. Before login, Vault lists only the methods that are tuned to be visible. An
- * unlisted method may still exist, so it is offered at its default mount.
+ * Returns the sign-in methods to offer. Before login, Vault lists only the auth methods that are configured as publicly
+ * visible. Other methods may be enabled too, so the UI offers them at their default mount paths.
  */
 export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
   const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(
@@ -75,7 +75,7 @@ export async function unwrap<Data>(env: string, token: string): Promise<VaultRes
   const response = await send<Data>(env, 'POST', 'sys/wrapping/unwrap', { token }).catch(expecting('refused', 'denied'))
   if (response !== undefined) return response
   throw new Error(
-    'This link has expired or was already used. Get a new one. If you did not use it, ask an administrator to search the audit log for sys/wrapping/unwrap.',
+    'This link has expired or was already used. Get a new link. If you never used this link, ask an administrator to search the audit log for sys/wrapping/unwrap.',
   )
 }
 
@@ -92,8 +92,8 @@ export function signInWithLink(link: readonly (readonly [env: string, wrapped: s
 const PENDING_SSO_KEY = 'plenum-sign-on'
 
 /**
- * Redirects to the identity provider. A nonce is stored in `sessionStorage` first. This ensures that only this tab can
- * finish the sign-in, and that a crafted link cannot sign the tab in as another user.
+ * Stores a nonce in `sessionStorage`, then redirects to the identity provider. The nonce ensures that only this tab can
+ * finish the sign-in. It also stops a crafted link from signing the tab in as another user.
  */
 export async function startSsoSignIn(env: string, mount: string, role: string, to: string): Promise<void> {
   const nonce = crypto.randomUUID()
@@ -105,7 +105,7 @@ export async function startSsoSignIn(env: string, mount: string, role: string, t
   if (response === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
   if (!/^https?:\/\//.test(response.data.auth_url))
     throw new Error(
-      `Vault returned no sign-in URL. Ask an administrator for an OIDC role ${role} that allows the redirect URI ${back}.`,
+      `Vault returned no sign-in URL. Ask an administrator to check that the OIDC role ${role} exists and allows the redirect URI ${back}.`,
     )
   if (!store(PENDING_SSO_KEY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(

@@ -1,6 +1,6 @@
 /**
- * Loads an environment's `plenum status` result, either live from a local `plenum ui` or as published by the last
- * apply.
+ * Loads an environment's `plenum status` result. A local `plenum ui` can run the check live. Otherwise, the UI shows
+ * the result that the last apply stored in Vault.
  */
 import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
@@ -11,8 +11,11 @@ import { site } from './site.ts'
 
 export interface Status {
   /**
-   * The `live` check reads no values, whereas the `full` check does. `denied` means that the user lacks the hub-wide
-   * role needed to read the published status.
+   * Where the status comes from.
+   * - `live`: a fresh check that reads no secret values.
+   * - `full`: a fresh check that also reads secret values.
+   * - `published`: the result that the last apply stored in Vault.
+   * - `denied`: no status is available, because reading the stored result requires a role in all projects.
    */
   readonly source: 'live' | 'full' | 'published' | 'denied'
   readonly sections: readonly DatedSection[]

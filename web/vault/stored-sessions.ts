@@ -4,7 +4,7 @@ import { ENVIRONMENTS, site, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 export interface Login {
-  /** A random id for the login. It is used instead of the token wherever the token must not appear. */
+  /** A random id that identifies this sign-in without exposing the token. */
   readonly id: string
   readonly token: string
   /** True if the token is borrowed from the user's CLI login. Signing out must not revoke it. */

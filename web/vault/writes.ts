@@ -1,7 +1,7 @@
 /**
- * Prepares every write of the web UI for review. A prepared write has a description of the change, without values, and
- * the `core/store` steps that execute the change. The steps write the entry's data first, then its custom metadata, and
- * then the copies that other teams read.
+ * Prepares the web UI's writes, so that the user can review them before saving. A prepared write contains a description
+ * of the change (without values) and the steps to execute. The steps use `core/store`. They write the entry's data,
+ * then its custom metadata, then the copies that other teams read.
  */
 import type { JsonObject } from '../../src/airflow/connection.ts'
 import { groupBy } from '../../src/base/collections/groups.ts'
@@ -65,7 +65,7 @@ export interface Write {
   /** The label of the confirm button, such as "Save version 8". */
   readonly action: string
   readonly changes?: Changes
-  /** The reason why Airflow will not be able to use the result. */
+  /** If Airflow will be unable to use the entry after this write, the reason why. */
   readonly loss?: string | undefined
   /** Problems that `plenum add` and `plenum set` would reject. A write with errors has no steps. */
   readonly errors?: readonly string[]
@@ -105,8 +105,8 @@ async function runSteps({ steps }: Write): Promise<void> {
 }
 
 /**
- * Adds entries to their projects' change lists in Vault, so that other users see the changes. Other browsers build the
- * entry list from the index, and refetch only the entries on a change list.
+ * Adds entries to their projects' change lists in Vault, so that other users see the changes. The web UI builds its
+ * entry list from an index written at the last apply. The change lists tell the UI which entries to fetch again.
  */
 async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void> {
   for (const [env, inEnv] of groupBy(changed, (seen) => seen.env)) {
@@ -170,8 +170,8 @@ function blockIfErrors(write: Write): Write {
 }
 
 /**
- * Downgrades errors to warnings. Like `plenum restore` and `plenum promote`, the UI does not reject a value that is
- * already in Vault.
+ * Downgrades validation errors to warnings, for a write that reuses values already stored in Vault. `plenum restore`
+ * and `plenum promote` also accept such values.
  */
 function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
@@ -191,7 +191,7 @@ async function withOldValues(write: Write, data: JsonObject, isRestore: boolean)
   const secrets = rows.flatMap(({ name, isSecret }) => (isSecret && values.has(name) ? name : []))
   const { fields, isChecked } = await findRevoked(seen, values, secrets)
   const names = secrets.join(', ')
-  const earlier = `This restores an earlier value of ${names}, which may no longer work or may have been replaced after a leak.`
+  const earlier = `This restores an earlier value of ${names}. That value may no longer work, or it may have been replaced because it leaked.`
   return {
     ...write,
     warnings: [
@@ -223,7 +223,7 @@ async function restoreWrite(seen: EntrySnapshot, version: number, data: JsonObje
   if (!isDefinedInConfig(entry)) return errorsAsWarnings({ ...putWrite(seen, data, current), changes })
   const patch = new Map([...old].filter(([name]) => changes.has(name) && isEditable(entry, name)))
   const kept = [...changes.keys()].filter((name) => !patch.has(name))
-  const note = `Not restored, because they are set in plenum.yaml: ${kept.join(', ')}.`
+  const note = `These fields are set in plenum.yaml, so they are not restored: ${kept.join(', ')}.`
   if (patch.size === 0) return skipped(seen, note)
   const write = errorsAsWarnings(patchWrite(seen, patch))
   return kept.length === 0 ? write : { ...write, notes: [...write.notes, note] }
@@ -333,11 +333,11 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
 }
 
 /**
- * Returns the custom metadata to write with a new version, or undefined to leave it unchanged.
+ * Returns the custom metadata to write with a new version, or undefined to leave the metadata unchanged.
  *
- * The new version number is recorded only for entries that are checked for drift. On any other entry, `plenum sync`
- * would take it to mean that Airflow's database already has this version, and would overwrite it with the database's
- * old value.
+ * The new version number is recorded only for entries that are checked for drift. For other entries, a recorded number
+ * tells `plenum sync` that Airflow's database already has that version. The sync would then overwrite the new value in
+ * Vault with the old value from the database.
  */
 function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
@@ -350,8 +350,8 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
       [SOURCE]: UI_SOURCE,
     }
   }
-  // If the entry was changed outside Plenum, recording the new version as Plenum's would hide that drift. The next
-  // apply would then overwrite the outside change without confirmation.
+  // The entry may have been changed outside Plenum. Marking the new version as written by Plenum would hide that drift.
+  // The next apply would then overwrite the outside change without confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
