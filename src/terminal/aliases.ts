@@ -1,6 +1,6 @@
 /**
- * Adds aliases to `--json` documents, so that the same information has the same field name in every document. The older
- * field names remain.
+ * Some commands use different `--json` field names for the same information. This module adds a common name as an
+ * alias, and keeps the original field.
  */
 
 /**
@@ -14,8 +14,8 @@ export type Aliases<T> = T extends readonly (infer Item)[]
     : never
 
 /**
- * Returns a copy of `value` in which each listed field is followed by its alias. If the alias ends in `At`, a time in
- * milliseconds becomes an ISO string under the alias.
+ * Returns a copy of `value` with each alias inserted after its original field. For an alias that ends in `At`, a
+ * timestamp in milliseconds is converted to an ISO string.
  */
 export function withAliases<T extends object>(value: T, aliases: NoInfer<Aliases<T>>): object {
   return copy(value, aliases)

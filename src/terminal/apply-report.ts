@@ -38,7 +38,7 @@ export async function confirmApply(
 export function reportSkippedProjects({ leftOut = [] }: Plan, screen: Screen): boolean {
   if (leftOut.length === 0) return false
   screen.fail(
-    `skipped because of a broken reference: ${leftOut.map((name) => `project ${name}`).join(', ')}`,
+    `skipped ${leftOut.map((name) => `project ${name}`).join(', ')} because of a broken reference to a value`,
     'see the plan for the broken references; other projects are not affected',
   )
   return true
@@ -67,7 +67,7 @@ function finish(plan: Plan, applied: ApplyResult, screen: Screen): number {
     })
   )
     screen.fail(
-      'skipped items that are blocked, missing or were changed outside Plenum',
+      'some items were skipped because they are blocked, are missing, or were changed outside Plenum',
       'see the plan for details; pass --overwrite to replace values that were changed outside Plenum',
     )
   return isApplied({ plan, applied }) ? 0 : 1

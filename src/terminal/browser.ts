@@ -1,4 +1,7 @@
-/** Opens the user's browser, without a shell: the program in BROWSER, or else the desktop's default. */
+/**
+ * Opens the user's browser: the program named by the `BROWSER` environment variable, or else the desktop's default. No
+ * shell is used.
+ */
 import { spawn } from 'node:child_process'
 
 /**
@@ -11,7 +14,8 @@ const TIMEOUT_MS = 2000
 export async function openBrowser(address: string, processEnv: NodeJS.ProcessEnv): Promise<boolean> {
   const program = opener(processEnv)
   if (program === undefined) return false
-  // The browser outlives this command and does not need the Vault token.
+  // Remove the Vault token from the browser's environment. The browser does not need it, and keeps running after this
+  // command exits.
   const env = { ...processEnv, VAULT_TOKEN: undefined }
   const child = spawn(program, [address], { stdio: 'ignore', detached: true, env })
   child.unref()

@@ -14,9 +14,10 @@ interface Checked {
 }
 
 /**
- * Runs `check` and returns its exit status. If `check` throws, the SARIF log lists only the problems found in the hub's
- * files. If it throws without any such problems, no log is written, because CI would take an empty log to mean that all
- * earlier findings were fixed.
+ * Runs `check`, reports its findings to CI, and returns its exit status.
+ *
+ * If `check` throws, the SARIF log lists only the problems that have a location in the hub's files. If there are none,
+ * no log is written. An empty log would tell CI that all earlier findings were fixed.
  */
 export async function reportingToCi(
   file: string | undefined,

@@ -15,7 +15,7 @@ export interface CommandSpec {
   /** The hint to show if the user passes too many arguments. */
   readonly excessHint?: string
   readonly options?: ParameterTable
-  /** Returns the exit status. Absent for a command that only has subcommands. */
+  /** Runs the command and returns its exit status. Absent for a command that only has subcommands. */
   readonly run?: (options: GlobalOptions, screen: Screen, args: object) => Promise<number>
   readonly commands?: readonly CommandSpec[]
 }

@@ -8,8 +8,8 @@ export interface Confirmation {
 }
 
 /**
- * Asks for confirmation and returns the answer. If `what` is a string, it is an action such as `remove variable
- * region`, which is used in both the question and the error.
+ * Asks for confirmation and returns the answer. `what` can be a phrase such as `remove variable region`. The phrase
+ * appears in the prompt, or in the error if prompting is impossible.
  * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
  */
 export async function confirmOrFail(

@@ -14,19 +14,19 @@ export interface ConsentSituation {
 
 export interface ConsentRule {
   /**
-   * `accept` records consent without a prompt. `ask` prompts, and records consent if the user answers yes. `announce`
-   * prints the address and records nothing.
+   * What to do about an untrusted server or command. `accept` saves it as trusted, without a prompt. `ask` prompts
+   * first. `announce` prints the address and continues without saving anything.
    */
   readonly action: 'accept' | 'ask' | 'announce' | 'refuse'
-  /** True if the command is one that users run to inspect a repository that they may not trust. */
+  /** Whether this Plenum command is meant for inspecting repositories, including untrusted ones. */
   readonly isInspecting: boolean
 }
 
 const INSPECTING: ReadonlySet<string> = new Set(['adopt', 'doctor', 'test', 'uses'])
 
 /**
- * Commands that run on a repository before Plenum is set up in it. The repository may be someone else's, so these
- * commands never trust it automatically, even in CI.
+ * Commands that can run on a repository that does not use Plenum yet. The repository may be someone else's, so these
+ * commands never trust its files automatically, even in CI.
  */
 const NEVER_A_PIPELINE_STEP: ReadonlySet<string> = new Set(['adopt', 'doctor', 'import'])
 

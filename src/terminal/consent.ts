@@ -1,6 +1,6 @@
 /**
- * Gets the user's consent to contact a server or run a command that a repository's files specify. Consent comes from a
- * saved answer, `--trust` or a prompt.
+ * A repository's files can tell Plenum to contact a server or run a command. This module gets the user's consent first,
+ * from a saved answer, `--trust` or a prompt.
  */
 import { describeFailure } from '../base/findings/failure.ts'
 import { visible } from '../base/sensitive/index.ts'
@@ -12,11 +12,12 @@ import { askYesNo } from './question.ts'
 import type { Screen } from './screen.ts'
 
 /**
- * Creates the `Consent` for a command. Each request is decided only once, even if a long-running command reconnects.
+ * Creates the trust check for one run of a command. Decisions are cached, so a long-running command does not prompt
+ * again when it reconnects.
  */
 export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, screen: Screen): Consent {
   const { action, isInspecting } = consentRule({ ...situation, interactive: screen.interactive })
-  // Resolved lazily, so that a user without a home folder can still run commands that make no connections.
+  // Look up the config folder only when it is needed. Users without a home folder can then still run offline commands.
   const config = () => configFolder({ env: situation.processEnv })
   const decisions = new Map<string, Promise<boolean>>()
   let previous: Promise<unknown> = Promise.resolve()

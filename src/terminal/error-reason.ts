@@ -1,15 +1,14 @@
 /**
- * Decides how much of an unexpected server error may be logged. Pure.
+ * Decides how much of an unexpected server error may be logged. No side effects.
  *
- * Invariant (S10): request data is never logged. Plenum's own messages and system messages about files and sockets are
- * shown, because they contain no request data. For any other error, only the type and the code location are shown. Its
- * message is omitted, because JavaScript's error messages quote the input that could not be parsed (`"hunter2" is not
- * valid JSON`).
+ * Invariant (security statement S10): request data is never logged. Plenum's own messages are safe to log, as are
+ * system messages about files and sockets. For any other error, only the type and code location are logged.
+ * JavaScript's error messages can quote their input, as in `"hunter2" is not valid JSON`.
  */
 
 /**
- * Matches the codes of errors whose message is safe to show: Plenum's own codes, system codes (`ENOSPC`) and the
- * store's numeric codes.
+ * An error's message is safe to show if its code matches this pattern. The pattern covers Plenum's codes, system codes
+ * (`ENOSPC`) and the numeric codes of the embedded server's store.
  */
 const KNOWN_CODE = /^(?:[a-z]+(?:-[a-z0-9]+)*|E[A-Z0-9]+|-?\d+)$/
 

@@ -1,10 +1,9 @@
 /**
- * Limits how much garbage V8 accumulates in a process that runs for weeks on a shared machine. By default, garbage can
- * grow to several times the live memory. That is acceptable for a short-lived command, but not for a long-running
- * process.
+ * Limits how much garbage V8 accumulates. By default, garbage can grow to several times the live memory. That is fine
+ * for a short command, but wasteful in a process that runs for weeks on a shared machine.
  *
- * V8 reads the flags that this module sets whenever it decides how far to grow the heap. It ignores unknown flags. The
- * savings and costs are measured in docs/decisions/0010-small-heaps.md.
+ * The V8 flags can be set after startup, because V8 rereads them each time it grows the heap. V8 ignores unknown flags.
+ * For measurements, see docs/decisions/0010-small-heaps.md.
  */
 import { setFlagsFromString } from 'node:v8'
 

@@ -23,8 +23,8 @@ const STANDARD_INPUT = '-'
 const WHITESPACE: Readonly<Record<string, string>> = { '\n': 'an empty line', '\r': 'a carriage return', '\t': 'a tab' }
 
 /**
- * Reads a value from `file` if specified, otherwise from a terminal prompt or piped input. Rejects an empty value,
- * because that usually means that an earlier command in the pipeline failed.
+ * Reads a value from `file` if specified, otherwise from a terminal prompt or piped input. An empty value is rejected:
+ * it usually comes from a failed command earlier in the pipeline.
  * @throws {CommandError}
  */
 export async function enterValue(
@@ -79,8 +79,8 @@ export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string
   try {
     const file = join(folder, 'entry.jsonc')
     writeFileSync(file, text.reveal(), { mode: 0o600 })
-    // Use a shell because the editor may include options, as in `code --wait`. The editor draws on stderr, because
-    // stdout is for data.
+    // Use a shell, because the editor command may include options, as in `code --wait`. Send the editor's output to
+    // stderr, because stdout is reserved for data.
     const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
     if (status === 0) return decoded(readFileSync(file), 'the edited text')
     throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {

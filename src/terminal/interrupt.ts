@@ -20,16 +20,16 @@ export interface Interruption {
 }
 
 /**
- * Starts listening for signals. If `onHangup` is set, it is called on SIGHUP, which tells a server to reopen its logs.
- * Otherwise SIGHUP interrupts like the other signals.
+ * Starts listening for signals. By default, SIGHUP interrupts the command like the other signals. A server can pass
+ * `onHangup` to reopen its logs on SIGHUP instead.
  */
 export function watchInterruption(
   process: NodeJS.EventEmitter & { exit(status: number): never } = globalThis.process,
   onHangup?: () => void,
 ): Interruption {
   const controller = new AbortController()
-  // Every running request listens to this signal, so exceeding Node's default limit of ten listeners does not indicate
-  // a leak.
+  // Turn off Node's leak warning for more than ten listeners. Every running request listens to this signal, so many
+  // listeners are normal.
   setMaxListeners(0, controller.signal)
   let tell: () => void = () => undefined
   const arrived = new Promise<void>((resolve) => {

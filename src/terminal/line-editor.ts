@@ -1,9 +1,9 @@
 /**
- * Turns raw-mode terminal input into an answer, which may be a multi-line paste. Pure.
+ * Turns raw terminal input into the answer to a prompt, which may be a multi-line paste. No side effects.
  *
- * Most terminals mark the start and end of a paste (bracketed paste). Without these markers, timing is the only way to
- * distinguish a pasted line break from the Enter key. In that case, the answer is not submitted until `pause` reports
- * that input has stopped.
+ * Most terminals send markers around pasted text (bracketed paste). Without the markers, only timing distinguishes a
+ * pasted line break from the Enter key. The answer is then submitted only after input stops, which the caller signals
+ * by calling `pause`.
  */
 
 export interface Line {
@@ -15,7 +15,7 @@ export interface Line {
   readonly isInPaste: boolean
   /** Whether the terminal has sent paste markers. If so, any line break outside the markers is the Enter key. */
   readonly marksPastes: boolean
-  /** Whether input outside paste markers has arrived since the last pause. */
+  /** Whether any input has arrived since `pause` was last called. Bracketed pastes do not count. */
   readonly isInBurst: boolean
   readonly end?: 'submit' | 'cancel'
 }

@@ -1,13 +1,12 @@
 /**
- * Keeps the process running if stdout or stderr becomes unwritable. This happens, for example, when a program such as
- * `head` closes the pipe, or when the disk that holds a log is full. Output that cannot be written must not stop an
- * apply halfway or shut down a server.
+ * Keeps the process running if stdout or stderr becomes unwritable. For example, `head` may close the pipe, or the disk
+ * that holds a log may fill up. Such a failure must not stop `plenum apply` halfway or shut down a server.
  *
- * If data on stdout is lost because of an error, the command fails. If messages on stderr are lost, the command does
- * not fail, because there is nowhere left to report the failure.
+ * If an error causes data on stdout to be lost, the command exits with a failure status. Errors on stderr are ignored,
+ * because there is nowhere to report them.
  */
 export interface Output {
-  /** Sets the exit status of the process. A status of 0 becomes 1 if data was lost. */
+  /** Sets the exit status of the process. A status of 0 becomes 1 if an error caused data on stdout to be lost. */
   finish(status: number): void
 }
 

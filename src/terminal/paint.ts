@@ -1,7 +1,7 @@
 /**
- * Colour codes that the screen can distinguish from escape codes in untrusted text. Plenum's own codes contain a random
- * number that no input can guess. `forTerminal` converts Plenum's codes to real colour codes, and escapes every other
- * escape code.
+ * Colours terminal output without letting untrusted text inject escape codes. Plenum tags its own colour codes with an
+ * unguessable random number. Before printing, `forTerminal` turns the tagged codes into real ones and neutralizes all
+ * other escape codes.
  */
 import { randomInt } from 'node:crypto'
 import colors from 'picocolors'
@@ -23,8 +23,8 @@ export function paintFor(on: boolean): Paint {
 
 function keyed(color: (text: string) => string): (text: string) => string {
   const [open = '', close = ''] = color(' ').replaceAll(START, `${START}${KEY}`).split(' ')
-  // Reopen the outer colour after each nested colour, because the nested colour's closing code also ends the outer
-  // colour.
+  // Restart this colour after each coloured span inside the text. The code that ends the inner colour also ends the
+  // outer one.
   return open === '' ? String : (text) => `${open}${text.replaceAll(close, `${close}${open}`)}${close}`
 }
 

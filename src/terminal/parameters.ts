@@ -80,7 +80,7 @@ type AlwaysSet<T, Key = keyof T> = Key extends `<${string}>` | `[${string}...]` 
       : never
     : never
 
-/** Selects the table's `--no-NAME` keys. A key is excluded if the table also has `--NAME <value>`. */
+/** The options that default to true: each `--no-NAME` flag that has no `--NAME <value>` counterpart. */
 type OnByDefault<T, Key = keyof T> = Key extends `--no-${infer Name}`
   ? [Extract<keyof T, `--${Name} ${string}`>] extends [never]
     ? Key

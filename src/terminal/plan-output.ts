@@ -1,4 +1,4 @@
-/** An observer that prints an operation's plans and forwards all other events to the screen. */
+/** Prints the plans that an operation produces. All other progress events get the default terminal output. */
 import type { Observer } from '../core/runtime/observer.ts'
 import { renderPlan } from '../core/plan/index.ts'
 import type { Screen } from './screen.ts'

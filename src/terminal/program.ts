@@ -16,8 +16,8 @@ const RERAISED_SIGNALS: ReadonlySet<string> = new Set(['SIGINT', 'SIGTERM', 'SIG
 const SHELL_EXIT_STATUSES: Readonly<Record<string, number>> = { 'exec-not-found': 127, 'exec-not-started': 126 }
 
 /**
- * Runs the user's program through `run` and mirrors its exit status or signal. `name` is the Plenum command, for the
- * usage hint.
+ * Calls `run` to start the user's program, then exits with the same status or signal. `name` is the Plenum command to
+ * show in the usage hint.
  */
 export async function exitAsProgram(
   name: string,

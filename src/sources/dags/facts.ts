@@ -7,7 +7,10 @@ import type { FilePosition } from '../../base/findings/index.ts'
 export interface CodeFile {
   /** The path relative to the project, with `/` separators. */
   readonly path: string
-  /** The file's content. It is not retained after use, so it may be a getter that reads the file. */
+  /**
+   * The file's content. This can be a getter that reads the file on demand: the analysis does not keep the text in
+   * memory.
+   */
   readonly text: string
 }
 
@@ -41,15 +44,21 @@ export interface Use extends Step {
   /** The keys that the code reads from a JSON variable. */
   readonly keys?: readonly string[] | undefined
   /**
-   * Set if this code passes the id to a wrapper, which is a project function that performs the read. `by` is then the
-   * wrapper's name, and `how` is `named`.
+   * Set if the id is passed to one of the project's helper functions, which does the lookup. In that case, the `by`
+   * field is the helper's name and the `how` field is `'named'`.
    */
   readonly isWrapped?: boolean | undefined
-  /** Set if the id is computed in a function with parameters, so the actual id may be known at its call sites. */
+  /**
+   * Set if the id is computed inside a function that has parameters. The calls to that function may reveal the actual
+   * id.
+   */
   readonly isOpen?: boolean | undefined
-  /** Set if the use is in a script that creates connections or variables. Airflow does not load such scripts. */
+  /** Set if this code is in a script that creates connections or variables. Airflow does not load such scripts. */
   readonly isInScript?: boolean | undefined
-  /** For a write, the location of the string literal that contains the password, URI or secret variable's value. */
+  /**
+   * If the code writes a hard-coded secret, the location of that string literal. The secret is a password, a URI or a
+   * variable's value.
+   */
   readonly literal?: TextSpan | undefined
   /**
    * The ids of the DAGs defined in this file. If the file defines no DAGs, the ids of the DAGs in the files that import
@@ -74,8 +83,8 @@ export interface OwnClient extends Step {
 
 export interface DagFacts {
   /**
-   * The paths of the DAG files, the plugins, and the modules that they import. The other lists in this type cover these
-   * files and any template files. `uses` also covers scripts.
+   * The paths of the DAG files, the plugins, and the modules that they import. The other results come from these files
+   * and from template files. The `uses` list also includes results from scripts.
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]

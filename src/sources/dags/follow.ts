@@ -1,7 +1,7 @@
 /**
- * Resolves Python expressions through names, imports within the project, dicts, attributes and the return values of
- * project functions. A name resolves to its latest assignment. An expression that cannot be resolved is returned
- * unchanged.
+ * Works out what a Python expression refers to. Follows names, imports within the project, dicts, attributes and the
+ * return values of project functions. A name resolves to its latest assignment. An expression that cannot be resolved
+ * is returned unchanged.
  */
 import { type Call, type Expression, type Scope, UNKNOWN } from './scopes.ts'
 
@@ -9,14 +9,19 @@ import { type Call, type Expression, type Scope, UNKNOWN } from './scopes.ts'
 export interface Value {
   readonly it: Expression
   readonly scope: Scope
-  /** The call that entered the current function, used to resolve its parameters. */
+  /** The call to the current function. Its arguments supply the values of the function's parameters. */
   readonly entered?: { readonly callee: Scope; readonly call: Call; readonly from: Value } | undefined
 }
 
-/** Returns the top-level scope of the project module that the file `from` imports as `module`. */
+/**
+ * Resolves an import to one of the project's modules and returns that module's top-level scope. `from` is the path of
+ * the importing file.
+ */
 export type Importer = (module: string, from: string) => Scope | undefined
 
-/** The maximum number of steps per query, which guards against circular references. */
+/**
+ * The maximum number of steps for resolving one expression. The limit stops circular references from looping forever.
+ */
 const MAX_STEPS = 300
 const MAX_TEXTS = 50
 
@@ -41,7 +46,7 @@ export class Follower {
     this.imported = imported
   }
 
-  /** Runs one step of a query, or returns `otherwise` if the query has exceeded `MAX_STEPS`. */
+  /** Runs `work` as one step in resolving an expression. Once `MAX_STEPS` is exceeded, returns `otherwise` instead. */
   #step<T>(otherwise: T, work: () => T): T {
     if (this.#depth === 0) this.#steps = 0
     this.#steps += 1
@@ -116,7 +121,7 @@ export class Follower {
   }
 
   decoratorsOf({ decorators, parent: scope }: Scope): string[] {
-    // Resolve the decorator itself rather than its call, because only its name matters here.
+    // For `@task(…)`, resolve `task` instead of the call. Only the decorator's name matters here.
     return scope ? decorators.map((it) => this.nameOf({ it: it.is === 'call' ? it.of : it, scope })) : []
   }
 
@@ -199,8 +204,8 @@ export class Follower {
   }
 
   /**
-   * Looks up a name that a module exports. `asking` is the import that is being resolved. The lookup skips that import,
-   * so that `from . import x` in a package resolves to the submodule and not to the import itself.
+   * Looks up a name that a module exports. The lookup skips `asking`, the import that is being resolved. Otherwise
+   * `from . import x` in a package would resolve to itself instead of the submodule `x`.
    */
   #exported(top: Scope | undefined, name: string, asking?: Expression): Value | undefined {
     const found = top && (bound(top, name) ?? this.#starred(top, name))

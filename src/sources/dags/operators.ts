@@ -1,7 +1,7 @@
 /**
  * The operator arguments that Airflow renders as templates, and therefore stores with the DAG. `plenum doctor` checks
- * all of these arguments for secrets. Code edits write only to the arguments listed in `fields`.
- * test/airflow/code-edits.test.ts checks that list against Airflow 2 and 3.
+ * all of them for secrets. When Plenum edits a DAG, it puts templates only in the arguments listed in `fields`. That
+ * list is checked against Airflow 2 and 3 in test/airflow/code-edits.test.ts.
  */
 
 /**

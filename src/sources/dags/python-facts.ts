@@ -1,7 +1,6 @@
 /**
- * Collects one Python file's uses of connections, variables and secrets, each with its enclosing scope. Also records
- * the calls and imports between scopes. Whether a scope runs at parse time or in a task is determined later, once all
- * files have been read.
+ * Finds where one Python file uses connections, variables and secrets, and in which scope. Also records the calls and
+ * imports between scopes. Once all files have been read, a later step works out which scopes run at parse time.
  */
 import type { Leak, OwnClient, Use } from './facts.ts'
 import { argument, inSameScope, type Follower, type Value } from './follow.ts'
@@ -22,7 +21,7 @@ export interface PythonFacts {
   readonly uses: InScope<Use>[]
   readonly leaks: InScope<Leak>[]
   readonly clients: InScope<OwnClient>[]
-  /** Maps each scope's key to the keys of the scopes that run when this scope runs. */
+  /** The call graph: maps each scope to the scopes that it calls or imports. Scopes are identified by their keys. */
   readonly runs: Map<string, string[]>
   /** The keys of the scopes whose return value Airflow stores in XCom. */
   readonly tasks: string[]
@@ -46,7 +45,7 @@ class Gatherer {
   readonly #code: Follower
   readonly #here: Value
   readonly #facts: PythonFacts
-  /** For each read of a variable, the keys that the code accesses on the result anywhere in the file. */
+  /** Maps each expression that reads an Airflow variable to the keys that the file looks up in the result. */
   readonly #keys: Map<Expression, string[]>
   readonly #place: (at: number) => FilePosition & { readonly scope: string }
 

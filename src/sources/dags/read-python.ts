@@ -17,11 +17,11 @@ import { firstError, syntaxOf } from './syntax.ts'
 import type { FilePosition } from '../../base/findings/index.ts'
 
 /**
- * A project with at most this many files counts as small. In a small project, every file is parsed so that all syntax
- * errors are reported. No second thread is used, because it would not be worth its startup cost.
+ * Projects with at most this many files are parsed in full, so that every syntax error is reported. They are parsed on
+ * one thread, because starting a second thread would cost more time than it saves.
  */
 const MAX_SMALL_PROJECT_FILES = 500
-/** The size limit of the cache of parsed imported modules, in source characters. */
+/** Imported modules are cached after parsing. This is the size limit of that cache, in characters of source code. */
 const MAX_CACHED_CHARACTERS = 16_000_000
 
 export interface FileBatch {

@@ -73,8 +73,8 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
 }
 
 /**
- * If a value is a string literal or falls back to one, returns the literal's location. Examples are `"x"`,
- * `os.getenv("A", "x")` and `a or "x"`.
+ * Returns the location of the string literal in an expression such as `"x"`, `os.getenv("A", "x")` or `a or "x"`. The
+ * literal is either the value or its fallback.
  */
 function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefined {
   const found = code.follow(value)
@@ -105,7 +105,7 @@ function inheritsFromHook(code: Follower, value: Value): boolean {
   return it.is === 'instance' && it.scope.bases.some((base) => code.nameOf({ it: base, scope }).endsWith('Hook'))
 }
 
-/** Returns the connections that keyword arguments, dict entries or parameter defaults refer to by id. */
+/** Finds the connection ids in keyword arguments, dict entries or parameter defaults. */
 export function namedIn(code: Follower, here: Value, pairs: readonly Pair[], by: string): Reference[] {
   return pairs
     .filter(({ name }) => takesConnection(name))
@@ -151,7 +151,7 @@ const CLIENTS: readonly (readonly [RegExp, string])[] = [
   [/^consul\.Consul$/, 'Consul'],
 ]
 
-/** Returns the name of the secret store that this call creates a client for or logs in to. */
+/** If the call creates a client for a secret store or logs in to one, returns the store's name. */
 export function storeOf(code: Follower, here: Value, call: Call, name: string): string | undefined {
   const first = (): string => code.textsOf(inSameScope(here, argument(call, 0, 'service_name', 'url'))).join(' ')
   if (name.endsWith('.client') && first() === 'secretsmanager') return 'AWS Secrets Manager'

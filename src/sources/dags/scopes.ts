@@ -259,8 +259,8 @@ class ScopeReader {
       for (const [index, child] of children.entries())
         this.#assign(child, (value.is === 'list' && value.parts[index]) || UNKNOWN, scope, at)
     } else if (this.#source(children[0]) === 'self' && scope.parent?.kind === 'class') {
-      // In `self.x = value`, the value must be resolved in the method's scope. Bind it there, and let the class record
-      // only which method assigns `self.x`.
+      // For `self.x = value`, store the binding in the method's scope, where `value` can be resolved. The class's scope
+      // records only which method assigns `self.x`.
       const name = `self.${this.#source(children[1])}`
       scope.bind(name, value, at)
       scope.parent.bind(name, { is: 'definition', scope }, at)

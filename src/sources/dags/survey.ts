@@ -36,8 +36,10 @@ const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\
 
 /**
  * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
- * to the importing file wins. In a monorepo, the module may be anywhere in the project. A search of the whole project
- * considers only the files in `airflowModules`, because names such as `config` would otherwise be ambiguous.
+ * to the importing file wins.
+ *
+ * In a monorepo, the module may be anywhere, so the function can also search the whole project. That search is limited
+ * to `airflowModules`, because a name such as `config` would match too many files.
  */
 export function moduleFinder(
   paths: Iterable<string>,

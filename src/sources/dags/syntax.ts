@@ -7,8 +7,8 @@ import type { Node } from './parser.ts'
 export interface Syntax {
   readonly type: string
   /**
-   * The node's field name in its parent, such as `right` or `body`. Only set where the node's position does not
-   * identify its role.
+   * The node's field name in its parent, such as `right` or `body`. Null if the node's position among its siblings is
+   * enough to identify it.
    */
   readonly field: string | null
   readonly start: number

@@ -38,8 +38,8 @@ export function isYamlDag(text: string): boolean {
 }
 
 /**
- * Finds the references and DAG ids in a YAML DAG. References marked `read` are resolved at parse time, when dag-factory
- * substitutes variables and `$NAME`.
+ * Finds the DAG ids in a YAML DAG, and its references to connections and variables. dag-factory substitutes variables
+ * and `$NAME` at parse time, so those references are reported as `read`.
  */
 export function readYamlDag(text: string): { mentions: Mention[]; dags: string[]; errorAt: number | undefined } {
   const mentions: Mention[] = []

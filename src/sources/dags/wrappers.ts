@@ -1,6 +1,6 @@
 /**
- * Finds the ids that the code passes as arguments to a wrapper. A wrapper is a project function that reads or writes
- * the value with the given id.
+ * Finds the ids that DAG code passes to wrappers. A wrapper is a helper function in the project, such as
+ * `get_secret(id)`, that reads or writes a value by id.
  */
 import type { Follower, Value } from './follow.ts'
 import { accessesOf, type Reference } from './references.ts'
@@ -30,7 +30,7 @@ function referencesOf(code: Follower, here: Value, step: Call | Item, depth: num
 
 interface OpenStep {
   readonly step: Call | Item
-  /** The ids that `step` looks up, with `*` for any part that is unknown without the caller's arguments. */
+  /** The ids that `step` looks up. A `*` stands for an unknown part, which the caller's arguments may supply. */
   readonly open: readonly string[]
 }
 

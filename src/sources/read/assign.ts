@@ -1,12 +1,13 @@
 /**
- * Assigns each imported entry to a project. The first of these that matches wins: a rule on the command line, the map
- * file, a project name in the id, the DAGs that mention the id. All other entries go to a fallback project (`holding`).
+ * Assigns each imported entry to a project. The first of these that matches wins: a rule on the command line, the
+ * project map, a project name in the id, the DAGs that mention the id. All other entries go to the fallback project,
+ * `holding`.
  *
- * Invariant: evidence that points to two projects is ignored. A wrong assignment would expose a secret to the wrong
- * client, whereas entries in the fallback project are reported and can be moved later.
+ * Invariant: if an id or its DAGs suggest two projects, Plenum does not guess between them. A wrong guess would expose
+ * a secret to the wrong client. Entries in the fallback project are reported and can be moved later.
  *
  * Project names match as whole words: `trading` matches `project_trading_api` and `Trading-API`, but not `tradings`. If
- * one name is part of another (`trading` and `trading-eu`), the longer one wins.
+ * both `trading` and `trading-eu` match, the longer name wins.
  */
 import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { ImportError } from './found.ts'
@@ -20,13 +21,11 @@ export interface ProjectRule {
 export interface ProjectRules {
   /** The rules from the command line. The first match wins. */
   readonly rules: readonly ProjectRule[]
-  /** The rules from the map file. An exact id takes precedence over patterns, which are tried in order. */
+  /** The rules from `--project-map`. An exact id takes precedence over patterns, which are tried in order. */
   readonly map: readonly ProjectRule[]
   /** The projects declared in plenum.yaml. */
   readonly projects: readonly string[]
-  /**
-   * Maps an id to the DAG folder that mentions it. Ids that several folders mention are omitted. Built by `mentionsOf`.
-   */
+  /** For each id that appears in only one DAG folder, that folder. Built by `mentionsOf`. */
   readonly mentions: ReadonlyMap<string, string>
   /** The fallback project for entries that match nothing. */
   readonly holding: string
@@ -36,7 +35,10 @@ export type Assignment = { readonly project: string } & (
   | { readonly because: 'rule' | 'map'; readonly pattern: string }
   | { readonly because: 'name' }
   | { readonly because: 'dags'; readonly folder: string }
-  /** Nothing matched. If the id contains several project names, `candidates` lists them. */
+  /**
+   * No single project matched, so the entry goes to the fallback project. If the id contains several project names,
+   * `candidates` lists them.
+   */
   | { readonly because: 'holding'; readonly candidates: readonly string[] }
 )
 
@@ -85,8 +87,8 @@ export function requireProjectName(project: string): void {
 }
 
 /**
- * Returns a function that finds the map rule for an id. Exact ids are indexed, so lookups stay fast even with thousands
- * of rules.
+ * Returns a function that finds an id's rule in the project map. Exact ids are indexed, so lookups stay fast even with
+ * thousands of rules.
  */
 function ruleIndex(map: readonly ProjectRule[]): (id: string, kind: FoundKind) => ProjectRule | undefined {
   const patterns = map.filter(({ pattern }) => !isExact(pattern))
@@ -111,8 +113,8 @@ function wordsOf(text: string): string {
 }
 
 /**
- * Returns the projects whose names appear in `text`. Omits a project if its name is part of a longer project name that
- * also matches.
+ * Returns the projects whose names appear in `text`. If both `trading` and `trading-eu` match, returns only the longer
+ * one.
  */
 function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
   const words = wordsOf(text)
@@ -125,9 +127,9 @@ function projectsIn(text: string, projects: readonly NamedProject[]): string[] {
 }
 
 /**
- * Returns the project for a DAG folder. This is the declared project whose name appears in the folder's name. If there
- * is none, it is a new project named after the folder. Returns undefined if several declared projects match, or if the
- * new project would have an invalid name.
+ * Chooses a project for a DAG folder. If the folder's name contains the name of a declared project, returns that
+ * project. Otherwise, names a new project after the folder. Returns undefined if several projects match or the new name
+ * is invalid.
  */
 function projectOfFolder(folder: string, projects: readonly NamedProject[]): string | undefined {
   const candidates = projectsIn(folder, projects)

@@ -1,6 +1,6 @@
 /**
- * Evaluates each found entry on its own, to determine where it would be stored in Vault or why it is skipped.
- * `select.ts` then compares the remaining entries with each other.
+ * Decides where in Vault to store each entry from an import source, or why to skip it. This module looks at one entry
+ * at a time. `select.ts` then compares the remaining entries with each other.
  *
  * Invariant: every rejected entry also produces a finding, so that it cannot be overlooked.
  */
@@ -28,9 +28,7 @@ import {
 } from './selection.ts'
 import type { Speller, Spelling } from './spelling.ts'
 
-/**
- * The Vault entry into which a found value is imported. The value becomes either the whole entry or one of its fields.
- */
+/** The Vault entry that receives an imported value. The value becomes either the whole entry or one of its fields. */
 export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because' | 'reason'> {
   /** Notes that explain the spelling of the id. */
   readonly notes: readonly Note[]
@@ -39,8 +37,8 @@ export interface Target extends Pick<ImportedEntry, 'id' | 'project' | 'because'
 export interface Candidate {
   readonly kind: EntryKind
   /**
-   * The Vault entries to create. If the id is needed in several spellings, each spelling gets its own entry with the
-   * same value.
+   * The Vault entries to create: one for each required spelling of the id, such as `api_key` and `API_KEY`. They all
+   * get the same value.
    */
   readonly targets: readonly [Target, ...Target[]]
   /** The field name, if an environment variable is imported as one field of the entry. */
@@ -80,8 +78,8 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
   const spellings = spellingsOf(found, options)
   if (!isSelected([found.id, ...spellings.map(({ id }) => id)], found.kind, options))
     return skipEntry(found, 'not-asked', 'excluded by --only or --except', undefined)
-  // Check for placeholders before classifying the name, because a reference such as `op://…` would be classified as
-  // configuration.
+  // Check for placeholders such as `op://…` first. The step that separates secrets from configuration would mistake
+  // them for configuration.
   const standIn = found.kind === 'name' && options.names === 'none' ? undefined : standInOf(found)
   if (standIn !== undefined) {
     const { text, hint } = notAValue(standIn)
@@ -105,7 +103,7 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
   const claimed = declared.find(({ isByTeam }) => isByTeam === true)
   const ruled = claimed && options.assign(candidate.targets[0].id, found.kind, found.id)
   if (ruled !== undefined && 'pattern' in ruled && ruled.project !== claimed?.project) {
-    const text = `the entry is assigned to project ${ruled.project} (${reasonOf(ruled)}), but project ${claimed?.project} declares it in its project file`
+    const text = `the import assigns this entry to project ${ruled.project} (${reasonOf(ruled)}), but project ${claimed?.project} already declares the entry in its project file`
     const rule = `--project ${shellQuote(`${candidate.targets[0].id}=${claimed?.project}`)}`
     return refuse(
       found,
@@ -128,8 +126,7 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
 }
 
 /**
- * Checks whether `--only` and `--except` select an entry. `names` lists all the names by which those options can refer
- * to the entry.
+ * Checks whether an entry passes the `--only` and `--except` filters. The filters can match any of the entry's `names`.
  */
 export function isSelected(
   names: readonly string[],
@@ -246,7 +243,8 @@ function entryOf(
   const targetOf = ({ id, because }: Spelling): Target => {
     const known = declared.get(`${kind}:${id}`)
     const [asked, alias] = found.kind === 'name' ? [found.id, id] : [id, found.id]
-    // The name of an environment variable contains the id in upper case, so let the rules match the upper-case id too.
+    // An environment variable such as `AIRFLOW_CONN_MY_DB` spells the id in upper case. Let project rules match that
+    // spelling too.
     const aliases = found.environmentName === undefined ? [alias] : [alias, id.toUpperCase()]
     const home =
       known === undefined

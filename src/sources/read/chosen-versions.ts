@@ -63,8 +63,8 @@ interface Agreed {
 const NOTHING: Agreed = { versions: [], where: '', others: [] }
 
 /**
- * Returns the versions from the first source. A later source that is compatible can make them more precise: `2.9`
- * followed by `2.9.3` gives `2.9.3`.
+ * Returns the versions that the first import source reports. Later sources can only add precision: `2.9` followed by
+ * `2.9.3` gives `2.9.3`.
  */
 function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of']): Agreed {
   const [first, ...rest] = detected.filter((one) => one.of === of && one.versions.length > 0)

@@ -1,9 +1,9 @@
 /**
- * Finds entries that cannot be imported together: one id with several values, and ids that cannot coexist in
+ * Finds entries that cannot be imported together: an id that has several values, or ids that cannot coexist in
  * plenum.yaml.
  *
- * Invariant: Plenum never guesses which of several values is correct. Either `prefer` selects one value, or no value is
- * imported. Airflow keeps reading a skipped entry from the entry's current source.
+ * Invariant: Plenum never guesses which value is correct. Either `--prefer` selects one, or the entry is skipped.
+ * Airflow keeps reading a skipped entry from where it is stored now.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { flattenData } from '../../hub/index.ts'
@@ -13,8 +13,8 @@ import type { Declared, EntryKind } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
 /**
- * An entry whose value can be compared with others that have the same id. It may have been assembled from several
- * source values.
+ * An entry to compare with other entries that have the same id. Its value may combine several values from the import
+ * source.
  */
 export interface Comparable {
   readonly kind: EntryKind
@@ -35,8 +35,8 @@ export type CollisionResult<T> =
   | { readonly kind: 'different'; readonly fields: readonly string[] }
 
 /**
- * Resolves a conflict between entries with the same id. The kept entries all have the same value, but may come from
- * several locations.
+ * Decides which entries to keep when several have the same id. More than one is kept only if their values are
+ * identical.
  */
 export function resolveCollision<T extends Comparable>(
   items: readonly T[],
@@ -71,7 +71,10 @@ function differingFields(items: readonly Comparable[], key: FingerprintKey): str
 }
 
 export interface IdConflict {
-  /** `case`: the other ids differ only in case. `path`: one id is a parent path of the other. */
+  /**
+   * How the ids conflict. `case`: they differ only in case (`db` and `DB`). `path`: one is nested under another (`a/b`
+   * and `a`).
+   */
   readonly kind: 'case' | 'path'
   readonly others: readonly string[]
 }
@@ -83,9 +86,11 @@ export interface Claim {
 }
 
 /**
- * Returns the entries that cannot be imported because their ids conflict, keyed by the `kind:id` of their first id. An
- * entry that is already declared always wins. Otherwise, if entries have different values and their ids differ only in
- * case, all of them are blocked. If one entry's path is under another entry's path, the nested entry is blocked.
+ * Returns the entries that cannot be imported because their ids conflict, keyed by `kind:id` (using each entry's main
+ * id).
+ *
+ * If `db` and `DB` have different values, both are blocked. If both `a` and `a/b` exist, `a/b` is blocked. The
+ * exception is an entry that plenum.yaml already declares, which always wins.
  */
 export function idConflictsOf(
   claims: readonly Claim[],
@@ -99,8 +104,8 @@ export function idConflictsOf(
   const obstacles = new Map<string, IdConflict>()
   for (const own of claimed) {
     const [address = ''] = own
-    // Declared entries are never blocked. Service secrets cannot conflict either, because they do not map to Airflow
-    // environment variables and their names contain no `/`.
+    // An entry that plenum.yaml already declares is never blocked. Neither is a service secret: its name contains no
+    // `/`, and is never uppercased into an Airflow environment variable.
     if (own.some((one) => declared.has(one)) || address.startsWith('secret:')) continue
     const twins = (byCase.get(address.toLowerCase()) ?? []).filter((one) => !own.includes(one))
     const higher = above(address).find((one) => known.has(one))

@@ -1,13 +1,13 @@
 /**
- * Finds the DAG folder that an id belongs to. An id belongs to a top-level folder if all the files that mention the id
- * are in that folder. `assign.ts` derives the id's project from this folder.
+ * Finds the DAG folder that uses each id, so that `assign.ts` can choose the id's project. An id belongs to a top-level
+ * folder if every file that mentions the id is in that folder. An id gets no folder if it appears in several folders,
+ * as common words do, or in a file at the root.
  *
- * Files are searched for words, not parsed as Python. A mention is the id as a whole word, or the name of its
- * environment variable, anywhere in a .py, .sql, .yaml or .json file. An id has no folder if a file directly in the
- * root mentions it. It also has no folder if several folders mention it, as happens with ids that are common words.
+ * Python is not parsed. The .py, .sql, .yaml and .json files are searched for the id as a whole word, and for the name
+ * of its environment variable.
  *
- * Each file is split into words once and the words are looked up in an index, so the running time does not depend on
- * the number of ids.
+ * Each file is split into words once, and the words are looked up in an index. The running time therefore does not
+ * depend on the number of ids.
  */
 import { relative, sep } from 'node:path'
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
@@ -27,7 +27,7 @@ const READ = /\.(?:py|sql|ya?ml|json)$/i
  */
 const WORDS = /[\w./\u0080-\uFFFF-]+/g
 
-/** Maps each id to the only top-level folder that mentions it. `root` must be an absolute path. */
+/** Maps each id to the top-level folder that mentions it, if there is exactly one. `root` must be an absolute path. */
 export function mentionsOf(
   files: readonly DagFile[],
   ids: readonly string[],
@@ -80,9 +80,9 @@ class IdIndex {
   }
 
   /**
-   * Finds ids inside words such as `conn.my_db.host`, `s3/my_db` and `my_db.`, where a dot or slash may be part of the
-   * id or a separator. At each segment the longest matching id wins, and the search continues after it. `-` is not a
-   * separator.
+   * Finds ids inside words such as `conn.my_db.host`, `s3/my_db` and `my_db.`. A dot or slash can either separate ids
+   * or be part of one. The search runs from left to right, always taking the longest matching id. `-` never separates
+   * ids.
    */
   #lookInside(word: string, found: Set<string>): void {
     const ends = [...word.matchAll(/[./]|$/g)].map(({ index }) => index)

@@ -1,22 +1,22 @@
 /**
- * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). This matters because Airflow finds
- * an environment variable however the id is capitalized, whereas a Vault path is case-sensitive.
+ * Finds how DAGs capitalize the ids that they look up (`tide_table`, `Tide_Table`). Either spelling finds an
+ * environment variable, but Vault paths are case-sensitive.
  *
- * Files are searched, not parsed as Python. A lookup is a string literal or YAML value that equals the id, or a
- * template reference (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` do not
- * count. A mapping key is usually not a lookup (`env={"X": "{{ var.value.x }}"}`), so it counts only if there is no
- * other lookup of that id.
+ * Python is not parsed. The files are searched for string literals and YAML values that equal the id, and for template
+ * references (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` are ignored. A
+ * mapping key, like `X` in `env={"X": "{{ var.value.x }}"}`, is usually not a lookup. It is used only if nothing else
+ * matches the id.
  *
- * Invariant: when in doubt, a spelling is included. An extra spelling does no more harm than creating an unused entry,
- * whereas a missing spelling breaks a DAG.
+ * Invariant: when in doubt, a spelling is included. An extra spelling only creates an unused entry, but a missing
+ * spelling breaks a DAG.
  */
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
-/** Maps each upper-cased id to its spellings, and maps each spelling to the first file that uses that spelling. */
+/** A two-level map: upper-cased id → spelling used in the DAGs → first file with that spelling. */
 export type DagSpellings = ReadonlyMap<string, ReadonlyMap<string, string>>
 
-/** Finds how the files spell these ids. `ids` may be in any case. */
+/** Finds how the DAG files capitalize each id. The capitalization in `ids` does not matter. */
 export function findDagSpellings(files: readonly DagFile[], ids: readonly string[]): DagSpellings {
   const wanted = new Set(ids.map((id) => id.toUpperCase()))
   const asked = new Map<string, Map<string, string>>()
@@ -47,8 +47,8 @@ function* idUsesIn(path: string, text: string): Generator<IdUse> {
 }
 
 /**
- * Matches a string literal. The earlier alternatives consume text that must be skipped: comments, environment lookups
- * and triple-quoted strings.
+ * Matches a string literal. The pattern also matches comments, environment lookups and triple-quoted strings, but only
+ * to skip over them.
  */
 const QUOTED = new RegExp(
   [

@@ -1,6 +1,7 @@
 /**
- * Removes duplicate findings and locations. A `.env` file may be read three times (as a source, for interpolation in
- * compose files, and as a service's env file), and each parser reports the same mistake on the same line. Pure.
+ * Removes duplicate findings and locations. Duplicates arise because one `.env` file may be read three times: as an
+ * import source, for interpolation in compose files, and as a service's env file. Each parser then reports the same
+ * mistake. No side effects.
  */
 import type { Finding } from './found.ts'
 

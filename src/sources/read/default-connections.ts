@@ -1,10 +1,10 @@
 /**
- * The default connections that Airflow creates. They are placeholders, and nobody uses them without modifying them
- * first. An import therefore skips the unmodified ones. Airflow 2.6 and earlier created them in every new database, and
- * `airflow connections create-default-connections` still creates them.
+ * The default connections that Airflow creates. They are only placeholders until someone edits them, so an import skips
+ * the unmodified ones. Airflow 2.6 and earlier created them in every new database, and `airflow connections
+ * create-default-connections` still creates them.
  *
- * The list contains the defaults of Airflow 2.11 and 3.3, in the form in which they would be stored in Vault. A test in
- * the airflow suite compares the list with both versions.
+ * The list contains the defaults of Airflow 2.11 and 3.3, in the format that Plenum stores in Vault. A test in the
+ * airflow suite compares the list with both versions.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { canonicalJson, type Json } from '../../base/sensitive/index.ts'
@@ -77,7 +77,7 @@ export const DEFAULT_CONNECTIONS: Readonly<Record<string, JsonObject>> = {
   ydb_default: { conn_type: 'ydb', host: 'grpc://localhost', port: 2135, extra: { database: '/local' } },
 }
 
-/** The host of this connection is a path in the temporary folder of the machine that created it. */
+/** The host of this default connection varies between machines, because it is a path in the temporary folder. */
 const SQLITE = 'sqlite_default'
 const SQLITE_HOST = /[/\\]sqlite_default\.db$/
 
@@ -105,7 +105,10 @@ function isDefaultHost(id: string, host: Json | undefined, usual: Json | undefin
   return lower(host) === lower(usual)
 }
 
-/** Lower-cases the host, as a URI does, so that a default connection exported as a URI still counts as unmodified. */
+/**
+ * Lowercases the host for comparison. Converting a connection to a URI and back can lowercase its host, which must not
+ * count as a modification.
+ */
 function lower(host: Json | undefined): string {
   return typeof host === 'string' ? host.toLowerCase() : ''
 }

@@ -1,9 +1,10 @@
 /**
- * Detects the versions of Airflow and its HashiCorp provider from image tags and pinned packages. (A database's version
- * is detected from its tables instead.) `chosen-versions.ts` chooses among all detected versions. Pure.
+ * Detects the versions of Airflow and its HashiCorp provider from image tags and pinned packages. When importing a
+ * database, the Airflow version is detected from the tables instead. `chosen-versions.ts` chooses among all detected
+ * versions. No side effects.
  *
- * Invariant: a tag is used only for images that are known to be tagged with the Airflow version, because custom images
- * may have their own numbering.
+ * Invariant: only the tags of known Airflow images are read as Airflow versions. Custom images may use their own
+ * numbering.
  */
 import { supportedRelease } from '../../airflow/index.ts'
 import { decodeText, type TextFile } from './text-files.ts'

@@ -1,10 +1,10 @@
 /**
- * Finds credentials that are stored under several names. It compares keyed digests, so values are never stored or
+ * Finds credentials that are stored under several names. Values are compared by keyed hash, and are never stored or
  * shown.
  *
- * Every field of a service secret counts as a credential. So does any other field or variable that has a name such as
- * `password`. The remaining variables and environment variables are compared with the credentials. They are not
- * compared with each other, because twenty variables with the value `eu` are not a problem. Short values are ignored,
+ * A match is reported only if at least one of the values is a credential: twenty variables with the value `eu` are not
+ * a problem. A credential is any field of a service secret, or a field or variable with a name such as `password`.
+ * Credentials are compared with each other, and with all variables and environment variables. Short values are ignored,
  * because they are usually ordinary words.
  */
 import type { JsonObject } from '../../airflow/index.ts'

@@ -1,5 +1,6 @@
 /**
- * Reports a file that was damaged when it was saved or copied, before a parser reports a misleading syntax error. Pure.
+ * Detects files that were damaged when they were saved or copied. Without this check, the parser would report a
+ * misleading syntax error. No side effects.
  */
 import { findEncodingProblem } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'

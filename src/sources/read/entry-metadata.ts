@@ -1,10 +1,11 @@
 /**
- * Builds the custom_metadata of an imported entry. It contains the description and team, because a variable's data has
- * no fields for them and Airflow does not read a team name from Vault. It also contains any custom metadata that the
- * entry had in a source Vault. Plenum's own keys, such as `managed-by`, are added later.
+ * Builds the custom_metadata of an imported entry. The description and team are stored there: a variable's data has no
+ * fields for them, and Airflow does not read a team name from Vault. An entry imported from another Vault also keeps
+ * its custom metadata. Plenum's own keys, such as `managed-by`, are added later.
  *
- * Vault allows 64 keys of up to 128 bytes, with values of 1 to 512 bytes of printable characters. The description and
- * team are truncated to fit. Metadata from a source Vault is never truncated: a key that does not fit is dropped.
+ * Vault allows 64 keys of up to 128 bytes each. Each value must be 1 to 512 bytes of printable characters. The
+ * description and team are truncated to fit. Metadata from another Vault is never truncated: a key that does not fit is
+ * dropped.
  */
 import { type CustomMetadata, OWN_KEYS } from '../../hub/index.ts'
 import type { FoundEntry, Note } from './found.ts'
@@ -21,14 +22,14 @@ export interface EntryMetadata {
 }
 
 /**
- * Vault's limit of 64 keys, minus the keys that Plenum adds, such as `managed-by`. One more key is reserved for use
- * while an entry's older versions are being written.
+ * The number of keys left for imported metadata. Vault allows 64. Plenum reserves its own keys, such as `managed-by`,
+ * and one temporary key that it sets while copying an entry's version history.
  */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 
 /**
- * Builds the metadata from the first description and the first team in `all`. A connection's description is omitted,
- * because it is already in the connection's data.
+ * Builds an entry's metadata. If the entry was found in several places, uses the first description and the first team.
+ * A connection's description is omitted, because it is already in the connection's data.
  */
 export function entryMetadata(
   all: readonly Pick<FoundEntry, 'kind' | 'description' | 'team' | 'customMetadata'>[],
@@ -42,7 +43,8 @@ export function entryMetadata(
 }
 
 /**
- * Merges the custom metadata from source Vaults, within Vault's limits. `taken` lists the keys that are already in use.
+ * Merges the custom metadata of an entry imported from another Vault, dropping whatever exceeds Vault's limits. `taken`
+ * lists the keys that are already in use.
  */
 function foreignMetadata(all: readonly CustomMetadata[], taken: readonly string[]): EntryMetadata {
   const given = new Map<string, string>()

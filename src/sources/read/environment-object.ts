@@ -41,7 +41,10 @@ export function environmentEntry(
   }
 }
 
-/** Parses a connection or variable whose id is given explicitly, so that the id's case is known. */
+/**
+ * Parses a connection or variable whose exact id is known. An id derived from an environment variable name would have
+ * lost its capitalization.
+ */
 export function entryWithId(
   { kind, id, team }: Pick<Address, 'kind' | 'id' | 'team'>,
   value: Sensitive<string>,
@@ -73,9 +76,9 @@ interface Address {
 }
 
 /**
- * Matches the name of an environment variable that defines a connection or variable. For a team's entry, the name has
- * the form `AIRFLOW_CONN__TEAM___ID`. The team name may contain underscores. However, in multi-team mode Airflow does
- * not support ids that contain `___`, so the id starts after the last `___`.
+ * Matches the name of an environment variable that defines a connection or variable. A team's entry is named
+ * `AIRFLOW_CONN__TEAM___ID`. The id starts after the last `___`: team names may contain underscores, but in multi-team
+ * mode ids cannot contain `___`.
  */
 const AIRFLOW_NAME = /^AIRFLOW_(?<what>CONN|VAR)_(?:_(?<team>[A-Za-z0-9_-]{3,50})___(?=.))?(?<id>.*)$/s
 

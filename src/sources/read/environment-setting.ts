@@ -1,7 +1,7 @@
 /**
- * Creates findings about Airflow settings in the environment: `AIRFLOW__SECTION__KEY`, and the Fernet key under other
- * names. Settings are not imported, because Airflow needs them before it can connect to Vault. A secret setting should
- * come from a command (`…_CMD`). Airflow supports such commands only for the options that it marks as sensitive.
+ * Reports Airflow settings in the environment: `AIRFLOW__SECTION__KEY`, and variables such as `FERNET_KEY`. Settings
+ * are not imported, because Airflow needs them before it can connect to Vault. A secret setting should come from a
+ * command (`…_CMD`). Airflow supports such commands only for the options that it marks as sensitive.
  */
 import { indirectOption, SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import { classifyName, findStandIn } from '../../airflow/detect/index.ts'
@@ -17,8 +17,8 @@ const ALWAYS = /(?:secret_key|jwt_secret|fernet_key|_password|basic_auth)$/
 const SETTING = /^AIRFLOW__(?<section>.+?)__(?<key>.+)$/s
 
 /**
- * Returns a warning about an Airflow setting. Returns undefined if the setting contains no secret, or if it contains a
- * reference to a secret rather than the secret itself.
+ * Returns a warning if an Airflow setting contains a plaintext secret or is read from the secrets backend. Returns
+ * undefined for harmless values, including references such as `op://…`.
  */
 export function settingFinding(name: string, value: Sensitive<string>, { where }: Origin): Finding | undefined {
   const groups = SETTING.exec(name)?.groups
@@ -39,8 +39,8 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
 }
 
 /**
- * Returns the finding for an option that Airflow reads from its secrets backend. With the settings that Plenum
- * generates, Airflow looks up an option in the backend only if plenum.yaml lists that option.
+ * Warns about an option that Airflow reads from its secrets backend. After the switch to Plenum's backend settings,
+ * that lookup works only if the option is listed in plenum.yaml.
  */
 function backendFinding(name: string, where: string, option: string): Finding {
   return {
@@ -49,7 +49,7 @@ function backendFinding(name: string, where: string, option: string): Finding {
     where,
     id: name,
     text: `${name} makes Airflow read the option ${option} from its secrets backend. Plenum does not import this option, so Airflow will not find it after switching to Plenum's backend settings`,
-    hint: `add ${option} under airflow.options in plenum.yaml, and point it to the secret that contains the value`,
+    hint: `in plenum.yaml, add ${option} under airflow.options and point it to the secret that holds the option's value`,
   }
 }
 
@@ -81,7 +81,7 @@ export function startupSecretFinding(name: string, where: string, what: string):
 function containsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
-  // If Airflow marks the option as sensitive, the value alone decides whether the setting is a secret. For any other
-  // option, both the value and the option's name are considered.
+  // For an option on Airflow's list of sensitive options, ignore the name and check whether the value looks like a
+  // secret. For other options, check both the name and the value.
   return classifyName(SENSITIVE_OPTIONS.has(option) ? 'value' : option, value).kind === 'secret'
 }

@@ -1,6 +1,6 @@
 /**
- * Decides how to store a connection's `extra`: as an object, or as the original JSON string if parsing it in JavaScript
- * would change its numbers (see `airflow/exact-numbers.ts`). Airflow accepts both.
+ * Decides how to store a connection's `extra`. Airflow accepts an object or a JSON string. Plenum stores an object,
+ * unless parsing would change a number, such as `1.0` to `1` (see `airflow/exact-numbers.ts`).
  */
 import { type JsonObject, numbersSurvive, parseJsonText } from '../../airflow/index.ts'
 import { isTooDeep } from '../../base/text/index.ts'

@@ -1,6 +1,6 @@
 /**
- * The types that every import source returns. They describe connections, variables and secrets, in the form in which
- * these will be stored in Vault. They also describe environment variables that Airflow does not use.
+ * The types that every import source returns. Connections, variables and secrets are already in the format for Vault.
+ * Ordinary environment variables, which Airflow does not read, have their own kind.
  *
  * Invariants: a value is wrapped in `Sensitive` as soon as it is read. Notes and findings never contain any part of a
  * value. An entry that cannot be read becomes a finding, and the other entries are still read.
@@ -38,7 +38,10 @@ export type ValueLocation =
       readonly line: number
       readonly lastLine: number
       readonly name: string
-      /** For chart values: all items that must be removed together, including this one. */
+      /**
+       * For Helm values files: every YAML item to delete when this entry is removed, including the item at this
+       * location.
+       */
       readonly parts?: readonly Part[]
     }
   /** An entry in a file that Plenum does not edit line by line, such as an export, a settings file or a manifest. */
@@ -48,7 +51,8 @@ export type ValueLocation =
       /** The name of the environment variable, if the entry came from one. */
       readonly name?: string
       /**
-       * Clean-up instructions for this entry. Set if they differ from the general instructions for the entry's source.
+       * Tells the user how to remove this entry from its file. Overrides the default instructions for this kind of
+       * source.
        */
       readonly instruction?: string
     }
@@ -60,7 +64,7 @@ export interface Part {
   readonly line: number
   readonly lastLine: number
   readonly name: string
-  /** If the item is a key, the name of its Secret or ConfigMap. */
+  /** The name of the Kubernetes Secret or ConfigMap that contains the item. Undefined for an element of a list. */
   readonly holder?: string | undefined
 }
 
@@ -105,10 +109,9 @@ interface FoundAs<Kind extends string> {
    */
   readonly environmentName?: string | undefined
   /**
-   * The variables that the value refers to and that are not defined in any file. Each one either came from the calling
-   * shell or fell back to its default. The list includes variables that are referenced indirectly through `.env`. It
-   * also includes a `NAME` that is listed without a value and passed through from the shell. Absent if there are no
-   * such variables.
+   * The variables that the value depends on, but that no file defines. Each came from the user's shell or fell back to
+   * its default. Includes variables that are referenced indirectly through `.env`, and a bare `NAME` that is passed
+   * through from the shell. Absent if there are none.
    */
   readonly fromShell?: readonly string[]
   readonly data: Sensitive<JsonObject>
@@ -125,7 +128,9 @@ export type FoundEntry = FoundAs<'connection'> | FoundAs<'variable'> | FoundAs<'
 /** One definition of the keyword arguments for Airflow's secrets backend. */
 export interface BackendArguments {
   readonly from: 'value' | 'command' | 'secret'
-  /** The JSON, the command that prints the JSON, or the name of the Kubernetes Secret that contains it. */
+  /**
+   * The backend kwargs as JSON, a command that prints them, or the name of the Kubernetes Secret that contains them.
+   */
   readonly text: Sensitive<string>
 }
 
@@ -142,7 +147,7 @@ export interface Reading {
    * `AIRFLOW__…` names.
    */
   readonly environment?: ReadonlyMap<string, Sensitive<string>>
-  /** For chart values only: the secrets backend's arguments in every component. */
+  /** For Helm values only: the secrets backend kwargs of each Airflow component, such as the scheduler and workers. */
   readonly backendArguments?: readonly BackendArguments[]
   readonly found: readonly FoundEntry[]
   readonly findings: readonly Finding[]

@@ -7,7 +7,7 @@ import type { YamlNode } from './located-tree.ts'
  */
 export type PlainReading = (text: string) => string | undefined
 
-/** The `PlainReading` for trees parsed from JSON, whose unquoted scalars are already valid JSON. */
+/** Returns an unquoted scalar unchanged. Use this for trees parsed from JSON, whose scalars need no conversion. */
 export function jsonPlain(text: string): string {
   return text
 }

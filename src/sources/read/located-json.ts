@@ -55,7 +55,10 @@ class JsonProblem extends Error {
 const SPACE = /[ \t\n\r]*/y
 const PLAIN = /-?(?:\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|Infinity)|true|false|null|NaN/y
 
-/** Syntax that is invalid in JSON but often ends up in JSON files, as pairs of opening characters and error message. */
+/**
+ * Common mistakes in JSON files, such as comments. Each pair has the characters that start the mistake, and the error
+ * message.
+ */
 const FOREIGN = [
   ['//', 'comments are not allowed in JSON'],
   ['/*', 'comments are not allowed in JSON'],
@@ -74,8 +77,8 @@ class JsonReader {
   /** The offset at which `#line` begins. */
   #lineStart = 0
   /**
-   * The offset of the next line break. It is cached so that a single-line document is not scanned to its end for every
-   * value.
+   * The cached offset of the next line break. Without the cache, every value in a single-line document would trigger a
+   * scan to the end.
    */
   #nextBreak: number
 

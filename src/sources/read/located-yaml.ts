@@ -1,12 +1,11 @@
 /**
- * Parses YAML into a `located-tree.ts` tree. Every item records its line numbers, and aliases and merges (`<<`) are
- * resolved. Scalars are kept as written, because the meaning of `no` or `012` depends on the program that reads the
- * file.
+ * Parses YAML into the tree defined in `located-tree.ts`. Every item records its line numbers. Aliases and merges
+ * (`<<`) are resolved, and the copied items keep the line numbers of their anchor's items. Scalars are kept as written,
+ * because different programs interpret `no` or `012` differently.
  *
- * Invariants: the work is bounded for any input. The depth is checked before the parser recurses, and every alias
- * counts towards the size limit with its full expanded size. A malformed document produces a finding and no tree.
- * Findings give locations and never quote the text. An item that comes from an alias or a merge has the line numbers of
- * the item that it was copied from.
+ * Invariants: no input can cause unbounded work. The depth is checked before the parser recurses, and the size limit
+ * applies after aliases are expanded. A malformed document produces a finding and no tree. Findings give locations and
+ * never quote the text.
  */
 import {
   Composer,
@@ -30,14 +29,17 @@ import { encodingErrorOf } from './encoding-errors.ts'
 
 export interface LocatedYamlOptions extends LocatedOptions {
   /**
-   * Whether to allow keys without a colon. Compose files use them for variables that are passed through from the
-   * environment. If false, such keys are omitted and reported as findings. Such a "key" is usually the rest of a value
-   * that YAML split at a comma.
+   * Whether to allow keys without a colon. Compose files use them to pass variables through from the environment. If
+   * false, such keys are skipped and reported: they usually come from an unquoted comma, like `b` in `{ password: a,b
+   * }`.
    */
   readonly hasNamesAlone?: boolean
 }
 
-/** The maximum number of values that expanding YAML aliases may add. Without aliases, the file size is limit enough. */
+/**
+ * The maximum number of values that expanding YAML aliases may add. Other values need no limit, because the file size
+ * already bounds their number.
+ */
 const MAX_ADDED = 100_000
 
 /** Returns the YAML documents in the text. A document that cannot be parsed is omitted and reported as a finding. */
@@ -124,9 +126,9 @@ type Block = CST.BlockMap | CST.BlockSequence
 const BATCH = 100
 
 /**
- * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text, so long mappings and
- * lists are converted to nodes in batches during parsing. For such a mapping or list, the result contains tokens only
- * for the last items, which have not been converted yet.
+ * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text. To save memory, long
+ * mappings and lists are converted to nodes in batches, and those tokens are discarded. Only the items after the last
+ * batch are returned as tokens.
  */
 function parse(
   text: string,
@@ -136,8 +138,8 @@ function parse(
   const tokens: CST.Token[] = []
   const beginnings: ParsedPrefixes = new Map()
   const keptWhole = new Set<Block>()
-  // A `%TAG` or `%YAML` directive changes what tags mean. Batches would not see the directive, so such a file is parsed
-  // in one piece.
+  // A `%TAG` or `%YAML` directive affects the whole document. Parse such a file in one piece, because a batch of items
+  // parsed separately would miss the directive.
   const hasDirective = /^%(?:TAG|YAML)/m.test(text)
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {
@@ -154,8 +156,8 @@ function parse(
 }
 
 /**
- * Converts the first `BATCH` items of a block to nodes. Returns false if the items contain an error, an anchor, an
- * alias or a merge, because such items must be parsed together with the whole document.
+ * Converts the first `BATCH` items of a mapping or list to nodes. Returns false if they contain an error, an anchor, an
+ * alias or a merge. Such items must be parsed with the rest of the document.
  */
 function takeBatch(block: Block, depth: number, lines: LineCounter, beginnings: ParsedPrefixes): boolean {
   const value = { ...block }
@@ -214,8 +216,8 @@ class YamlProblem extends Error {
 }
 
 /**
- * Returns the offset at which the tokens are nested too deeply, if any. This function does not recurse, so it can
- * safely run before the recursive composer.
+ * Returns the offset at which the tokens are nested too deeply, if any. Call this before the YAML library builds the
+ * document, because deep nesting would overflow the stack there. This check uses no recursion.
  */
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))

@@ -1,10 +1,10 @@
 /**
- * Parses a project map (see `project-map.ts`) in table form. The separator may be a comma, a semicolon or a tab.
- * Spreadsheets use a semicolon in locales with a decimal comma, and a tab in their "Unicode text" export. Two columns
- * are used and any others are ignored. A header row may identify the two columns.
+ * Parses a `--project-map` file in CSV form. Columns may be separated by commas, semicolons or tabs. Spreadsheets write
+ * semicolons in locales with a decimal comma, and tabs in their "Unicode text" export. Only the pattern and project
+ * columns are read. An optional header row says which columns those are. Empty rows and titles above the header are
+ * skipped.
  *
- * Invariant: this file does not validate cells, which is left to `project-map.ts`. It extracts two cells from each row,
- * and skips empty rows and any titles above the header.
+ * Invariant: cells are returned unchecked. `project-map.ts` validates them.
  */
 import { isProjectName } from '../../hub/index.ts'
 
@@ -17,8 +17,8 @@ export interface MapRow {
 }
 
 /**
- * Checks whether the file is a table. Uses the file extension if it is a known one, and otherwise checks that every
- * line looks like a row.
+ * Checks whether the file is a table, such as CSV. A known file extension decides. Otherwise, every line must look like
+ * a table row.
  */
 export function isTable(name: string, text: string): boolean {
   if (/\.(?:csv|tsv)$/i.test(name)) return true
@@ -71,8 +71,8 @@ function recordsOf(lines: readonly string[]): WrittenRow[] {
 }
 
 /**
- * Returns the index of the last line of the row that starts at `first`. An opening quote counts only if its closing
- * quote is at the end of a cell. This prevents a stray quote from turning the rules below it into part of one cell.
+ * Returns the index of the last line of the row that starts at line `first`. A quoted cell can span lines, but only if
+ * the closing quote ends a cell. Otherwise a stray quote could swallow the rows below it.
  */
 function lastLineOf(lines: readonly string[], first: number): number {
   const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')
@@ -91,10 +91,7 @@ function linesOf(text: string): string[] {
   return text.replace(/^sep=.(?=[\r\n])/i, '').split(/\r\n?|\n/)
 }
 
-/**
- * Checks whether a line has content. Returns false for a comment, and for a line that contains only separators, which
- * spreadsheets write for a cleared row.
- */
+/** Returns false for comments and empty rows. Spreadsheets write an empty row as separators only, such as `,,`. */
 function isRow(line: string): boolean {
   return /[^\s,;"]/.test(line) && !/^\s*#/.test(line)
 }
@@ -125,8 +122,8 @@ interface Columns {
 }
 
 /**
- * Returns the column indexes that a header row defines, or undefined if the row is not a header. A `project` cell alone
- * does not prove a header, because a project may be called `project`.
+ * Finds the pattern and project columns in a header row. Returns undefined if the row is not a header. The word
+ * `project` is not enough to identify a header, because it is also a valid project name.
  */
 function headOf(cells: readonly string[]): Columns | undefined {
   const project = cells.findIndex((cell) => /^projects?$/i.test(cell))

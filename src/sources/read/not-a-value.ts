@@ -1,6 +1,7 @@
 /**
- * Rejects ciphertext and the secret references of deployment tools (see `airflow/detect/secret-references.ts`). Airflow
- * checks Vault first, so importing such a placeholder would hide the real value that the tool supplies. Pure.
+ * Rejects values that a deployment tool would replace, such as ciphertext or an `op://…` reference (see
+ * `airflow/detect/secret-references.ts`). Airflow checks Vault first. If such a placeholder were imported, Airflow
+ * would use it instead of the real value. No side effects.
  */
 import { findStandIn, isSecretName, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from '../../airflow/detect/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -21,8 +22,8 @@ export function notAValue({ what, hint }: StandIn): NotAValue {
 }
 
 export function notAValueFinding(standIn: StandIn, id: string | undefined, where: string): Finding {
-  // Omit the id if it is itself a placeholder. This can happen because SOPS encrypts the names in a list as well as the
-  // values.
+  // Omit the id if it is also ciphertext or a placeholder. In a list of `name` and `value` pairs, SOPS encrypts the
+  // names too.
   const name = id === undefined || findStandIn(id) !== undefined ? undefined : id
   return { severity: 'error', where, id: name, ...notAValue(standIn) }
 }
@@ -40,10 +41,11 @@ export function standInOf(found: FoundEntry): StandIn | undefined {
 }
 
 /**
- * Detects an unresolved `${NAME}` or `{{ … }}`. Both forms also occur in real values, such as shell scripts or Jinja
- * templates that Airflow renders. They therefore count as placeholders only if they make up the whole field. Kubernetes
- * files often go through envsubst, so in those files `${NAME}` counts anywhere in a field. JSON exports are not
- * checked, because they usually come from Airflow and contain the values that tasks get.
+ * Detects an unresolved `${NAME}` or `{{ … }}` placeholder. It must normally fill the whole field, because real values
+ * such as shell scripts and Jinja templates contain the same syntax.
+ *
+ * In Kubernetes files, which often go through envsubst, `${NAME}` is detected anywhere in a field. JSON exports are not
+ * checked: they usually come from Airflow, so their values are already final.
  */
 function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefined {
   if (origin.source === 'airflow-export' && !('file' in origin.place && /\.ya?ml$/.test(origin.place.file)))

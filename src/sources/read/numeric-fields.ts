@@ -1,6 +1,6 @@
 /**
- * Converts numbers in a connection's string fields to strings, such as `login: 12345`, or `schema: 0` for Redis.
- * Airflow 2.11 and 3.3 accept such numbers and store them as strings. They do not accept a number as the password.
+ * Converts a number to a string in connection fields that expect a string. Examples are `login: 12345`, and `schema: 0`
+ * for Redis. Airflow 2.11 and 3.3 do the same, but reject a number as the password.
  */
 import { parseJsonText } from '../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -15,7 +15,7 @@ export function quoteNumbers(json: Sensitive<string>): {
   readonly notes: readonly Note[]
 } {
   const text = json.reveal()
-  // Use the located tree, because it preserves every digit of a long number, whereas `JSON.parse` would round it.
+  // Use Plenum's own JSON parser, which keeps every digit. `JSON.parse` would round long numbers.
   const tree = parseJsonText(text) === undefined ? undefined : readLocatedJson({ shown: '', text, findings: [] })
   if (tree?.kind !== 'map') return { json, notes: [] }
   const entries = new Map(tree.entries)

@@ -5,8 +5,8 @@
  *                variable:x: research                variable:x,research
  *
  * The format is detected from the file extension, or else from the content. A duplicate id is an error, because it is
- * ambiguous. Only plain names are accepted. Aliases and merges are rejected, and so are null, true and numbers as
- * project names, which scripts tend to write when a name is missing.
+ * ambiguous. YAML aliases and merges are rejected. A project name must be a string: null, true or a number usually
+ * means that the script that wrote the file was missing a name.
  *
  * Invariant: an error gives the line number but never quotes the line, because the user may have passed the wrong file,
  * such as `.env`.

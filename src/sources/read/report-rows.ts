@@ -11,7 +11,7 @@ import { LEFT_OUT_REASONS, type LeftOutReason } from './selection.ts'
 import { abridged } from '../../base/text/plural.ts'
 
 export interface ReportRow {
-  /** The kind of entry, such as `connection` or `variable`. Empty if the id is enough. */
+  /** The kind of entry, such as `connection` or `variable`. Empty if the row shows only an id. */
   readonly kind: string
   readonly id: string
   readonly text: string
@@ -124,8 +124,8 @@ function leftOutRows({ leftOut }: ImportReport, wanted: string): ReportRow[] {
     .filter(({ reason }) => reason === wanted)
     .map(({ kind, id, where, reason, text, hint }) => {
       const note = hint === undefined ? where : `${where}; ${hint}`
-      // Only rows excluded by `--names` or `--class` need their own explanation. The group title explains all other
-      // rows.
+      // Print a reason for each entry that `--names` or `--class` excluded. For other skipped entries, the group's
+      // title already gives the reason.
       return { kind, id, text: reason === 'name-class' ? text : '', note, below: [] }
     })
 }

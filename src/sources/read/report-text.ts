@@ -25,7 +25,10 @@ export interface RenderReportOptions {
   readonly all: boolean
   /** The maximum number of rows per group, unless `all` is set. Default 40. */
   readonly most?: number | undefined
-  /** Shows only problems and skipped entries, because a clean-up imports nothing. */
+  /**
+   * Set when the report is for removing already imported values from their sources. Nothing is imported then, so only
+   * problems and skipped entries are shown.
+   */
   readonly isCleanUp?: boolean | undefined
 }
 

@@ -1,9 +1,9 @@
 /**
- * The import report as plain data: what was found and what happens to it. `--json` prints it, and `report-text.ts` and
- * `report-markdown.ts` render it.
+ * The import report as plain data: the entries that were found, and whether each is imported. `--json` prints this
+ * data, and `report-text.ts` and `report-markdown.ts` format it.
  *
- * Invariant: the report contains no values, descriptions or digests. Its counts add up: `found` equals `taken` plus all
- * skipped items.
+ * Invariant: the report contains no values, descriptions or digests. The counts add up: `found` = `taken` (selected for
+ * import) + skipped.
  */
 import type { Finding, Reading, SourceKind } from './found.ts'
 import { type ImportedEntry, LEFT_OUT_REASONS, type LeftOutReason, type Selection } from './selection.ts'
@@ -19,9 +19,9 @@ export interface ReportCounts {
   /** How many of the items found in the sources are selected for import. */
   readonly taken: number
   /**
-   * The number of entries to import. It can differ from `taken` for three reasons. Several environment variables can
-   * become one secret. An item found in several sources becomes one entry. An id with two spellings becomes two
-   * entries.
+   * The number of Vault entries that the import produces. This can differ from `taken`, the number of selected source
+   * items. Several environment variables can become one secret. An item found in several sources becomes one entry. An
+   * id with two spellings becomes two entries.
    */
   readonly entries: number
   readonly leftOut: Readonly<Record<LeftOutReason, number>>

@@ -1,7 +1,7 @@
 /**
- * Merges the items found in the sources into units. A unit is a group of items that will be imported as one entry. For
- * example, a connection with the same value in two files is one unit, and so are all the environment variables of a
- * project, which become the fields of one secret.
+ * Groups the items found in the import sources into units. Each unit is imported as one entry. For example, identical
+ * connections in two files form one unit. A project's environment variables also form one unit, because they become the
+ * fields of one secret.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -14,8 +14,8 @@ import { groupBy } from '../../base/collections/groups.ts'
 
 export interface Unit extends Comparable {
   /**
-   * The name of the environment variable. Set if the unit will become a field of a secret but has not been merged into
-   * that secret yet.
+   * The name of an environment variable that will become a field of a secret. Undefined once the variables have been
+   * merged into that secret.
    */
   readonly field: string | undefined
   /** The candidates that were merged into this unit. */
@@ -27,17 +27,20 @@ export function unitOf(candidate: Candidate): Unit {
   return { kind, id: targets[0].id, field, data, origins: [found.origin], members: [candidate] }
 }
 
-/** Returns the ids of the entries that the unit becomes. There are several if the id has several spellings. */
+/** Returns the ids under which these items are imported: one for each spelling, such as `my_db` and `MY_DB`. */
 export function idsOf({ members }: Unit): readonly string[] {
   return [...new Set(members.flatMap(({ targets }) => targets.map(({ id }) => id)))]
 }
 
-/** Returns the key that identifies a unit. Units with the same key must have the same value. */
+/**
+ * Returns the key that identifies an imported entry or field. Items with the same key conflict unless their values are
+ * equal.
+ */
 export function nameOf(unit: Unit): string {
   return unit.field === undefined ? addressOf(unit) : `${addressOf(unit)} ${unit.field}`
 }
 
-/** Merges units that have the same name and the same value. */
+/** Merges items that were found in several places with the same name and value. */
 export function joined(first: Unit, rest: readonly Unit[]): Unit {
   if (rest.length === 0) return first
   const [member, ...members] = first.members
@@ -48,7 +51,7 @@ export function joined(first: Unit, rest: readonly Unit[]): Unit {
   }
 }
 
-/** Merges the units that are fields of the same secret into one unit for each secret. */
+/** Combines the environment variables that belong to the same secret. Each variable becomes one field. */
 export function gathered(units: readonly Unit[]): Unit[] {
   const whole = units.filter(({ field }) => field === undefined)
   const fields = units.filter(({ field }) => field !== undefined)

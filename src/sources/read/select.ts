@@ -1,8 +1,8 @@
 /**
- * Decides which of the found items are imported, and which entries they become. Pure. The steps are:
+ * Decides which items in the sources to import, and which Vault entries they become. No side effects. The steps are:
  *
- * - Check each item. It must be selected, of a selected class, valid for Vault and Airflow, and not too big. It must
- *   not be one of Airflow's default connections.
+ * - Check each item. Skip it if a filter such as `--only` or `--class` excludes it, or if it is too big or invalid for
+ *   Vault or Airflow. Skip Airflow's default connections too.
  * - Skip environment variables that have different values in different compose services.
  * - Group by id. Equal values from several locations become one entry, and different values are a collision.
  * - Merge each project's environment variables into the fields of one secret.
@@ -60,8 +60,8 @@ class Selector {
   readonly #collisions: Collision[] = []
   readonly #findings: Finding[] = []
   /**
-   * The environment variables that were skipped because their class (secret, configuration or unknown) is not selected.
-   * They are kept for the duplicate check, because an imported entry may have the same value.
+   * The environment variables that `--names` or `--class` excluded. They are still needed to detect duplicates, because
+   * an imported entry may have the same value.
    */
   readonly #otherNames: Named[] = []
 
@@ -91,8 +91,8 @@ class Selector {
   }
 
   /**
-   * Skips an empty `AIRFLOW_VAR_X=` in `.env` if a compose file passes that variable through. The line is a placeholder
-   * for a value from the shell, and the compose file already has a finding about it.
+   * Skips an empty `AIRFLOW_VAR_X=` in `.env` if a compose file passes that variable to a container. The real value is
+   * expected to come from the shell. The missing value was already reported for the compose file.
    */
   #withoutBlanks(readings: readonly Reading[]): readonly FoundEntry[] {
     const findings = readings.flatMap((reading) => reading.findings)
@@ -140,8 +140,8 @@ class Selector {
   }
 
   /**
-   * Returns one unit for each name. Units with the same value are merged, and names with conflicting values are
-   * skipped.
+   * Compares the items that share a name. Merges them if their values are equal. Otherwise skips them, unless
+   * `--prefer` picks one value.
    */
   #settle(units: readonly Unit[]): Unit[] {
     const spellings = spellingsOf(units)
@@ -170,7 +170,7 @@ class Selector {
     const hint =
       sources.length > 1
         ? `choose a value with --prefer ${sources.join(' or --prefer ')}`
-        : 'import only the file with the right value, make the values the same, or skip the entry with --except'
+        : 'import only the file that has the correct value, use the same value in every file, or skip the entry with --except'
     for (const unit of group) this.#leave(unit, 'collision', 'has different values in the sources', hint)
     this.#record('value', group, undefined)
     this.#error('import-collision', first, text, hint)
@@ -231,9 +231,9 @@ class Selector {
 }
 
 /**
- * Warns about entries that belong to an Airflow team. Airflow hides these entries from other teams' tasks. Once they
- * are in Vault, however, every task can read them with Airflow's role. With `teams: apart`, an entry stays hidden if
- * its project has the same name as the team.
+ * Warns if the import would expose a team's entries to other teams. Airflow hides such entries from other teams' tasks,
+ * but in Vault every task can read them through Airflow's role. They stay private only with `teams: apart`, in a
+ * project that has the same name as the team.
  */
 function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   const teams = new Map<string, Unit[]>()
@@ -246,7 +246,7 @@ function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
     const [where = ''] = placesOf(ofTeam)
     const ids = ofTeam.slice(0, MAX_NAMED).map(({ id }) => id)
     const names = [...ids, ...(ofTeam.length > MAX_NAMED ? [`${ofTeam.length - MAX_NAMED} more`] : [])].join(', ')
-    const text = `these entries belong to team ${team} in Airflow, but after the import, tasks of ${areApart ? 'a project with a different name' : 'every team'} can read them from Vault: ${names}`
+    const text = `Airflow restricts these entries to team ${team}: ${names}; after the import, the tasks of ${areApart ? `a project other than ${team}` : 'every team'} can read them from Vault`
     const hint = 'pass --open-teams if this is intended, or skip the entries with --except'
     return { severity: 'warning', code: 'import-team-opened', where, id: undefined, text, hint }
   })
@@ -266,14 +266,14 @@ function obstacleText({ kind, others }: IdConflict): {
   }
   return {
     code: 'import-path-below',
-    text: `this entry conflicts with ${others.join(', ')}: one Vault path would be inside the other, and Airflow would mistake the parent path for a team name`,
+    text: `this entry conflicts with ${others.join(', ')}: their Vault paths would be nested, like "a" and "a/b", and Airflow would mistake "a" for a team name`,
     hint: 'use _ instead of / in the key',
   }
 }
 
 /**
- * Maps each additional spelling of an id to the first one, such as `Tide_Table` to `tide_table`. The values under all
- * spellings must be compared, because `AIRFLOW_VAR_TIDE_TABLE` overrides every one of them.
+ * Maps each alternative spelling of an id to the main spelling, such as `Tide_Table` to `tide_table`. One environment
+ * variable, `AIRFLOW_VAR_TIDE_TABLE`, overrides both, so their values must be checked for conflicts together.
  */
 function spellingsOf(units: readonly Unit[]): ReadonlyMap<string, string> {
   const names = units.flatMap((unit) => {
@@ -292,9 +292,9 @@ function inOrder(units: readonly Unit[]): Unit[] {
 const ENV_FORM = /^AIRFLOW_(?:CONN|VAR)_/
 
 /**
- * Checks whether a finding is about an entry that is selected by `--only` and `--except`. A finding does not record the
- * entry's kind, and its id may be the name of an environment variable. The check therefore tries every kind, with the
- * id in both lower and upper case.
+ * Checks whether a finding concerns an entry that passes the `--only` and `--except` filters. Findings do not record
+ * the entry's kind, so every kind is tried. The id may be an environment variable name, so it is tried in both lower
+ * and upper case.
  */
 function isAbout({ id }: Finding, { only, except }: SelectOptions): boolean {
   if (id === undefined) return true

@@ -1,9 +1,9 @@
 /**
- * Types that describe which items are imported, and which are skipped and why. `select.ts` makes the selection.
+ * Types that describe which items are imported, and why the others are skipped. `select.ts` makes the selection.
  *
- * Invariant: every `FoundEntry` is either skipped exactly once or listed as an origin of an imported entry. An id that
- * is imported in several spellings (`my_db`, `MY_DB`) produces one entry per spelling, each with the same origin.
- * Values appear only in the `data` fields.
+ * Invariant: every `FoundEntry` is accounted for. It appears either once among the skipped items, or as an origin of an
+ * imported entry. An id with several spellings (`my_db`, `MY_DB`) produces one entry per spelling, each with the same
+ * origin. Values appear only in the `data` fields.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
@@ -22,14 +22,14 @@ export const ENV_SECRET = 'env'
 
 export interface Declared {
   /**
-   * Whether the value is managed outside plenum.yaml, so that an import may write it. If false, plenum.yaml specifies
-   * the value's source.
+   * Whether the entry is declared as `external`, which allows an import to write its value. If false, plenum.yaml says
+   * where the value comes from.
    */
   readonly external: boolean
   readonly project: string
   /**
-   * Whether the entry is declared in a team's project file under `teams: apart`. Such a declaration cannot override a
-   * rule by which the user assigns the entry to another project. Default false.
+   * Whether a team declared the entry in its own project file, with `teams: apart`. If the user's import rules assign
+   * the entry to another project, the team's declaration cannot override them. Default false.
    */
   readonly isByTeam?: boolean
 }
@@ -40,8 +40,8 @@ export interface SelectOptions {
   readonly except: readonly string[]
   readonly withDefaults: boolean
   /**
-   * Suppresses the warning that is shown when an import would let every task read an entry that belongs to one team in
-   * Airflow.
+   * Set by `--open-teams`. Suppresses the warning that the import exposes one team's entries to the tasks of other
+   * teams.
    */
   readonly openTeams?: boolean
   /** Whether teams are isolated, so that only the tasks of an entry's project can read the entry in Vault. */
@@ -63,8 +63,8 @@ export interface SelectOptions {
   /** The entries that plenum.yaml declares, keyed by `kind:id`. */
   readonly declared: ReadonlyMap<string, Declared>
   /**
-   * How to spell an id whose source does not preserve case. By default the id is in lower case, unless a declaration or
-   * another source shows its spelling.
+   * How to capitalize an id that comes from an environment variable name. The default is lower case, unless plenum.yaml
+   * or another import source has the exact id.
    */
   readonly spelling?: SpellingRules
 }
@@ -72,8 +72,7 @@ export interface SelectOptions {
 export type EntryKind = 'connection' | 'variable' | 'secret'
 
 /**
- * Why an entry is assigned to its project. `source` means that the source specifies the project, and `declared` that
- * plenum.yaml does.
+ * What determined an entry's project. For example, `source` means the import source, and `declared` means plenum.yaml.
  */
 export type Because = 'declared' | 'source' | 'rule' | 'map' | 'name' | 'dags' | 'holding'
 
@@ -133,7 +132,7 @@ export interface Collision {
   readonly object: EntryKind
   readonly ids: readonly string[]
   readonly where: readonly string[]
-  /** The preferred source, whose value is imported. Undefined if no value is imported. */
+  /** The source that `--prefer` chose to resolve the conflict. If undefined, none of the values is imported. */
   readonly decided: SourceKind | undefined
 }
 
@@ -158,6 +157,6 @@ export interface Selection {
 export interface SpellingRules {
   /** How the DAGs spell each id, such as `tide_table` or `Tide_Table`. */
   readonly asked: DagSpellings
-  /** The case to use for an id with no known spelling. */
+  /** Whether to use lower or upper case when an id's capitalization is unknown. */
   readonly otherwise: 'lower' | 'upper'
 }

@@ -15,8 +15,8 @@ export interface SopsFile {
 }
 
 /**
- * Detects each format by the MAC in the SOPS metadata. An ordinary file into which someone pasted a ciphertext has no
- * MAC, so it does not match.
+ * Recognizes each SOPS file format by the `mac` field in its metadata. Looking for ciphertext instead would also match
+ * an ordinary file with one pasted encrypted value.
  */
 const FORMATS = [
   ['dotenv', /^sops_mac=ENC\[/m],

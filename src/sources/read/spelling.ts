@@ -1,15 +1,15 @@
 /**
- * Determines the case of an id that comes from an environment variable name. The name is upper case, so it does not
- * show whether DAGs use `tide_table` or `Tide_Table`. The case matters because Vault paths are case-sensitive. Pure.
+ * Determines the capitalization of an id that comes from an environment variable name. `AIRFLOW_VAR_TIDE_TABLE` could
+ * mean `tide_table` or `Tide_Table`, and Vault paths are case-sensitive. No side effects.
  *
- * The id gets one entry for each spelling that is declared in plenum.yaml, found in a source that preserves case, or
- * used by the DAGs. If no spelling is known, the id gets one entry, in lower case unless `--spelling` says otherwise.
- * Declared spellings come first, so that repeating an import finds the same entries.
+ * Spellings are collected from plenum.yaml, from import sources that preserve case, and from the DAGs. Each spelling
+ * gets its own entry. Those from plenum.yaml come first, so that repeating an import finds the same entries. If no
+ * spelling is found, `--spelling` decides, and defaults to lower case.
  */
 import type { FoundEntry } from './found.ts'
 import type { SelectOptions, SpellingRules } from './selection.ts'
 
-/** One spelling of an id, with the reason for it. */
+/** One capitalization of an id, such as `Tide_Table`, and why it was chosen. */
 export interface Spelling {
   readonly id: string
   /** The reason for this spelling, as shown to the user. Undefined if there was no choice. */
@@ -53,13 +53,13 @@ export function createSpeller(
       ? [
           {
             id: lower,
-            because: `no source shows whether this id is upper or lower case; pass --spelling upper to import it as ${upperCase}`,
+            because: `cannot determine the id's capitalization, so lower case is assumed; pass --spelling upper to import it as ${upperCase}`,
           },
         ]
       : [
           {
             id: upperCase,
-            because: `no source shows whether this id is upper or lower case; pass --spelling lower to import it as ${lower}`,
+            because: `cannot determine the id's capitalization, so upper case is assumed; pass --spelling lower to import it as ${lower}`,
           },
         ]
   }

@@ -24,8 +24,8 @@ export interface TextFiles {
 export const UTF16_INSTRUCTION = 'Plenum does not edit UTF-16 files; save the file as UTF-8 and run the command again'
 
 /**
- * Returns the location of the lines that set a name, so that `import finish` can edit them. For a UTF-16 file, returns
- * instructions for editing it by hand instead, because automatic edits work on UTF-8 bytes.
+ * Returns the location of the lines that set a variable, so that `plenum import finish` can edit them. Plenum can only
+ * edit UTF-8. For a UTF-16 file, the result instead tells the user to convert the file.
  */
 export function placeOfLines(
   file: TextFile,

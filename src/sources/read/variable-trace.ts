@@ -1,17 +1,19 @@
 /**
- * Tracks which variables were substituted into a value. This matters because these variables may have different values
- * in the shell that starts Airflow and in the shell that runs Plenum. Pure.
+ * Tracks which environment variables were substituted into a value. They may be set differently in the shell that
+ * starts Airflow and the shell that runs Plenum. No side effects.
  *
- * Invariant: a connection, variable or secret is not imported if an empty variable was substituted into its value.
- * Airflow checks Vault first, so the incomplete value in Vault would hide the complete value that is supplied at
- * startup.
+ * Invariant: an entry is not imported if one of those variables was empty, because its value may be incomplete. Airflow
+ * checks Vault first, so it would use that value instead of the complete one that it gets at startup.
  */
 import { classifyName, isSecretName } from '../../airflow/detect/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import type { Finding, FoundEntry } from './found.ts'
 
 export interface Trace {
-  /** The substituted variables that no file defines. See `fromShell` in `found.ts`. */
+  /**
+   * The substituted variables that came from the shell or from a default, rather than from a file. See `fromShell` in
+   * `found.ts`.
+   */
   readonly fromShell: readonly string[]
   /** Whether a variable was replaced with an empty string, as in `${X:-}` when X is unset. */
   readonly hasEmpty: boolean
@@ -30,7 +32,8 @@ export function mergeTraces(traces: readonly Trace[]): Trace {
 }
 
 /**
- * Returns the trace for a bare `NAME` without `=value`, which inherits its value from the variable of the same name.
+ * Records where the value of a bare `NAME` (without `=value`) comes from. Such a line inherits the value of the outer
+ * variable `NAME`.
  */
 export function passedThrough(trace: Trace, value: string): Trace {
   return { ...trace, hasEmpty: trace.hasEmpty || value === '' }

@@ -1,9 +1,9 @@
 /**
- * Parses a connection that is written as a single string, either a URI or JSON, as in environment variables, exports
- * and settings files. Returns it in the format that Plenum stores, with notes about any changes.
+ * Parses a connection from a URI or JSON string, as found in environment variables, exports and settings files. Uses
+ * the same rules as Airflow does in a task. Returns the connection in the format that Plenum stores, with notes about
+ * any changes.
  *
- * The string is parsed as Airflow's tasks parse it. Invariant: notes and reasons mention fields and types but never a
- * value.
+ * Invariant: messages may name fields and types, but never include a value.
  */
 import {
   AirflowFormatError,
@@ -48,8 +48,8 @@ export function readConnectionJson(id: string, json: Sensitive<string>): Written
 }
 
 /**
- * Parses a connection whose separate fields were converted to JSON. Used for the sources in which Airflow does not
- * normalise the connection type (see `kept-type.ts`).
+ * Parses a connection that the user wrote as separate fields. The caller passes those fields as JSON. The connection
+ * type is kept as written, because Airflow keeps it for such sources too (see `kept-type.ts`).
  */
 export function readConnectionFields(id: string, json: Sensitive<string>): WrittenConnection {
   const written = readJson(id, json, { keepsType: true })
@@ -130,7 +130,7 @@ function attempt(id: string, text: Sensitive<string>, hint: string, read: () => 
 
 const TOO_DEEP: WrittenConnection = {
   kind: 'refused',
-  text: `the extra is nested more than ${MAX_NESTING_DEPTH} levels deep`,
+  text: `the extra field is nested more than ${MAX_NESTING_DEPTH} levels deep`,
   hint: 'reduce the nesting, or store the data as a string in a variable',
 }
 
@@ -156,12 +156,7 @@ function toStoredConnection(
     notes:
       own === undefined
         ? notes
-        : [
-            ...notes,
-            normalised(
-              'the extra is stored as a JSON string, because storing it as an object would change its numbers',
-            ),
-          ],
+        : [...notes, normalised('the extra field is stored as a JSON string, to keep its numbers exactly as written')],
   }
 }
 
@@ -193,7 +188,11 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
   const type = /^[^:]*/.exec(uri)?.[0] ?? ''
   const notes = typeNotes(type, connection)
   if (connType === 'https') {
-    notes.push(normalised('Airflow has no hook for the type https; for an HTTPS host, write http://https://…'))
+    notes.push(
+      normalised(
+        'Airflow has no hook for the connection type "https"; use the type "http" and put https:// in the host, as in http://https://…',
+      ),
+    )
   }
   if (!uri.includes(host) && uri.toLowerCase().includes(host)) {
     notes.push(normalised('the host contains upper-case letters, which Airflow converts to lower case'))
@@ -201,7 +200,7 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
   if (isPlainQuery && Object.values(extra?.reveal() ?? {}).some(looksTyped)) {
     notes.push({
       kind: 'dialect',
-      text: "numbers, true, false and null in the URI's query are imported as strings, as tasks read them; the Airflow 3.3 API server reads them as JSON",
+      text: "the URI's query contains a number, true, false or null; Plenum imports these as strings to match what tasks see, although the Airflow 3.3 API server parses them as JSON",
     })
   }
   return notes
@@ -212,10 +211,16 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
  * password.
  */
 function typeNotes(type: string, { connType }: Connection): Note[] {
-  // Replacing `-` with `_` needs no note, because `-` is the only way to write `_` in a URI scheme.
+  // Do not report a change from `-` to `_`. A URI scheme cannot contain `_`, so users have to write `-` instead.
   if (connType === type.replaceAll('-', '_')) return []
   const isPostgres = connType === 'postgres'
-  return [normalised(isPostgres ? 'the type postgresql is read as postgres' : 'the type is converted to lower case')]
+  return [
+    normalised(
+      isPostgres
+        ? 'Airflow reads the connection type "postgresql" as "postgres"'
+        : 'the type is converted to lower case',
+    ),
+  ]
 }
 
 function looksTyped(value: Json): boolean {

@@ -1,8 +1,8 @@
 /**
- * Reads a YAML file in which some lines may not be valid UTF-8.
+ * Reads a YAML file that may contain invalid UTF-8.
  *
- * Invariant: an invalid line is reported as a finding but keeps its position in the tree. This lets `isBroken` identify
- * the affected items, so that no value is imported with a part missing.
+ * Invariant: no value is imported with a part missing. An invalid line is reported, but is still parsed, so that
+ * `isBroken` can tell which items include the line.
  */
 import { decodeLossy } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'
@@ -28,7 +28,7 @@ export function readYamlFile(file: TextFile, findings: Finding[]): YamlFile {
       hint: 'save the file as UTF-8',
     })
   }
-  // Decoding with replacement characters preserves the file's structure. Callers skip the values that contain one.
+  // Decode invalid bytes as U+FFFD, so that the YAML structure stays intact. Callers skip the affected values.
   const whole = badLines.length === 0 ? text : decodeLossy(file)
   return { ...file, documents: readLocatedYaml({ shown, text: whole, findings }), badLines }
 }

@@ -3,14 +3,14 @@ import type { CodeFile, Use } from '../facts.ts'
 
 export interface EditOptions {
   /**
-   * Airflow's major version. If a file has no suitable import, this version determines which import is added. Airflow 2
-   * imports also work on Airflow 3.
+   * Airflow's major version. It determines which import to add when an edited file needs one, such as the import of
+   * `Variable`. Airflow 2 imports also work on Airflow 3.
    */
   readonly airflow: 2 | 3
   /**
    * The environment variables that the caller can store in Vault. Each has a non-empty value in Airflow's environment.
-   * Reads of other environment variables are not edited. If both this option and `variables` are omitted, the edits are
-   * limited to those that need no new entries in Vault.
+   * Code that reads any other environment variable is left unchanged. Omit both this option and `variables` to get only
+   * the edits that work without new Vault entries.
    */
   readonly environment?: ReadonlySet<string>
   /**
@@ -20,14 +20,14 @@ export interface EditOptions {
   readonly variables?: ReadonlySet<string>
   /**
    * The variables, connections and environment variables whose value contains Jinja. Airflow renders a template only
-   * once, so that Jinja would stay unrendered if the value were read with `{{ var.value.x }}`.
+   * once. If such a value were read with `{{ var.value.x }}`, the Jinja inside it would stay unrendered.
    */
   readonly holdJinja?: ReadonlySet<string>
   /** The files that may read environment variables, with comments stripped. Default: all files, unmodified. */
   readonly readers?: readonly CodeFile[]
   /**
-   * Returns true for a call such as `Variable.get(…)` that must not be edited. The value that it reads is not moved to
-   * Vault either.
+   * Returns true if a call such as `Variable.get(…)` must be left unchanged. The value that the call reads is then not
+   * moved to Vault.
    */
   readonly stays?: (read: Use) => boolean
   /** Ids that are already used for other values. An edit never asks for a new entry under one of these ids. */
@@ -64,7 +64,9 @@ export interface ReadLocation {
 export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
-  /** The reads that were edited. Each `what` field is a complete sentence, and so is each `why` field in `left`. */
+  /**
+   * The places in the code that were edited. Each `what` is a complete sentence, like each `why` in the `left` list.
+   */
   readonly made: readonly (ReadLocation & { readonly what: string })[]
   readonly left: readonly (ReadLocation & { readonly why: string })[]
   readonly needs: readonly NeededEntry[]

@@ -30,8 +30,8 @@ const KINDS = new Map([
 const HARMLESS = /^(?:datetime|pendulum)\.|^airflow\..*\.(?:EmptyOperator|DummyOperator|TaskGroup|chain|days_ago)$/
 
 /**
- * Returns the edit that replaces an `os.environ` assignment with `default_args`, or undefined if that is not safe.
- * `node` is the read on the right side of the assignment.
+ * Returns the edit that replaces an `os.environ` assignment with `default_args`, or undefined if the edit is unsafe.
+ * `node` is the lookup on the right side of the assignment.
  */
 export function defaultConnection(module: Module, node: Node): { splices: Splice[]; what: string } | undefined {
   const read = readOf(module, node)

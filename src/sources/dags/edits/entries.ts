@@ -1,6 +1,6 @@
 /**
- * Decides, across the whole project, which values become connections and which become variables. A value is moved only
- * if every read of it can be edited, so that the code never reads two copies of the same secret.
+ * Decides, across the whole project, which values become connections and which become variables. A value moves to Vault
+ * only if all the code that reads it can be edited. Otherwise the project would use two copies of the same secret.
  */
 import { suggestsSecret, objectOfName } from '../names.ts'
 import type { Move } from './moves.ts'
@@ -85,8 +85,8 @@ export function entriesFor(
 }
 
 /**
- * Checks whether a value can become a connection field. Its reads must not use a default, JSON deserialization or a
- * template.
+ * Checks whether a value can become a connection field. The code must always read the value without a default, without
+ * JSON deserialization and outside templates.
  */
 const fitsConnection = (value: Value): boolean =>
   stemOf(value) !== '' &&

@@ -1,7 +1,7 @@
 /**
- * Edits DAG code so that it reads secrets through Airflow and inside tasks. `survey` determines where each read can
- * move, `entries` decides which Vault entries the values become, and `rewrite` produces the new code. No file is read,
- * written or executed.
+ * Edits DAG code so that secrets are read through Airflow, inside tasks. `survey` determines where each call such as
+ * `Variable.get(…)` can move. `entries` decides which Vault entries the values become. `rewrite` produces the new code.
+ * No file is read, written or executed.
  */
 import type { CodeFile, Use } from '../facts.ts'
 import { pythonParser } from '../parser.ts'
@@ -21,8 +21,8 @@ export const READ_BY_OTHERS: RegExp =
   /^(?:_?AIRFLOW_(?!VAR_[A-Z])|(?:AWS|AZURE|ARM|VAULT|BAO|DBT|MLFLOW|DATABRICKS|KAGGLE|WANDB|HF|GH|OPENAI|ANTHROPIC)_|PG[A-Z]|MYSQL_PWD$|GITHUB_TOKEN$|SENTRY_DSN$)/
 
 /**
- * Returns the edits for a project. `files` must be the whole project. Only Python files are edited, but tests, shell
- * scripts and dbt files determine which reads must stay unchanged.
+ * Returns the edits for a project. Only Python files are edited, but `files` must be the whole project: a test, shell
+ * script or dbt file that uses the same value can rule out an edit.
  */
 export async function editDagCode(files: readonly CodeFile[], options: EditOptions): Promise<CodeEdits> {
   const parse = await pythonParser()
@@ -47,8 +47,8 @@ export async function editDagCode(files: readonly CodeFile[], options: EditOptio
       return [{ path: file.path, text: spliced(file.text, [...moves, ...ready]) }]
     })
     const broken = edited.filter(({ text }) => parse(text, (root) => root.hasError))
-    // If an edited file has a syntax error, its edits are rejected. Edits in other files may depend on them, so mark
-    // the reads in the rejected file as broken and plan everything again.
+    // Reject all edits to a file if they cause a syntax error. Edits in other files may depend on the rejected edits,
+    // so plan the whole project again without them.
     for (const [use] of broken.flatMap(({ path }) => byFile.get(path) ?? [])) outcomes.set(use, 'broken')
     if (broken.length > 0) continue
     return {

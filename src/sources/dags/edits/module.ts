@@ -1,6 +1,6 @@
 /**
- * Resolves the names in one Python file. Edits need more certainty than findings do, so a name resolves to its import
- * only if nothing else in the file binds it.
+ * Resolves the names in one Python file. A name resolves to its import only if nothing else in the file binds the name.
+ * The rule is strict because a wrong edit does more harm than a wrong finding.
  */
 import type { CodeFile } from '../facts.ts'
 import type { Node } from '../parser.ts'

@@ -25,15 +25,15 @@ import {
 } from './tree.ts'
 
 /**
- * A place where a task will read a value. Either the task already reads it there, or a top-level assignment is copied
- * into the task.
+ * A place in a task where the edited code will read a value. Either the call is already there, or the edit copies a
+ * top-level assignment into the task.
  */
 export type TaskSite = {
   /** The offset of the enclosing task function. */
   readonly scope: number
   /**
-   * The line before which a connection lookup can be inserted, so that this read and later reads can share the lookup.
-   * `block` is the offset of the enclosing block.
+   * Where to insert a line that looks up the connection once, for this statement and later ones. `block` is the offset
+   * of the enclosing block.
    */
   readonly lead: (LineStart & { readonly block: number }) | undefined
 } & (
@@ -68,7 +68,7 @@ const isCaught = (node: Node, byAnyHandler: boolean): boolean =>
     .filter(({ type, text }) => type === 'except_clause' || (type === 'with_clause' && /\bsuppress\(/.test(text)))
     .some(({ text }) => byAnyHandler || /\b(?:KeyError|LookupError|Airflow\w+)\b/.test(text.split(':')[0] ?? ''))
 
-/** Returns the `int(…)` or `float(…)` call that wraps the read, or the read itself if there is none. */
+/** Returns the `int(…)` or `float(…)` call that wraps `node`, or `node` itself if it is not wrapped. */
 function converted(module: Module, node: Node): Node {
   const call = node.parent?.type === 'argument_list' && node.parent.namedChildCount === 1 ? node.parent.parent : null
   const name = field(call, 'function')?.text ?? ''
@@ -146,8 +146,8 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
 }
 
 /**
- * Checks that a statement runs unconditionally when its file or DAG loads, and that removing it would not leave its
- * block empty.
+ * Checks that a statement always runs when its file or DAG loads, and that its block would still have a statement
+ * without it.
  */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>
@@ -168,7 +168,10 @@ function standsAlone(module: Module, statement: Node): boolean {
 const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
-/** Checks whether this use may mutate a dict or connection, or may pass it to code that mutates it. */
+/**
+ * Checks whether the code at `use` may mutate the dict or connection that was read, either directly or by passing it to
+ * other code.
+ */
 function mayMutate(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')
   const attribute = parentAs(use, 'attribute', 'object')

@@ -1,6 +1,6 @@
 /**
- * Parses simple reads such as `Variable.get("key", "default")`. The function must be a known one, and the key and any
- * default must be literals.
+ * Parses simple calls that read a value, such as `Variable.get("key", "default")`. Only known functions are supported,
+ * and the key and default must be literals.
  */
 import type { Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
@@ -10,7 +10,9 @@ import { field, partsOf, plainString } from './tree.ts'
 export interface Read {
   readonly kind: Use['kind']
   readonly name: string
-  /** The Python expression that the read returns if the value is missing. Undefined if the read raises instead. */
+  /**
+   * The Python expression that the call returns if the value is missing. Undefined if the call raises an error instead.
+   */
   readonly fallback: string | undefined
   readonly isJson: boolean
   /** The quote character around the key. Generated code reuses it, because it is known to be valid at this position. */

@@ -12,7 +12,7 @@ export const REASONS = {
   operator: 'Not edited: the operator argument may not support templates. Read the value inside the task.',
   text: 'Not edited: a template always produces a string, but this code may need another type. Read the value inside the task.',
   rendered:
-    'Not edited: the value may contain Jinja or name a template file. Airflow would stop rendering it if it were read through {{ … }}.',
+    'Not edited: the value may contain Jinja or name a template file. If the value were read through {{ … }}, Airflow would no longer render that Jinja or file.',
   jinja: 'Not edited: the DAG may use custom template rendering. Read the value inside the task.',
   assigned:
     'Not edited: the Python variable is assigned more than once, or its assignment is conditional or shares a line with other code.',
@@ -21,16 +21,16 @@ export const REASONS = {
   unused:
     'Not edited: the value is never used. Delete the code that reads it, unless that code is meant to check that the value exists.',
   outside:
-    'Not edited: the function may run outside a task, such as at parse time or in a script, a test or another Python environment.',
+    'Not edited: this function may run outside an Airflow task. For example, it may run at parse time, in a script or test, or in another Python environment.',
   shared: 'Not edited: several calls share the same object and may modify it.',
   caught:
     'Not edited: the code catches the error for a missing value, and the edited code would raise a different error.',
-  written: 'Not edited: the project also writes this value, so reading it elsewhere could give a different result.',
+  written: 'Not edited: the project also sets this value, so moving the code that reads it could change the result.',
   child: 'Not edited: a library or another program may read the same environment variable.',
   value: 'Not edited: no value was found to store in Vault.',
   taken: 'Not edited: the id that this value would get in Vault is already in use.',
   elsewhere:
-    'Not edited: other code uses the same name and cannot be edited. Editing only this code would leave two copies of the secret, which could get out of sync.',
+    'Not edited: other code, which cannot be edited, uses a value with the same name. Editing only this code would leave two copies of the secret that could get out of sync.',
   replaced:
     'Not edited: other code may rely on this environment variable. Refer to the connection or value directly where it is used.',
   broken: 'Not edited: the edit would cause a syntax error.',

@@ -1,5 +1,6 @@
 /**
- * Converts the planned moves for one file into text splices. Everything between the splices is preserved byte for byte.
+ * Converts the planned changes to one file into splices, each of which replaces a range of text. Everything between the
+ * splices is preserved byte for byte.
  */
 import { type Candidate, type Target } from './entries.ts'
 import { isBound, mentionsOf, type Module } from './module.ts'
@@ -11,8 +12,8 @@ import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface Edit extends Candidate {
   /**
-   * The entry that the value moves to. Undefined if the value stays where it is stored and the edit just moves the code
-   * that reads it.
+   * The Vault entry that will hold the value. Undefined if the edit only moves code, and the value stays in its current
+   * storage.
    */
   readonly target: Target | undefined
 }

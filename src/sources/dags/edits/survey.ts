@@ -66,7 +66,8 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
         ({ startPosition: { row, column } }) => `${row + 1} ${column + 1}`,
       )
       for (const use of byFile.get(file.path) ?? []) {
-        // In `Variable.get("a").strip()`, several nodes start at the same position, and the read is the innermost one.
+        // In `Variable.get("a").strip()`, several nodes start at the same position. The innermost call,
+        // `Variable.get("a")`, is the one that reads the value.
         outcomes.set(use, barred || outcomeOf(module, use, nodes.get(`${use.line} ${use.column}`)?.at(-1)))
       }
     })
@@ -94,7 +95,7 @@ const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   project.importersOf(file).length === 0
 
 /**
- * Checks whether a module that does not import Airflow may be loaded by a script. Adding an Airflow import would break
+ * Checks whether the module has no Airflow import and may be loaded by a script. Adding an Airflow import would break
  * that script.
  */
 const loadsWithoutAirflow = (project: Project, module: Module): boolean =>

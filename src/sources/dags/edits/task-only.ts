@@ -1,7 +1,7 @@
 /**
- * Verifies that a function only ever runs in an Airflow task process. Knowing that it does not run at parse time is not
- * enough, because scripts, tests and virtualenv tasks cannot read secrets through Airflow. Every use of the function
- * must therefore be a recognized task entry point.
+ * Verifies that a function only ever runs in an Airflow task process. Every use of the function must be a recognized
+ * task entry point. Ruling out parse time is not enough: scripts, tests and virtualenv tasks cannot read secrets
+ * through Airflow.
  */
 import type { Node } from '../parser.ts'
 import { decoratorsOf, fullName, mentionsOf, type Module } from './module.ts'
@@ -14,7 +14,7 @@ const RUNS_CALLABLE =
 
 const taskOnlyCache = new WeakMap<Project, Map<string, boolean>>()
 
-/** Of the enclosing functions that run only in tasks, returns the outermost one. */
+/** Returns the outermost enclosing function that runs only in tasks. */
 export function taskFunctionOf(project: Project, module: Module, node: Node): Node | undefined {
   const scopes = scopesOf(node)
   // Skip async functions: Airflow's lookups are blocking and would stall the event loop.
@@ -80,8 +80,8 @@ function checkTaskOnly(project: Project, module: Module, definition: Node): bool
     const called = parentAs(parentAs(use, 'attribute', 'object') ?? use, 'call', 'function')
     return isPythonCallable(user, use) || (called !== undefined && runsInTask(project, user, use))
   })
-  // Airflow can also find a hook by its conn_type, and calls the two methods matched below from its web server, outside
-  // any task.
+  // Reject a hook that defines either method matched below. Airflow's web server can find the hook by its conn_type and
+  // call these methods outside any task.
   return isAccepted && isUsed && !/\bdef (?:test_connection|get_connection_form_widgets)\b/.test(definition.text)
 }
 

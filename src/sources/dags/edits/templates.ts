@@ -18,8 +18,8 @@ export interface TemplateSite extends Span {
 
 const KEY = /^[A-Za-z0-9][\w./ -]*$/
 /**
- * Keys that need bracket syntax, because with dot syntax Jinja would find an attribute of the dict or of Airflow's
- * accessor first.
+ * Keys that need bracket syntax in Jinja. They are also attributes of a dict or of Airflow's accessor, so `x.items`
+ * would return the attribute instead of `x['items']`.
  */
 const ATTRIBUTES = /^(?:get|var|items|keys|values|pop|popitem|copy|clear|update|setdefault|fromkeys)$/
 const CONNECTION_FIELD = /^(?:host|port|login|password|schema)$/
@@ -73,8 +73,8 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
 }
 
 /**
- * Returns the Jinja expression for a read, without the braces. Uses `['a-b']` because `.get('a-b')` does not fail for a
- * missing key on Airflow 3.
+ * Returns the Jinja expression that reads a value, without the braces. A key such as `a-b` is written as `['a-b']`,
+ * which fails if the key is missing. On Airflow 3, `.get('a-b')` would hide that error.
  */
 export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }: TemplateSite): string {
   const quoted = (text: string): string => (quote === '"' ? `'${text}'` : `"${text}"`)

@@ -26,7 +26,10 @@ export const partsOf = (node: Node | null | undefined): Node[] =>
 export const holds = (outer: Node | undefined, inner: Node): boolean =>
   outer !== undefined && outer.startIndex <= inner.startIndex && inner.endIndex <= outer.endIndex
 
-/** Returns the node's parent if the parent has this type and the node is its `role` field. */
+/**
+ * Returns the node's parent if the parent has the given `type` and holds the node in the field named by `role`, such as
+ * `right`.
+ */
 export function parentAs(node: Node | undefined, type: string, role: string): Node | undefined {
   const parent = node?.parent
   return parent?.type === type && field(parent, role)?.id === node?.id ? parent : undefined
@@ -70,8 +73,8 @@ export function lineStartOf(text: string, statement: Node): LineStart | undefine
 }
 
 /**
- * Returns the span of the whole lines that a statement occupies, or undefined if they contain other code. A trailing
- * comment is allowed.
+ * Returns the span of the whole lines that a statement occupies. Returns undefined if the statement shares a line with
+ * other code. A trailing comment is allowed.
  */
 export function linesOf(text: string, statement: Node): (Span & { readonly comment: string }) | undefined {
   const start = lineStartOf(text, statement)?.at
@@ -88,8 +91,8 @@ export function removalOf(text: string, statement: Node): Span | undefined {
 }
 
 /**
- * Returns the position for a new first statement in a function or module. The position is after the docstring. In a
- * function, it is before any comments that precede the current first statement.
+ * Returns where to insert a statement at the top of a function or module, after the docstring. In a function, the new
+ * statement goes above any leading comments.
  */
 export function topOf(text: string, body: Node | undefined): LineStart | undefined {
   const [first, second] = partsOf(body)

@@ -115,7 +115,7 @@ function textIn({ columns }: RawRow, name: string): string | undefined {
 }
 
 /**
- * Returns the team's name, or its id if the name is unavailable, so that the row is still known to belong to a team.
+ * Returns the name of the team that owns the row. Falls back to the team's id, so that the row never appears unowned.
  */
 function teamOf(row: RawRow): string | undefined {
   return row.team ?? textIn(row, 'team_name') ?? textIn(row, 'team_id')
@@ -128,7 +128,7 @@ function typeNotes(type: string): Note[] {
   if (!/^[\w.-]{1,500}$/.test(type)) {
     notes.push({
       kind: 'dialect',
-      text: 'the connection type contains characters that no hook type uses (imported unchanged)',
+      text: 'the connection type has characters that are not used in any known type; it is imported unchanged',
     })
   }
   return notes
@@ -158,8 +158,8 @@ function extraOf(text: string | undefined): Json | undefined {
 }
 
 /**
- * Returns a column's plaintext, or undefined if it is null. An empty string in a connection is never decrypted. An
- * empty variable that is flagged as encrypted fails to decrypt, as it does in Airflow.
+ * Returns a column's plaintext, or undefined if the column is null. Empty strings are handled as in Airflow. In a
+ * connection, they are returned unchanged. In a variable that is flagged as encrypted, they cause a decryption error.
  */
 function decrypted(row: RawRow, column: string, flag: string, cipher: Cipher): string | undefined {
   const value = textIn(row, column)
@@ -269,8 +269,8 @@ const BAD_PORT: Problem = {
 const NO_ID: Problem = {
   severity: 'error',
   code: 'import-row-id',
-  text: 'the row has no id, so it cannot be looked up',
-  hint: 'delete the row, or give it an id',
+  text: 'the row has an empty conn_id or key, so Airflow cannot look it up',
+  hint: 'set the conn_id (for a connection) or key (for a variable), or delete the row',
 }
 
 const NO_VALUE: Problem = {

@@ -21,7 +21,7 @@ import { readConnectionFields, readConnectionUri, type WrittenConnection } from 
 import { type Entries, type Entry, type ExportFormat, entryFinding, lossy } from './entry.ts'
 import { exportedUri, extraInUri } from './exported-uri.ts'
 
-/** Keys that Airflow prints along with a connection's fields. They are not imported. */
+/** Keys that appear in Airflow's output but are not connection fields. They are not imported. */
 const PRINTED: ReadonlySet<string> = new Set(['id', 'is_encrypted', 'is_extra_encrypted', 'get_uri'])
 const FIELDS: ReadonlySet<string> = new Set([...CONNECTION_FIELDS, 'uri'])
 const KNOWN: ReadonlySet<string> = new Set([...FIELDS, ...PRINTED, 'conn_id', 'extra_dejson', 'team_name'])
@@ -63,13 +63,13 @@ function read(id: string, node: YamlNode, plain: PlainReading, format: ExportFor
   if (!isConnectionText(node.text)) return NO_CONNECTION
   const text = sensitive(node.text.trim())
   if (text.reveal().startsWith('{')) return readJsonLine(id, text)
-  // Airflow exports URIs in the `env` format and in no other, so a URI in JSON or YAML was written by a user.
+  // Airflow exports URIs only in the `env` format. A URI in a JSON or YAML file was written by a user.
   return format === 'env' ? readExportedUri(id, text) : readConnectionUri(id, text)
 }
 
 /**
- * The result for an entry that is not a connection. Its finding omits the id, because the line may be a fragment of
- * another value.
+ * The result for an entry that is not a connection. The id is left out of the report, because what looks like an id may
+ * be part of a multiline secret.
  */
 const NO_CONNECTION: WrittenConnection = {
   kind: 'refused',
@@ -109,8 +109,8 @@ function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConn
 }
 
 /**
- * Restores a port of 0. Airflow keeps such a port when it imports an export file, but drops the port when it reads a
- * connection from any other JSON.
+ * Puts a port of 0 back into the parsed connection. Airflow normally drops port 0 when it parses a JSON connection, but
+ * keeps it when importing an export file.
  */
 function withPort(written: WrittenConnection, port: YamlNode | undefined, plain: PlainReading): WrittenConnection {
   if (written.kind === 'refused' || port?.kind !== 'scalar' || !port.isPlain || plain(port.text) !== '0') return written
@@ -152,7 +152,7 @@ function readExportedUri(id: string, written: Sensitive<string>): WrittenConnect
 function uriLosses(data: Sensitive<JsonObject>): Note[] {
   const { port } = data.reveal()
   const lost = ['description', 'capital letters in the connection type', ...(port === undefined ? ['a port of 0'] : [])]
-  return [lossy(`exporting as a URI drops the following, if present: ${lost.join(', ')}`)]
+  return [lossy(`the connection was exported as a URI, so any of these may have been lost: ${lost.join(', ')}`)]
 }
 
 function textAt({ entries }: YamlMap, key: string, plain: PlainReading): string | undefined {

@@ -1,8 +1,8 @@
 /**
- * Decides whether a file contains connections or variables. If the content is unambiguous, the content decides.
- * Otherwise `--what` decides. Without `--what`, the file name decides (`connections.json`, `prod-variables.yaml`).
+ * Detects whether a file contains connections or variables. Uses the first of these that gives a clear answer: the
+ * content, `--what`, the file name (`connections.json`, `prod-variables.yaml`).
  *
- * Invariant: a file with ambiguous content is imported only if `--what` or the file name specifies its kind.
+ * Invariant: if none of them gives an answer, the file is not imported.
  */
 import { CONNECTION_FIELDS } from '../../../airflow/index.ts'
 import type { YamlNode } from '../located-tree.ts'
@@ -23,8 +23,8 @@ export type ExportKind = 'connections' | 'variables'
 type Likeness = 'certain' | 'fields' | 'uri' | 'misspelt' | 'none'
 
 /**
- * Returns the kind of entries in a file, or undefined if the kind is ambiguous. For an empty export, the kind comes
- * from `what`, or else from the file name, and defaults to connections.
+ * Returns whether a file contains connections or variables, or undefined if that is unclear. For an empty file, tries
+ * `what`, then the file name, and finally assumes connections.
  */
 export function kindOf(
   { format, entries }: Entries,
@@ -46,7 +46,10 @@ export function kindOf(
   return areOnly('certain', 'fields', 'uri') && !areOnly('uri') ? 'connections' : undefined
 }
 
-/** Returns the kind that the file name suggests, or undefined if it suggests both or neither. */
+/**
+ * Guesses from the file name whether a file contains connections or variables. Returns undefined if the name suggests
+ * both or neither.
+ */
 function kindNamed(shown: string): ExportKind | undefined {
   const words =
     /[^/\\]*$/

@@ -40,7 +40,7 @@ export function readEnvLines(
     if (first !== undefined) {
       problem(
         id,
-        `this id is also defined on line ${first.line}, and the later definition is used`,
+        `this id is already defined on line ${first.line}; the later definition is used`,
         'remove one of the definitions: Airflow rejects files with duplicate ids',
       )
     }

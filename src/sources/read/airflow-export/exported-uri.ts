@@ -1,13 +1,14 @@
 /**
  * Rewrites a URI exported by Airflow's `get_uri` so that parsing it yields the original host.
  *
- * `get_uri` fully percent-encodes the login, password, host and schema. It leaves a protocol in the host unencoded, and
- * since Airflow 3.1 drops the protocol if it equals the connection type. Airflow's own parsers lose information in two
- * ways. First, they lowercase the host. Second, they parse `http://http://example.com` as having no host. Airflow up to
- * 3.0 writes exactly that URI for an http connection with the host `http://example.com`. The exported file still
- * contains both the capitalization and the protocol, so this module preserves both.
+ * `get_uri` percent-encodes the login, password, host and schema. If the host starts with a protocol such as `http://`,
+ * the protocol stays unencoded. Since Airflow 3.1, a protocol that equals the connection type is dropped.
  *
- * A URI in any other form was not written by `get_uri`, and is parsed the way Airflow parses it.
+ * Airflow's parsers lose information in two ways. They lowercase the host, and they find no host in
+ * `http://http://example.com`. Airflow up to 3.0 exports exactly that URI for an http connection with the host
+ * `http://example.com`. This module preserves both the capitalization and the protocol.
+ *
+ * A URI that does not look like the output of `get_uri` is parsed with Airflow's rules.
  */
 import { AirflowFormatError, parseConnectionUri } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -57,8 +58,8 @@ function hostIn(id: string, uri: Sensitive<string>): string | undefined {
 }
 
 /**
- * Returns the value of the last `__extra__` query parameter. Returns undefined if the query consists of ordinary
- * parameters instead. The values of ordinary parameters are all strings.
+ * Returns the value of the URI's last `__extra__` query parameter, which holds the extra field as JSON. Returns
+ * undefined for an ordinary query such as `?a=1&b=2`, whose values are all strings.
  */
 export function extraInUri(uri: string): string | undefined {
   const query = /\?([^#]*)/.exec(uri)?.[1]

@@ -1,8 +1,9 @@
 /**
- * Detects whether an export is in JSON, YAML or `env` format. Content that starts like JSON is treated as JSON
- * regardless of the file name, because `airflow variables export` always writes JSON. Otherwise the extensions `.yaml`,
- * `.yml` and `.env` decide. For any other name the first line decides, because `--file-format` can write any format
- * under any name.
+ * Detects whether an export is in JSON, YAML or `env` format.
+ *
+ * Content that starts like JSON is JSON, because `airflow variables export` writes JSON under any file name. Next, the
+ * extension is checked for `.yaml`, `.yml` or `.env`. Failing that, the format is guessed from the first line, because
+ * `--file-format` can write any format under any name.
  */
 import type { ExportFormat } from './entry.ts'
 

@@ -1,12 +1,14 @@
 /**
- * The source for `plenum import airflow-export`. Reads the output of `airflow connections export` and `airflow
- * variables export` from Airflow 2.7 to 2.11 and 3, in every format. It also reads files that users write for `airflow
- * connections import`. `format.ts` detects a file's format, and `contents.ts` detects whether the file contains
- * connections or variables.
+ * Implements the source for `plenum import airflow-export`. Reads the output of `airflow connections export` and
+ * `airflow variables export` from Airflow 2.7 to 2.11 and 3, in every format. Also reads files that users write for
+ * `airflow connections import`. `format.ts` detects a file's format, and `contents.ts` detects whether the file
+ * contains connections or variables.
  *
  * Invariant: every entry in a file is either returned or reported as a finding. If the export format may have lost
- * data, the entry gets a `lossy` note. Exports contain plaintext secrets, but Plenum never edits an export, so each
- * entry's location is the whole file.
+ * data, the entry gets a `lossy` note.
+ *
+ * Plenum never edits an export to remove its plaintext secrets. An entry's location is therefore just the file, with no
+ * position in it.
  */
 import type { Finding, FoundEntry, Problem, Reading } from '../found.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'
@@ -18,7 +20,7 @@ import { type VariableFile, variableEntry, variableFile } from './variable-entry
 import { plural } from '../../../base/text/plural.ts'
 
 export interface AirflowExportOptions {
-  /** The kind of entries in the files. Used when a file's content does not show which kind it contains. */
+  /** Whether the files contain connections or variables. Used only if a file's content is ambiguous. */
   readonly what?: ExportKind | undefined
 }
 
@@ -51,7 +53,7 @@ function factsOf({ shown }: TextFile, all: Entries, kind: ExportKind, { wrapped 
   const facts = [`${shown}: ${plural(all.entries.length, kind.replace(/s$/, ''))} as ${FORMAT_LABELS[all.format]}`]
   if (kind === 'variables' && wrapped > 0) {
     facts.push(
-      `${shown}: ${wrapped} with a description (Airflow 2 would import the description as part of the variable's value)`,
+      `${shown}: ${wrapped} of the variables ${wrapped === 1 ? 'has' : 'have'} a description (Airflow 2 would import the description as part of the variable's value)`,
     )
   }
   return facts

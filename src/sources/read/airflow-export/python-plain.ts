@@ -17,8 +17,8 @@ const FLOAT =
 const INFINITE = /^(?<sign>[-+]?)\.(?:inf|Inf|INF)$/
 
 /**
- * Converts an unquoted scalar to JSON source, keeping every digit and writing `NaN` and `Infinity` as Python's `json`
- * does. Returns undefined if the scalar is a string.
+ * Converts an unquoted YAML scalar to JSON text, or returns undefined if the scalar is a string. Numbers keep every
+ * digit. `NaN` and `Infinity` are spelled as in Python's `json` module.
  */
 export function pythonPlain(text: string): string | undefined {
   if (NOTHING.test(text)) return 'null'
@@ -43,8 +43,8 @@ function integer(text: string): string | undefined {
 }
 
 /**
- * Parses digits in the base given by `prefix`. Underscores alone are not a number (PyYAML fails on `0x_`), except that
- * `0_` is 0.
+ * Parses digits in the base given by `prefix`. At least one digit is required: PyYAML fails on `0x_`, but reads `0_` as
+ * 0.
  */
 function whole(digits: string | undefined, prefix: string): bigint | undefined {
   const plain = digits === undefined ? undefined : withoutUnderscores(digits)
@@ -69,8 +69,8 @@ function float(text: string): string | undefined {
 }
 
 /**
- * Converts a float to valid JSON, which requires a digit on both sides of the point and forbids a plus sign and leading
- * zeros.
+ * Converts a YAML float to valid JSON: `+.5` becomes `0.5`. JSON requires a digit on both sides of the point. It allows
+ * neither a plus sign nor leading zeros.
  */
 function jsonFloat(text: string): string {
   return text

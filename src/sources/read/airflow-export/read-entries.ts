@@ -54,10 +54,7 @@ interface Tree {
   readonly node: YamlNode
 }
 
-/**
- * Parses the file. Content that starts like JSON but is not valid JSON is parsed as YAML if the file has a YAML
- * extension.
- */
+/** Parses the file. If parsing as JSON fails and the file has a YAML extension, tries again as YAML. */
 function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: Finding[]): Tree | undefined {
   if (format === 'json') {
     const own: Finding[] = []

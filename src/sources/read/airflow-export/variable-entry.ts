@@ -22,8 +22,8 @@ import { pythonJson } from './python-json.ts'
 export interface VariableFile {
   readonly plain: PlainReading
   /**
-   * Whether Airflow wrote the file. False for `.env` and YAML files: users write those themselves, so they cannot have
-   * lost data in an export.
+   * Whether Airflow exported the file, in which case the export may have lost data. False for `.env` and YAML files,
+   * which only users write.
    */
   readonly isExport: boolean
   /**
@@ -113,7 +113,7 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
   if (kind === 'json') {
     notes.push(
       lossy(
-        'the export reformatted this JSON value, so its original formatting (whitespace, numbers, strings) and any duplicate keys are lost; the value is stored as Airflow would import it',
+        "Airflow's export reformatted this JSON value: whitespace and the notation of numbers and strings may differ, and duplicate keys are lost; Plenum stores what Airflow would import",
       ),
     )
   } else if (!file.keepsQuotes) {
@@ -128,8 +128,8 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
 }
 
 /**
- * Checks whether a string value is itself a quoted JSON string. Before 3.3.2, Airflow's export removed one level of
- * quotes. In an export from those versions, such a value therefore means that the stored variable was quoted twice.
+ * Checks whether a string value is itself a quoted JSON string, such as `"\"a\""`. Airflow before 3.3.2 removes one
+ * level of quotes on export. Those versions export such a value only if the stored variable was quoted twice.
  */
 function isQuotedText(node: YamlNode): boolean {
   if (node.kind !== 'scalar' || node.isPlain) return false

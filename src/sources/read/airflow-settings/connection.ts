@@ -1,10 +1,10 @@
 /**
  * Reads one entry of `connections` in `airflow_settings.yaml`, the way `astro dev start` passes it to `airflow
- * connections add`. The connection is normally built from its fields. If no field other than the extra is set, the
- * connection is built from its URI instead. An extra specified together with a URI replaces the URI's extra.
+ * connections add`. Fields such as `conn_host` take precedence: `conn_uri` is used only if they are all empty. The
+ * exception is `conn_extra`, which can accompany `conn_uri` and replaces the extra in the URI.
  *
- * If the extra is written as a mapping, Plenum imports all of it. The Astro CLI does not: depending on its version, it
- * passes on only the string values (with lowercased keys) or nothing at all.
+ * If `conn_extra` is a mapping, Plenum imports all of it. Depending on its version, the Astro CLI either drops the
+ * mapping, or keeps only the string values and lowercases their keys.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
@@ -22,7 +22,10 @@ import {
 } from '../written-connection.ts'
 import { type Entry, fieldOf, fieldText, isFilled, originOf, problem } from './entry.ts'
 
-/** Maps the Astro CLI's field names, in the order of its template, to the names in Airflow's JSON format. */
+/**
+ * Maps the Astro CLI's field names to those of Airflow's JSON format. The order is that of the `airflow_settings.yaml`
+ * that the CLI generates.
+ */
 const FIELDS = {
   conn_type: 'conn_type',
   conn_host: 'host',
@@ -120,7 +123,9 @@ function portOf(text = '0'): number | undefined {
 }
 
 interface Extra {
-  /** The extra as JSON source: either an object, or a string that should contain one. */
+  /**
+   * The extra field as JSON text. It encodes either an object, or a string that is expected to contain a JSON object.
+   */
   readonly json: string | undefined
   readonly notes: readonly Note[]
 }
@@ -174,8 +179,7 @@ function unknownKeys({ fields }: Entry): string[] {
 }
 
 function unknownFinding(entry: Entry, id: string | undefined, keys: readonly string[]): Finding {
-  // The message names a key only if the key is recognized, because any other key may be a fragment of an unquoted
-  // value.
+  // Print only well-known keys. An unknown key may really be part of an unquoted secret that YAML misread.
   const known = keys.filter((key) => OTHER_NAMES[key] !== undefined)
   const names = known.map((key) => JSON.stringify(key))
   const others = keys.length - known.length

@@ -74,7 +74,7 @@ function scalarText(node: YamlScalar, name: string): ScalarText {
         ? { text: scalar.text, notes: sameNumber(written, scalar.text, name) }
         : inexact(written, name)
     case 'time': {
-      const text = `${name} is an unquoted date, which makes the Astro CLI reject the file (imported as written)`
+      const text = `${name} is an unquoted date: the Astro CLI would reject the file, but Plenum imports the date as written`
       return { text: written, notes: [{ kind: 'dialect', text }] }
     }
     case 'text':
@@ -88,7 +88,7 @@ function sameNumber(written: string, text: string, name: string): Note[] {
 }
 
 function inexact(written: string, name: string): ScalarText {
-  const text = `${name} is an unquoted number that loses precision in the Astro CLI (imported as written)`
+  const text = `${name} is an unquoted number: the Astro CLI would round it, but Plenum imports it as written`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }
 
@@ -101,7 +101,7 @@ function quoteNotes(text: string, name: string): Note[] {
   return [
     {
       kind: 'dialect',
-      text: `${name} contains a single quote, which the Astro CLI does not handle correctly (imported as written)`,
+      text: `${name} contains a single quote: the Astro CLI mishandles such values, but Plenum imports this one as written`,
     },
   ]
 }

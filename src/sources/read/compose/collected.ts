@@ -1,10 +1,9 @@
 /**
- * Collects the environment variables of services, images and dev containers, and turns them into entries. A definition
- * that several of them share (through an env file or a YAML anchor) becomes a single entry.
+ * Collects the environment variables of services, images and dev containers, and turns them into entries to import.
  *
- * Invariants: each combination of location and value produces one entry, however many services use it. If a name has
- * several values, all are returned and a finding lists which service has which. A value that is only partly known is
- * not imported.
+ * Invariants: there is one entry for each location and value, even if several services share it through an env file or
+ * a YAML anchor. If a name has several values, all are returned, and a finding lists the services that use each value.
+ * A value that is only partly known is not imported.
  */
 import { environmentEntry } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
@@ -32,8 +31,8 @@ export class ComposeCollector {
   readonly #values = new Map<string, Values>()
 
   /**
-   * Adds an environment variable as an entry to import, or as a finding. `user` is the display name of the service,
-   * build or hook that sets it. If the variable is listed without a value, `traceOf` says where its value comes from.
+   * Adds an environment variable to the import, or reports why it cannot be imported. `user` names the service, build
+   * or hook that sets the variable. For a variable listed by name only, `traceOf` finds where the value is defined.
    */
   add(user: string, setting: Setting, traceOf: TraceOf = () => NO_TRACE): void {
     const { name, written, spot } = setting
@@ -119,8 +118,8 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   }
   const code = 'import-compose-variable'
   if (written.kind === 'bare') {
-    // The finding omits the name, because an unset name may be part of a secret: YAML parses `rest` in `{ PASSWORD:
-    // first,rest }` as a name without a value.
+    // Leave the variable's name out of the message, because it may be part of a secret. For example, YAML splits `{
+    // PASSWORD: first,rest }` at the comma and treats `rest` as a name without a value.
     const text = 'a variable is listed without a value and is not set in the environment'
     return written.value === undefined
       ? { severity: 'warning', code, id: undefined, text, hint: SET_VARIABLE_HINT }
@@ -129,7 +128,7 @@ function problemOf({ name: id, written }: Setting): Omit<Finding, 'where'> | und
   const { unset: hint } = written
   if (hint === undefined) return undefined
   const text = `${IS_UNSET}; the value is not imported`
-  // If the whole value is a single reference to the unset variable, no data is lost. A warning is enough in that case.
+  // A value such as `${UNSET}` expands to an empty string. Skipping it loses no data, so a warning is enough.
   const severity = written.value.reveal() === '' ? 'warning' : 'error'
   return { severity, code, id, text, hint }
 }

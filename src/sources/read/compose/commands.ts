@@ -1,6 +1,6 @@
 /**
- * Warns about services whose command adds connections or variables to Airflow. The command is not executed or parsed.
- * The warning points to its line so that the user does not overlook those entries. Pure.
+ * Warns if a service's command adds connections or variables to Airflow. Plenum neither runs nor parses the command, so
+ * those entries are not imported. The warning gives the command's line number. No side effects.
  */
 import type { Finding } from '../found.ts'
 import type { YamlNode } from '../located-tree.ts'

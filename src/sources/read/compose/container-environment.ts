@@ -1,8 +1,8 @@
 /**
  * Computes the environment of a service's container as docker compose does: first the env files in order, then the
- * service's own `environment`.
+ * service's `environment` section.
  *
- * Invariant: each name has exactly one setting, which records the locations of the definitions that it overrides.
+ * Invariant: each variable appears once, with its final value and the locations of any overridden definitions.
  */
 import type { Finding } from '../found.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
@@ -35,8 +35,8 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
 }
 
 /**
- * Checks whether compose would start the service with the active profiles. Plenum reads the values of all services,
- * whether or not they would start. However, it reports a missing env file as an error only if the service would start.
+ * Checks whether compose would start the service with the active profiles. A missing env file is an error only for such
+ * a service. Plenum still reads the values of inactive services.
  */
 function isActive({ profiles }: Service, { projectLookup }: Scope): boolean {
   const active = (projectLookup('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())
@@ -50,7 +50,7 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
     const where = whereIs(use.spot)
     // The message omits the path, because the path may contain an interpolated secret.
     const text = 'cannot read this env_file, so its variables are not imported'
-    const hint = 'create the file and import again, or mark it with required: false'
+    const hint = 'create the env file and import again, or set `required: false` for this env_file'
     scope.findings.push({ severity, code: 'import-compose-file', where, id: undefined, text, hint })
   }
   return NO_LAYER

@@ -26,11 +26,14 @@ export interface Container {
   readonly command: string
   /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
-  /** Maps each environment variable of the container to the variables that its value refers to in the compose file. */
+  /**
+   * The variables that are interpolated into each of the container's environment variables. For `URL: ${HOST}:${PORT}`,
+   * this maps `URL` to `HOST` and `PORT`.
+   */
   readonly takes: ReadonlyMap<string, readonly string[]>
   /**
-   * The environment variables whose value refers to a required variable that is not set. Docker compose rejects the
-   * project if there are any.
+   * The container's environment variables that cannot be interpolated, such as `${NAME:?}` when `NAME` is unset. Docker
+   * compose rejects the project if there are any.
    */
   readonly lacking: readonly string[]
   /** The absolute paths of the service's env files. */
@@ -97,7 +100,9 @@ function valueOf({ name, written }: Setting): [string, Sensitive<string>][] {
   return written.kind === 'refused' || written.value === undefined ? [] : [[name, written.value]]
 }
 
-/** What a built image contains: it is based on an Airflow image, it installs Airflow itself, or it has no Airflow. */
+/**
+ * How a built image gets Airflow: from its base image (`airflow`), from an install step (`installed`), or not at all.
+ */
 type ImageContent = 'airflow' | 'installed' | 'other'
 
 function contentOf(
@@ -113,7 +118,7 @@ function contentOf(
   )
   if ([text, ...lists.map((file) => decodeText(file).text)].some((one) => /apache[-/]airflow/.test(one)))
     return 'installed'
-  // Any base image may contain Airflow, unless it is one of Docker's official images, such as `python`.
+  // Docker's official images, such as `python`, do not contain Airflow. Any other base image might.
   return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(text) ? undefined : 'other'
 }
 
@@ -137,6 +142,6 @@ function runsAirflow(
   if (hasCommand && (hasDags || settings.some(isSetting))) return true
   if (command.some((one) => /^airflow\b/.test(one)) || (build !== undefined && hasDags)) return true
   if (content === 'other') return false
-  // The image's content is unknown, so decide from the service's own Airflow settings.
+  // The image's content is unknown. Guess from the Airflow settings in the service's `environment` section.
   return own.some(({ name }) => build !== undefined || name === 'AIRFLOW__CORE__EXECUTOR')
 }

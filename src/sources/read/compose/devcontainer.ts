@@ -86,8 +86,8 @@ function expanded(written: string, env: EnvSource): Expanded {
       const value = env.get(name)
       if (value === undefined && fallback === undefined) isMissing = true
       if (value !== undefined) used.push(name)
-      // Do not record the name of an unset variable unless the name is in upper case. Any other "name" may really be
-      // part of the secret.
+      // Treat the text as a variable name only if that variable is set or the text is in upper case. Anything else may
+      // be part of the secret, and must not be recorded.
       const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
       traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
       return value ?? fallback ?? ''

@@ -98,8 +98,8 @@ function endsIn(lines: readonly string[]): Ends {
 }
 
 /**
- * Returns the index of the first line after the instruction's heredocs. A `<<` without a matching terminator is not
- * treated as a heredoc, because it may be an arithmetic shift. `endsIn` indexes the terminators in advance, which keeps
+ * Returns the index of the first line after the instruction's heredocs. A `<<` starts a heredoc only if a matching
+ * terminator follows. Otherwise it may be an arithmetic shift. `endsIn` indexes the terminators in advance, which keeps
  * the running time linear.
  */
 function lineAfterHeredocs({ exact, untabbed }: Heredocs, start: number, rest: string): number {

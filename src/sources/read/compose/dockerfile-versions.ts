@@ -1,7 +1,6 @@
 /**
- * Detects the Airflow version of a Dockerfile from the tag of its base image and from pinned packages. Pinned packages
- * are looked for in `RUN` instructions and in the requirements files that the Dockerfile copies. Pure, except that it
- * reads those files.
+ * Detects the Airflow version of a Dockerfile from the tag of its base image and from pinned packages. Looks for pins
+ * in `RUN` instructions and in the requirements files that the Dockerfile copies. Reading those files is the only I/O.
  *
  * Invariant: a variable that is unknown until build time expands to an empty string. If that leaves a version
  * incomplete, the version is ignored.

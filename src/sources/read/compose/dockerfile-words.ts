@@ -5,7 +5,7 @@
 
 export type DockerWord =
   | { readonly kind: 'text'; readonly text: string }
-  /** The word refers to variables that are only known at build time. */
+  /** The argument of `ENV` or `ARG` refers to variables that are only known at build time. */
   | { readonly kind: 'unknown'; readonly names: readonly string[] }
   | { readonly kind: 'malformed'; readonly text: string }
 
@@ -50,7 +50,7 @@ export function dockerWord(word: string, escape: string, variables: Variables): 
   }
 }
 
-/** Thrown to abort the recursive expansion of a malformed word. Never leaves this file. */
+/** Thrown to stop expanding a malformed argument of `ENV` or `ARG`. Always caught within this file. */
 class WordProblem extends Error {}
 
 const MAX_DEPTH = 50

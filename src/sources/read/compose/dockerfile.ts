@@ -96,8 +96,8 @@ class DockerReader {
   }
 
   /**
-   * Sets the variables of one instruction. A reference in a value expands to what the referenced variable contained
-   * before this instruction.
+   * Sets the variables of one instruction. References use the values from before the instruction: in `ENV A=1 B=$A`,
+   * `B` gets the old value of `A`.
    */
   #assign(instruction: Instruction, words: readonly string[]): void {
     const { variables, own } = this.#stage
@@ -120,8 +120,8 @@ class DockerReader {
       else if (value.kind === 'malformed') this.#problem('error', instruction, name, value.text)
       // `PATH=$PATH:…` only extends a variable of the base image, so it needs no finding.
       else if (!value.names.includes(name)) {
-        // The message omits the names of the referenced variables, because such a "name" is usually the part of a
-        // password that follows a `$`.
+        // Leave the names of the referenced variables out of the message. They are usually part of a password, like
+        // `word` in `pass$word`.
         const text = 'a $ in the value refers to a variable that is only known at build time'
         this.#problem('warning', instruction, name, text, KEEP_DOLLAR)
       }

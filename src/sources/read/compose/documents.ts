@@ -31,7 +31,7 @@ export function documentsOf(file: TextFile, findings: Finding[]): readonly YamlM
       code: 'import-compose-documents',
       where: file.shown,
       id: undefined,
-      text: `the file has ${documents.length} YAML documents, which are merged as in current versions of docker compose`,
+      text: `the file has ${documents.length} YAML documents; Plenum merges them, as current versions of docker compose do`,
       hint: 'merge the YAML documents into one, because older versions of compose read only the first',
     })
   }

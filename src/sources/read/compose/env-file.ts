@@ -45,8 +45,8 @@ export interface EnvFileContent {
 }
 
 /**
- * Parses an env file. A variable reference is resolved with `lookup` first, then from earlier lines of the file, then
- * with `before`. `traceOf` must cover the variables of both `lookup` and `before`.
+ * Parses an env file. To expand `$NAME`, tries the `lookup` function, then earlier lines of the file, then the `before`
+ * function. `traceOf` must be able to locate any variable that either function provides.
  */
 export function parseEnvFile(
   text: string,
@@ -176,9 +176,7 @@ class EnvFileParser {
   }
 }
 
-/**
- * Trims trailing whitespace as Go defines it: unlike in JavaScript, U+0085 is whitespace and a byte order mark is not.
- */
+/** Trims trailing whitespace by Go's rules. Unlike JavaScript, Go trims U+0085 and keeps a byte order mark. */
 function withoutTrailingSpaces(text: string): string {
   let end = text.length
   while (end > 0 && /[^\S\uFEFF]|\u0085/.test(text.charAt(end - 1))) end -= 1
@@ -188,7 +186,7 @@ function withoutTrailingSpaces(text: string): string {
 export function refusalText(refusal: Exclude<Interpolated, { kind: 'text' }>): string {
   return refusal.kind === 'required'
     ? 'a $ in the value refers to a required variable that is not set'
-    : 'the value contains ${…} syntax that compose does not support; a literal dollar sign is written $$'
+    : 'the value contains ${…} syntax that compose does not support; use $$ for a literal dollar sign'
 }
 
 function literal(text: string): Interpolated {

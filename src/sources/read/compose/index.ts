@@ -11,8 +11,8 @@
  *   collected.ts    turns all settings into entries, one for each definition
  *   service-versions.ts, dockerfile-versions.ts   detect the Airflow version of the images
  *
- * Invariant: every definition of a variable becomes an entry or a finding with its line number, unless it is
- * overridden. In that case the entry that overrides it has a note about it.
+ * Invariant: every definition of a variable is accounted for. The final definition becomes an entry, or a finding with
+ * its line number. Overridden definitions are listed in a note on that entry.
  */
 import { dirname } from 'node:path'
 import type { EnvSource } from '../../../hub/index.ts'
@@ -38,8 +38,8 @@ export interface ComposeOptions {
   /** Reads referenced files: env files, other compose files and secret files. */
   readonly files: TextFiles
   /**
-   * The absolute path of the folder in which docker compose runs. Set if the compose files were selected from that
-   * folder. The `.env` file in that folder is also read.
+   * The absolute path of the folder in which docker compose runs. Set if the compose files were found by searching this
+   * folder. The folder's `.env` file is also read.
    */
   readonly calledIn?: string | undefined
 }
@@ -76,7 +76,9 @@ function addProject(
   const findings: Parameters<ComposeCollector['report']>[0][] = []
   const scope = projectScope({ folder: dirname(first.path), findings, ...options })
   const { services, resources } = readProject(files, scope)
-  /** Maps the name of a secret to the Airflow `…_CMD` setting that reads it. */
+  /**
+   * Maps the name of each Compose secret to the Airflow setting that reads it, such as `AIRFLOW__CORE__FERNET_KEY_CMD`.
+   */
   const commands = new Map<string, string>()
   for (const [name, service] of services) {
     for (const setting of containerEnvironment(service, scope)) {

@@ -28,11 +28,11 @@ export type Interpolated =
       /** Whether the template refers to an unset variable that has no default. */
       readonly hasUnset: boolean
       /**
-       * The variables that were unset or empty, but are referenced with syntax that allows this: `${NAME:-d}` or
-       * `${NAME:+a}`.
+       * The optional variables that were unset or empty. A variable is optional if it is written as `${NAME:-default}`
+       * or `${NAME:+alternative}`.
        */
       readonly defaulted: readonly string[]
-      /** The variables that are referenced as `${NAME:+a}` and were set, so `a` was substituted. */
+      /** The variables for which `${NAME:+alternative}` expanded to the alternative, because `NAME` was set. */
       readonly tested: readonly string[]
       /** Whether a substituted value or default was the empty string. */
       readonly hasEmpty: boolean

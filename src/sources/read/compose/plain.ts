@@ -1,17 +1,17 @@
 /**
- * Converts an unquoted scalar in a compose file to the string that docker compose passes to the container. Pure.
+ * Converts an unquoted scalar in a compose file to the string that docker compose passes to the container. No side
+ * effects.
  *
  * Compose uses Go's YAML parser, which recognizes dates and more number formats than YAML 1.2 (`012` is octal, `1_000`
- * is 1000). Compose then formats the parsed dates and numbers as Go does. This module differs from compose in one
- * deliberate way: if a number would lose digits, it is returned as written, because its author meant every digit.
+ * is 1000). Compose then prints the dates and numbers in Go's format. There is one deliberate difference: where compose
+ * would round a long number, this module keeps every digit that the author wrote.
  */
 
 export type PlainText =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'text'; readonly text: string }
   /**
-   * A number that compose reformats. `isExact` is false if compose would lose digits, in which case `text` still has
-   * all of them.
+   * A number that compose reformats. `isExact` is false if compose would round it. Even then, `text` keeps every digit.
    */
   | { readonly kind: 'number'; readonly text: string; readonly isExact: boolean }
   /** Infinity or NaN, which compose rejects. */
@@ -99,7 +99,7 @@ function goDate(written: string): string | undefined {
   const groups = DATE.exec(written)?.groups
   if (groups === undefined) return undefined
   const { year = '', month = '', day = '', gap, hour = '0', minute = '0', second = '0', fraction = '', zone } = groups
-  // A time after `T` must have a time zone, and a time after a space must not.
+  // Go requires a time zone if `T` separates the date and time, and rejects a time zone if a space separates them.
   if (gap !== undefined && (gap === ' ') !== (zone === undefined)) return undefined
   const date = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day)))
   const isReal = date.getUTCMonth() === Number(month) - 1 && date.getUTCDate() === Number(day)

@@ -2,8 +2,8 @@
  * Merges compose files into one project, as docker compose does. For each document, `include` and `extends` are
  * resolved first, and the result is then merged over the earlier files.
  *
- * Invariants: reading always terminates, because an include cycle, an extends cycle and more than `MAX_FILES` files are
- * reported as findings. A problem in one file never prevents the other files from being read.
+ * Invariants: reading always terminates. It stops following references at a cycle or after `MAX_FILES` files, and
+ * reports a finding. If one file has a problem, the other files are still read.
  */
 import { dirname, isAbsolute, join } from 'node:path'
 import type { Finding } from '../found.ts'
@@ -42,7 +42,8 @@ interface Services {
 class ProjectReader {
   #files = 0
   /**
-   * Caches the services of files that `extends` refers to, so that each file is read once for each set of variables.
+   * Caches the services in the files that `extends` refers to. A file is read again only if it must be interpolated
+   * with different variables.
    */
   readonly #extendable = new Map<Lookup, Map<string, Services>>()
 

@@ -24,7 +24,7 @@ import {
 } from './service.ts'
 import { type Layer, NO_LAYER, type Setting, type ComposeLocation, whereIs, type Written } from './setting.ts'
 
-/** The file that is being read (used for the locations in findings) and its scope. */
+/** The compose file that is being read, and the variables and base folder that apply to it. */
 export interface ServiceContext {
   readonly scope: Scope
   readonly file: TextFile
@@ -111,7 +111,7 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
     return []
   }
   const written = writtenOf(reader.scope, node, 'the item')
-  // The finding has no id, because the item has no plain name and its text may be a secret or part of one.
+  // Report the list item without an id. Its name could not be parsed, and its text may contain a secret.
   const refuse = ({ code, text, hint }: Extract<Written, { kind: 'refused' }>): [] => {
     reader.scope.findings.push({ severity: 'error', code, where: whereIs(spot), id: undefined, text, hint })
     return []
@@ -126,7 +126,7 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
   const equals = whole.indexOf('=')
   const name = equals === -1 ? whole : whole.slice(0, equals)
   if (!node.text.includes('=') && (written.used.length > 0 || written.unset !== undefined))
-    return refuse(shapeRefused('expected NAME=value, but the item has variable references and no equals sign'))
+    return refuse(shapeRefused('expected NAME=value, but this list item contains a $ reference and no equals sign'))
   if (/\s$/.test(name)) return refuse(shapeRefused('unexpected space between the name and the equals sign'))
   const lookup = what === 'args' ? reader.scope.projectLookup : reader.scope.lookup
   const value = equals === -1 ? BARE : { ...written, value: sensitive(whole.slice(equals + 1)) }

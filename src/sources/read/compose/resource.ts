@@ -2,7 +2,8 @@
  * Reads the top-level `secrets` and `configs` of a compose file. A value may come from an environment variable, inline
  * content, another file, or an external store.
  *
- * Invariant: every secret and config becomes an entry or a finding, except for credentials that Plenum created.
+ * Invariant: every secret and config becomes an entry or a finding. The exception is the Vault credentials that Plenum
+ * created for Airflow, which are skipped.
  */
 import { storedVariable } from '../../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
@@ -176,8 +177,8 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry for a compose secret or config. The line range is left out on purpose, so that `import finish` does
- * not remove the line that supplies the value. Without that line, the item in `secrets` would be invalid.
+ * Creates the entry for a compose secret or config. The entry has no line range on purpose. With one, `plenum import
+ * finish` would delete the line that supplies the value, leaving an invalid item under `secrets`.
  */
 function object(
   { kind, name, spot }: Resource,
@@ -188,6 +189,6 @@ function object(
   const origin = { source: 'compose', where: whereIs(spot), place: { kind: 'file', file } } as const
   const data = storedVariable(value)
   const found = { id: name, data, description: undefined, team: undefined, origin, notes }
-  // A config is not necessarily a secret, so it is classified later by its name and value.
+  // A Compose config may or may not be secret. A later step decides, based on the config's name and value.
   return { kind: 'found', found: kind === 'secret' ? { kind: 'secret', ...found } : { kind: 'name', ...found } }
 }

@@ -22,8 +22,8 @@ export interface Scope {
   readonly folder: string
   readonly lookup: Lookup
   /**
-   * Looks up a variable of the top-level project. Variables that are defined only in an included project are ignored.
-   * Compose uses this lookup for mapping keys that have no value.
+   * Looks up a variable in the top-level compose project, ignoring included projects. Compose uses this lookup to fill
+   * in a key without a value, such as `PASSWORD:`.
    */
   readonly projectLookup: Lookup
   /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
@@ -120,7 +120,7 @@ export function shapeFinding(spot: ComposeLocation, id: string | undefined, text
   return { severity: 'error', code: 'import-compose-shape', where: whereIs(spot), id, text, hint: SHAPE_HINT }
 }
 
-const SHAPE_HINT = 'fix the file, because docker compose rejects it too; the rest of the file was read'
+const SHAPE_HINT = 'fix the file (docker compose also rejects it); Plenum skipped the invalid part and read the rest'
 
 /**
  * Returns a scalar, such as a path, with its variables interpolated. On failure, adds a finding and returns undefined.
@@ -177,8 +177,8 @@ export const SET_VARIABLE_HINT =
   'set the variable in the environment or in the .env next to the compose file, then import again'
 
 /**
- * The message for an unset variable. It omits the variable's name, because the "name" is usually part of a password
- * that contains a `$`.
+ * The message for an unset variable. It omits the variable's name, which is usually part of a password, like `word` in
+ * `pass$word`.
  */
 export const IS_UNSET = 'a $ in the value refers to a variable that is not set'
 const ESCAPE_DOLLAR_HINT = `write $$ if the dollar sign is literal; otherwise ${SET_VARIABLE_HINT}`

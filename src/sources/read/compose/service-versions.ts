@@ -8,8 +8,8 @@ import type { Service } from './service.ts'
 import { settingsOf, whereIs } from './setting.ts'
 
 /**
- * Returns the versions found in the services and in `dockerfiles`, the Dockerfiles from the command line. If a service
- * also builds one of those Dockerfiles, the file is not read a second time.
+ * Detects versions from the compose services and from the Dockerfiles given on the command line. A Dockerfile that
+ * appears in both is read only once.
  */
 export function versionsOf(
   services: Iterable<Service>,

@@ -107,9 +107,10 @@ export function mergeService(below: Service, top: Service): Service {
 }
 
 /**
- * Merges the service `top` over `below`. `below` is either the base service that `top` extends, or a definition of the
- * same service in an included file. The `!override` and `!reset` tags of `below` are ignored. If `top` as a whole is
- * tagged `!override`, it replaces the definitions in earlier files, but is still merged with `below`.
+ * Merges a service (`top`) over the definition that it inherits through `extends` or `include` (`below`).
+ *
+ * Any `!override` and `!reset` tags in the inherited definition are ignored. Tagging the whole service `!override`
+ * discards only its definitions in earlier compose files. The inherited definition still applies.
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
@@ -135,9 +136,9 @@ export function untagged(service: Service): Service {
 }
 
 /**
- * Prepares a service for use by a file that extends or includes it. Removes the service's tags, because they apply only
- * in the file that defines the service. Also makes the service's env file paths relative to `folder`, because compose
- * compares those paths in their relative form.
+ * Prepares a service to be extended or included by another file. Removes the `!override` and `!reset` tags, which apply
+ * only in the service's own file. Makes the env file paths relative to `folder`, because compose compares relative
+ * paths.
  */
 export function rebaseService(folder: string, service: Service): Service {
   const { uses } = service.envFiles
@@ -149,8 +150,7 @@ export function rebaseService(folder: string, service: Service): Service {
 }
 
 /**
- * Removes duplicate paths. If a path is listed more than once, its last occurrence is kept and moved to the position of
- * its first occurrence.
+ * Removes duplicate env files. A repeated path keeps the position of its first occurrence and the options of its last.
  */
 export function distinctUses(uses: readonly EnvFileUse[]): EnvFileUse[] {
   return [...new Map(uses.map((use) => [use.path, use])).values()]

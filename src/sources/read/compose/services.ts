@@ -1,7 +1,7 @@
 /**
- * Lists the services of compose files. For each service, the list shows whether it may run Airflow and where its
- * environment variables are set. Clean-up checks this list before it removes a variable, because a program other than
- * Airflow may read the variable.
+ * Lists the services in compose files, with whether each may run Airflow and where its environment variables are set.
+ * Before Plenum removes an imported variable from a file, it checks this list for other programs that may need the
+ * variable.
  */
 import { dirname } from 'node:path'
 import type { TextFile } from '../text-files.ts'
@@ -53,8 +53,8 @@ export const AIRFLOW_COMMAND: RegExp =
   /\bairflow\b|^\W*(?:api-server|celery|dag-processor|db|scheduler|standalone|triggerer|webserver|worker)\b/
 
 /**
- * Checks whether a service could be running Airflow. A locally built image or any `AIRFLOW__` setting is enough for the
- * result to be true.
+ * Checks whether a service could be running Airflow. This includes any service that has a locally built image or an
+ * `AIRFLOW__` setting.
  */
 function mayRunAirflow({ image, commands }: Service, settings: readonly Setting[]): boolean {
   if (image === undefined || /airflow|astro/i.test(image.text)) return true

@@ -1,6 +1,6 @@
 /**
- * `Setting` is one definition of a variable for a container or a build. `Layer` is a set of such definitions that can
- * be merged over another set. Pure.
+ * A `Setting` is one definition of a variable for a container or a build. A `Layer` is a group of settings, such as one
+ * `environment` section, that can be merged over another group. No side effects.
  *
  * Invariant: a setting records the definitions that it overrides, so that no value is dropped silently.
  */
@@ -55,7 +55,10 @@ export interface Setting {
   readonly hides: readonly ComposeLocation[]
 }
 
-/** The settings of a Dockerfile or devcontainer.json, in groups. `name` is the group's display name. */
+/**
+ * The variables that a Dockerfile or devcontainer.json sets, grouped by build stage or section. `name` is the group's
+ * display name.
+ */
 export interface SettingGroups {
   readonly groups: readonly { readonly name: string; readonly settings: readonly Setting[] }[]
   readonly findings: readonly Finding[]
@@ -69,15 +72,17 @@ export interface Layer {
   readonly isFresh: boolean
   readonly settings: Settings
   /**
-   * Whether the layer was written as a list or merged from several layers. Compose cannot `!reset` a single variable in
-   * such a layer.
+   * Whether these variables were written as a YAML list, or merged from several definitions. In both cases, compose
+   * cannot remove an individual variable with `!reset`.
    */
   readonly isListed: boolean
 }
 
 export const NO_LAYER: Layer = { isFresh: false, settings: new Map(), isListed: false }
 
-/** Merges `top` over `below`. Each name keeps the position of its first definition. */
+/**
+ * Merges two sets of variables, with `top` taking precedence. Each variable keeps the position of its first definition.
+ */
 export function mergeLayers(below: Layer, top: Layer): Layer {
   if (top.isFresh) return top
   if (below.settings.size === 0) return { ...top, isFresh: below.isFresh }

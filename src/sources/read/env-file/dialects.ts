@@ -12,7 +12,10 @@ import { type Assignment, assignmentOf } from './assignment.ts'
 import { nodeValue } from './node-reader.ts'
 import { shellReading } from './shell-reader.ts'
 
-/** Longer assignments are not compared, because values that long are not written by hand. */
+/**
+ * The maximum length of an assignment that is checked for differences between `.env` parsers. Longer values are not
+ * written by hand.
+ */
 const MAX_LENGTH = 64 * 1024
 /** Matches a variable reference that python-dotenv, Compose and a shell all expand in the same way. */
 const REFERENCE = /\$\{[A-Za-z_]\w*(?::-[\w.,@:/ -]*)?\}/g
@@ -58,7 +61,7 @@ function composeNote(assignment: Assignment, text: string): string | undefined {
   if (value === undefined) return COMPOSE_REFUSES
   if (quote === "'") return 'Docker Compose does not unescape \\\\ inside single quotes'
   if (quote === '"') return 'Docker Compose handles escapes inside double quotes differently'
-  return 'Docker Compose reads a different value, because only " #" starts a comment in Compose'
+  return 'Docker Compose reads a different value, because it treats # as the start of a comment only after a space'
 }
 
 const COMPOSE_REFUSES = 'Docker Compose rejects the whole file because of this line'

@@ -8,7 +8,8 @@ import type { Assignment } from './assignment.ts'
 export type ShellReading =
   | { readonly kind: 'value'; readonly text: string }
   /**
-   * The shell would not assign a literal value. `text` says why, and completes a sentence that starts with "a shell".
+   * The shell would not assign a literal value. `text` gives the reason, such as "would report an unclosed quote". The
+   * caller puts "a shell" in front.
    */
   | { readonly kind: 'other'; readonly text: string }
 

@@ -8,7 +8,7 @@ import type { Finding, Origin } from '../found.ts'
 
 export interface SopsDifference {
   /**
-   * The value that `sops exec-env` passes. Undefined if the line should be imported as a `.env` parser reads it
+   * The value to import, as `sops exec-env` would pass it. If undefined, the value from the `.env` parser is imported
    * instead.
    */
   readonly value: Sensitive<string> | undefined
@@ -16,8 +16,8 @@ export interface SopsDifference {
 }
 
 /**
- * Compares the two ways to parse a line, and returns undefined if they agree. A quoted value is assumed to be meant for
- * a `.env` file.
+ * Compares how `sops exec-env` and a `.env` parser read a line. Returns undefined if they agree. For a quoted value,
+ * the `.env` parser's result is preferred.
  */
 export function sopsDifference(
   name: string,
@@ -35,10 +35,10 @@ export function sopsDifference(
 }
 
 const QUOTED = {
-  text: 'imported without the quotes, as in a .env file, although `sops exec-env` would keep them',
+  text: 'the surrounding quotes were removed, as a .env parser would do; `sops exec-env` would keep them',
   hint: 'if the quotes are part of the value, fix the value with `plenum set`',
 }
 const UNQUOTED = {
-  text: 'imported as `sops exec-env` reads it; a .env parser would read the decrypted value differently, because it contains " #", \\n, ${…} or spaces',
+  text: 'the value contains " #", \\n, ${…} or spaces, which `sops exec-env` and .env parsers handle differently; Plenum uses the rules of `sops exec-env`',
   hint: 'if Airflow uses a decrypted .env file, import that file instead: `sops decrypt FILE | plenum import env-file - --yes`',
 }

@@ -7,8 +7,8 @@ const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 const FOR_ALL_PODS = /^(?:airflow\.)?(?:env|extraEnv|secret)$/
 
 /**
- * Returns every definition of the secrets backend's keyword arguments. `options` are the Airflow options under the
- * chart's `config` key. `decided` are the environment variables whose values were found in the files.
+ * Returns every definition of the secrets backend's kwargs. Searches the chart's `config` section (`options`) and the
+ * environment variables whose values are known (`decided`).
  */
 export function backendArguments(
   options: ReadonlyMap<string, Sensitive<string>>,

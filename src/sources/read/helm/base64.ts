@@ -12,8 +12,12 @@ const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 export function base64Text(written: string): Decoded {
   const text = written.replaceAll(/[\r\n]/g, '')
   if (text.length % 4 !== 0 || !BASE64.test(text)) {
-    const hint = 'encode the value as base64, or move it to stringData unencoded'
-    return { kind: 'refused', text: 'the value is not valid base64, which Kubernetes requires under data', hint }
+    const hint = 'encode the value as base64, or move the plain value to "stringData"'
+    return {
+      kind: 'refused',
+      text: 'the value is not valid base64, which Kubernetes requires in the "data" field of a Secret',
+      hint,
+    }
   }
   const clear = utf8(Buffer.from(text, 'base64'))
   if (clear === undefined) {

@@ -1,6 +1,6 @@
 /**
- * Detects the Airflow version in chart values: from `airflowVersion` and the image of the official chart, and from
- * `airflow.image` of the User-Community chart.
+ * Detects the Airflow version in Helm values. For the official chart, reads `airflowVersion` and the image. For the
+ * User-Community chart, reads `airflow.image`.
  */
 import { imageVersion, versionIn } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'

@@ -1,7 +1,7 @@
 /**
- * Collects every environment variable that chart values pass to a container: from top-level and component `env` lists,
- * from `secret` and `extraEnv`, and from the Secrets and ConfigMaps that the chart creates. `decide.ts` then chooses
- * among variables with the same name.
+ * Collects every environment variable that Helm values pass to a container. Reads the `env` lists (top-level and per
+ * component), `secret`, `extraEnv`, and the Secrets and ConfigMaps that the chart creates. If a name is defined more
+ * than once, `decide.ts` picks the definition.
  *
  * Invariant: each item is either returned once or reported as a finding with its location.
  */
@@ -21,7 +21,10 @@ export type ChartVariableValue =
   | { readonly kind: 'text'; readonly value: Sensitive<string>; readonly notes: readonly Note[] }
   /** A reference to a key of a Kubernetes Secret or ConfigMap, as written in the values. */
   | { readonly kind: 'reference'; readonly holder: SecretOrConfigMap; readonly key: string }
-  /** A manifest key whose value cannot be decoded to text. The finding is reported only if the key is used. */
+  /**
+   * A key in a Kubernetes Secret or ConfigMap whose value cannot be decoded to text. The problem is reported only if
+   * the key is used.
+   */
   | { readonly kind: 'unreadable'; readonly written: Sensitive<string>; readonly finding: Finding }
 
 export interface SecretOrConfigMap {
@@ -45,7 +48,8 @@ export interface ChartVariables {
   /** The variables that are set in lists such as `env` and `extraEnv`. */
   readonly set: readonly ChartVariable[]
   /**
-   * The keys of the Secrets and ConfigMaps that the chart creates. Their `holder` names are as written in the values.
+   * The keys in the Secrets and ConfigMaps that the chart creates. Each key's `holder` names its Secret or ConfigMap,
+   * exactly as written in the values file.
    */
   readonly held: readonly Key[]
   /** The Secrets and ConfigMaps that are listed in `extraEnvFrom`, which passes all their keys to containers. */
@@ -81,8 +85,8 @@ export function collectChartVariables(
 const NO_COMPONENTS: ReadonlySet<string> = new Set(['env', 'config', 'extraSecrets', 'extraConfigMaps', 'airflow'])
 
 /**
- * In `lenient` mode, templates and undecodable keys are not reported as findings. A template is returned as written,
- * and an undecodable key is returned as `unreadable`.
+ * How to handle Helm templates and values that cannot be decoded. `strict` reports them as findings. `lenient` returns
+ * a template as written, and an undecodable value as `unreadable`.
  */
 type Strictness = 'strict' | 'lenient'
 
@@ -193,7 +197,7 @@ export class VariableCollector {
 
   #dataEntry(key: string, placed: LocatedNode, path: string, isEncoded: boolean): ChartVariable | undefined {
     if (this.#isBroken(placed, key)) return undefined
-    if (containsTemplate(key)) return this.#template(placed, undefined, 'the name contains a template')
+    if (containsTemplate(key)) return this.#template(placed, undefined, 'the name contains a Helm template')
     const { node } = placed
     if (node.kind !== 'scalar')
       return this.#shape(placed, key, 'the value is a list or a mapping', 'write the value as a string')
@@ -232,7 +236,7 @@ export class VariableCollector {
         placed,
         `${this.#prefix}extraEnvFrom`,
         'the item does not refer to a Secret or ConfigMap',
-        'add secretRef with a name under it',
+        'add secretRef.name to the item',
       )
       return []
     })
@@ -273,12 +277,12 @@ export class VariableCollector {
     if (this.#isBroken(placed, name)) return undefined
     if (name === undefined || name === '')
       return this.#shape(placed, undefined, `the item has no ${key}`, 'add a name, or remove the item')
-    return containsTemplate(name) ? this.#template(placed, undefined, 'the name contains a template') : name
+    return containsTemplate(name) ? this.#template(placed, undefined, 'the name contains a Helm template') : name
   }
 
   #text(node: LocatedNode['node'], key: string): string | undefined {
     const value = node.kind === 'map' ? node.entries.get(key)?.node : undefined
-    // Use the raw text, because `N` and `on` are names here even though YAML parses them as booleans.
+    // Use the source text. YAML would turn a variable name such as `N` or `on` into a boolean.
     return value?.kind === 'scalar' && !isNothing(value) ? value.text : undefined
   }
 
@@ -295,8 +299,8 @@ export class VariableCollector {
   }
 
   /**
-   * Returns the node. If the node is a string, parses the string as YAML and returns the result instead. Returns
-   * undefined if the node is empty or unreadable.
+   * Parses YAML that is embedded in a string. Other nodes are returned unchanged. Returns undefined if the node is
+   * empty or unreadable.
    */
   #nested(from: LocatedNode): LocatedNode['node'] | undefined {
     if (isNothing(from.node)) return undefined
@@ -341,7 +345,7 @@ export class VariableCollector {
   }
 }
 
-const TEMPLATE_IN_VALUE = 'the value contains a template, which Plenum does not render'
+const TEMPLATE_IN_VALUE = 'the value contains a Helm template, which Plenum does not render'
 const NOTHING: ChartVariableValue = { kind: 'text', value: sensitive(''), notes: [] }
 
 function referenceOf({ entries }: MergedMap): ChartVariableValue | undefined {

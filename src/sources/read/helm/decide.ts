@@ -1,10 +1,10 @@
 /**
- * Chooses among several definitions of one variable in chart values. The value that tasks get is the one that is
- * imported.
+ * Chooses among several definitions of one environment variable in Helm values. Plenum imports the value that Airflow
+ * tasks would see.
  *
- * In a container the last definition wins, in this order: Secrets and ConfigMaps from `extraEnvFrom`, `env`, `secret`,
- * `extraEnv`, and the component's own `env`. Tasks run in the workers, so the `env` of any other component has the
- * lowest priority here.
+ * From lowest to highest priority, a container's variables come from `extraEnvFrom`, `env`, `secret`, `extraEnv`, and
+ * the component's own `env`. Tasks run in the workers, so `workers.env` ranks highest. The `env` of any other component
+ * ranks below all of these.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
@@ -34,9 +34,9 @@ export interface Decision {
 /**
  * Chooses the value to import for each environment variable.
  *
- * `outer` contains the Secret and ConfigMap keys that Kubernetes manifests define. Such a key is used only if a
- * variable refers to it, or if a container loads the whole Secret or ConfigMap. Every referenced key is added to
- * `reached`.
+ * `outer` holds the Secret and ConfigMap keys from Kubernetes manifests. Such a key is used only if a variable refers
+ * to it, or if a container loads the whole Secret or ConfigMap. This function adds every referenced key to the
+ * `reached` set.
  */
 export function decide(
   { set, held, taken }: ChartVariables,
@@ -60,8 +60,8 @@ export function decide(
   return [...byName.values()].flatMap((places) => {
     const won = winner(places, findings)
     if (won === undefined) return []
-    // Collect the Secret and ConfigMap keys that this variable refers to. Skip keys that `extraEnvFrom` also passes to
-    // containers, because each of those is an environment variable in its own right.
+    // Collect the Secret and ConfigMap keys that this variable refers to. Skip any key that `extraEnvFrom` also loads:
+    // that key is handled as a separate environment variable.
     const behind = places.flatMap((one) => keyBehind.get(one) ?? []).filter((key) => !isGivenWhole(key))
     const parts = [...new Set([...places, ...behind])]
     const obstacles = [
@@ -73,12 +73,12 @@ export function decide(
   })
 }
 
-/** The prefix of the `path` of every variable that is read from a manifest. */
+/** A variable's `path` starts with this prefix if the variable comes from a Kubernetes manifest. */
 export const MANIFEST = 'manifest '
 export const IN_MANIFEST =
-  'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is committed, check its history too'
+  'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is in Git, check the Git history for the value too'
 const DIFFERS =
-  'the chart values define this variable with different values, but Vault stores only one; remove the definitions once you no longer need the other value'
+  'the chart sets this variable to different values, and Vault stores only one of them; remove the definitions once that one value is all you need'
 const UNREACHED =
   'the chart values do not pass this Secret or ConfigMap to any container; remove the key once you are sure that nothing else reads it'
 
@@ -114,7 +114,7 @@ function undefinedSourceFindings(taken: ChartVariables['taken'], made: ReadonlyS
       referenceFinding(
         placed,
         undefined,
-        `containers get every key of the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)}, whose values are not in this file`,
+        `containers load their environment from the Kubernetes ${holder.kind} ${JSON.stringify(holder.name)}, but this file does not contain that ${holder.kind}'s values`,
       ),
     )
 }
@@ -139,12 +139,12 @@ function winner(all: readonly ChartVariable[], findings: Finding[]): Omit<Decisi
   }
   const others = all.filter((one) => one !== given)
   const equal = others.filter((one) => isSame(one.value, given.value))
-  // Do not warn if the secrets backend settings differ, because each team's workers have their own settings.
+  // Secrets backend settings are expected to differ between the workers of different teams, so do not warn about them.
   const isBackend = /^AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/.test(given.name)
   for (const other of others.filter((one) => !isBackend && !equal.includes(one))) findings.push(differs(given, other))
   const { value } = given
   if (value.kind === 'reference') {
-    // An Airflow setting belongs in a Kubernetes Secret, so it needs no finding.
+    // Do not report an Airflow setting that is stored in a Kubernetes Secret. That is the right place for it.
     if (given.name.startsWith('AIRFLOW__')) return undefined
     const { kind, name } = value.holder
     const text = `the value is stored in the Kubernetes ${kind} ${JSON.stringify(name)}, not in this file`
@@ -181,7 +181,7 @@ function differs(given: ChartVariable, other: ChartVariable): Finding {
     code: 'import-helm-differs',
     where: formatYamlLocation(other.placed),
     id: given.name,
-    text: `${other.path} and ${given.path} set different values; the value at ${formatYamlLocation(given.placed)} is imported, because tasks use it`,
+    text: `${other.path} and ${given.path} have different values for this variable; Plenum imports the value that tasks use, from ${formatYamlLocation(given.placed)}`,
     hint: 'if you need both values, rename one of the variables, because Vault stores one value per name',
   }
 }

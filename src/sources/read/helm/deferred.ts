@@ -3,7 +3,8 @@ import { ARGO_PLACEHOLDER, type StandIn } from '../../../airflow/detect/index.ts
 import type { TextFile } from '../text-files.ts'
 
 /**
- * Checks whether any file has the annotation that makes the Argo CD Vault plugin replace short `<key>` placeholders.
+ * Checks whether any file has the Argo CD Vault plugin's path annotation. With that annotation, the plugin treats
+ * `<key>` as a placeholder.
  */
 export function hasArgoPath(files: readonly TextFile[]): boolean {
   return files.some(({ bytes }) => bytes.includes('avp.kubernetes.io/path'))

@@ -11,8 +11,8 @@ import { readNested } from './templates.ts'
 
 export interface Documents {
   /**
-   * The documents that are not manifests, plus the values embedded in an Argo CD Application or HelmRelease for
-   * Airflow.
+   * The Helm values in the file: plain values documents, and Airflow values embedded in an Argo CD Application or a
+   * HelmRelease.
    */
   readonly values: readonly (LocatedNode & { readonly isRelease?: true })[]
   readonly manifests: readonly LocatedNode[]
@@ -33,7 +33,7 @@ export function sortDocuments(file: YamlFile, findings: Finding[]): Documents {
   ]
   const extras = values
     .flatMap((one) => EXTRA_MANIFESTS.flatMap((path) => allBelow(one, path)))
-    // Discard findings about templates here, because most extra manifests are not Secrets.
+    // Ignore warnings about unrendered Helm templates here. Most manifests that are embedded in values are not Secrets.
     .flatMap((one) => parsed(one, [], true))
   return { values, manifests: [...objects, ...extras.filter(isManifest)] }
 }
@@ -53,8 +53,8 @@ function listed(object: LocatedNode): LocatedNode[] {
 const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.source', 'spec.template.spec.sources.*']
 
 /**
- * Where each kind of manifest embeds chart values. `sources` are the paths at which the manifest specifies a chart, and
- * `values` are relative to them. For example, a HelmRelease has its values at `spec.values`.
+ * Where each kind of manifest embeds Helm values. `sources` lists the paths of the sections that specify a chart.
+ * `values` lists the paths of the values within such a section. For a HelmRelease, the two combine to `spec.values`.
  */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
@@ -80,7 +80,7 @@ function releaseValues(object: LocatedNode, findings: Finding[]): LocatedNode[] 
     })
 }
 
-/** Returns the node. If the node is a string, parses the string as YAML and returns the result instead. */
+/** Parses YAML that is embedded in a string. Other nodes are returned unchanged. */
 function parsed(placed: LocatedNode, findings: Finding[], isExecuted: boolean): LocatedNode[] {
   if (placed.node.kind !== 'scalar') return [placed]
   const node = readNested(placed.node, placed, findings, isExecuted)
@@ -130,7 +130,8 @@ export function isOfficialValues(root: MergedMap): boolean {
 }
 
 /**
- * Checks whether the values are for the official or the User-Community Airflow chart, or for a parent chart of either.
+ * Checks whether these Helm values configure Airflow. Recognizes the official chart and the User-Community chart, also
+ * as subcharts.
  */
 export function isAirflowValues(values: MergedMap): boolean {
   return rootsOf(values).some(

@@ -1,6 +1,6 @@
 /**
- * Checks whether chart values still use a key of a Secret or ConfigMap. This matters because a pod that refers to a
- * missing key does not start.
+ * Checks whether Helm values still use a key of a Secret or ConfigMap. Such a key must not be removed, because a pod
+ * that refers to a missing key fails to start.
  */
 import type { Finding } from '../found.ts'
 import type { YamlMap, YamlNode } from '../located-tree.ts'
@@ -10,18 +10,18 @@ import { placedItem } from './merge.ts'
 import { readNested } from './templates.ts'
 
 /**
- * Matches the keys that the official chart reads from an existing Secret. Chart values such as `fernetKeySecretName`
- * give the name of that Secret.
+ * Matches the key names that the official chart expects in a user-supplied Secret, such as the Secret named by
+ * `fernetKeySecretName`.
  */
 export const CHART_KEY: RegExp =
   /^(?:connection|kedaConnection|password|basicAuth|gitSshKey|(?:fernet|webserver-secret|api-secret)-key|jwt-secret|GIT_?SYNC_\w+)$/
 
 /**
- * Checks whether a file uses `key` of the Secret or ConfigMap named `holder`. A use counts even if another values file
- * overrides it. If the file cannot be parsed, mentioning both `holder` and `key` counts as a use.
+ * Checks whether a file refers to `key` in the Secret or ConfigMap named `holder`. A reference counts even if another
+ * values file overrides it. If the file cannot be parsed, checks whether its text contains both names.
  *
- * Loading all keys with `envFrom` counts only if `pods` is `'other'`. Airflow's pods do not need the key, because they
- * read the value from Vault.
+ * `envFrom`, which loads all keys, counts as a reference only for non-Airflow pods (`pods` is `'other'`). Airflow's
+ * pods read the value from Vault instead.
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])
@@ -46,8 +46,9 @@ export function usesKey(source: TextFile, holder: string, key: string, pods: 'ai
 }
 
 /**
- * Checks whether a mapping that names a Secret uses `key` of that Secret. `field` and `above` say where the name
- * appears. In `secretKeyRef: { name: my-secret }`, `field` is `name` and `above` is `secretKeyRef`.
+ * Checks whether a reference to a Kubernetes Secret uses the given `key`. `field` is the YAML key that holds the
+ * Secret's name, and `above` is its parent key. In `secretKeyRef: { name: my-secret }`, they are `name` and
+ * `secretKeyRef`.
  */
 function refersTo(key: string, { entries }: YamlMap, field: string, above: string): boolean {
   const named = (entries.get('secretKey') ?? entries.get('key') ?? entries.get(`${field}Key`))?.node

@@ -1,8 +1,9 @@
 /**
- * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart. The chart's sync job
- * writes these lists to Airflow's database, and this module reads them in the same way as that job. A connection's type
- * is not normalised. If `connectionsTemplates` or `variablesTemplates` defines a name, the job replaces `${NAME}` with
- * a value from Kubernetes. An item that depends on such a value is reported as a finding.
+ * Reads the `airflow.connections` and `airflow.variables` lists of the User-Community chart. Follows the rules of the
+ * chart's sync job, which writes these lists to Airflow's database. Connection types are kept as written.
+ *
+ * The job fills in `${NAME}` from Kubernetes if `connectionsTemplates` or `variablesTemplates` defines `NAME`. Plenum
+ * cannot see those values, so it reports such items as findings.
  *
  * Invariant: each item becomes an entry or a finding. As in the chart, the last item wins if several have the same id.
  */
@@ -87,7 +88,7 @@ function readEntry(
   if (!fields.has(list.needed))
     return refuse(`the item has no ${list.needed}, which the chart requires`, 'add the missing field', id)
   if ([...fields.values()].some(({ text }) => namesIn(text).some((name) => templates.has(name)))) {
-    const text = `part of the value comes from Kubernetes through airflow.${list.name}Templates and is not in this file`
+    const text = `the value in this file is incomplete: airflow.${list.name}Templates fills in part of it from Kubernetes`
     const hint = 'run `plenum import airflow-db` to import the complete value that the chart wrote to the database'
     return { severity: 'error', code: 'import-helm-reference', where, id, text, hint }
   }
@@ -113,7 +114,10 @@ function namesIn(text: string): string[] {
   return [...names].flatMap(({ groups }) => groups?.['plain'] ?? groups?.['braced'] ?? [])
 }
 
-/** Replaces `$$` with `$`, as `string.Template` does. The chart does this only if templates are defined. */
+/**
+ * Replaces `$$` with `$`, like Python's `string.Template`. The chart does this only if the list has
+ * `connectionsTemplates` or `variablesTemplates`.
+ */
 function withSingleDollars(fields: Fields): Fields {
   return new Map([...fields].map(([name, one]) => [name, { ...one, text: one.text.replaceAll('$$', () => '$') }]))
 }

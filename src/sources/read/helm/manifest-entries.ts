@@ -23,8 +23,8 @@ export interface ManifestEntries {
 }
 
 /**
- * Returns the Secret and ConfigMap keys that a reference can resolve to. Secrets in different namespaces may have the
- * same name. If such Secrets have different values for a key, that key is omitted.
+ * Returns the Secret and ConfigMap keys that can be looked up unambiguously. A key is left out if Secrets with the same
+ * name, in different namespaces, give it different values.
  */
 export function usableKeys({ holders }: Manifests): Key[] {
   const all = groupBy(holders.flatMap(keysOf), ({ holder, name }) => keyOf(holder, name))
@@ -47,7 +47,10 @@ const CHART_VARIABLES: ReadonlySet<string> = new Set(['AIRFLOW_CONN_AIRFLOW_DB',
 /** Matches the Secret types to skip: Helm releases, service account tokens, certificates and registry credentials. */
 const OTHER_TYPE = /^(?:helm\.sh|bootstrap\.kubernetes\.io)\/|^kubernetes\.io\/(?:service-account-token|tls|docker)/
 
-/** Returns the entries to import from manifests. `reached` contains the keys that chart values already refer to. */
+/**
+ * Returns the entries to import from Kubernetes manifests. `reached` holds the Secret and ConfigMap keys that were
+ * already found through the Helm values.
+ */
 export function manifestEntries(
   manifests: Manifests,
   reached: Set<ChartVariable>,
@@ -107,7 +110,7 @@ function labelledEntry(holder: KeyHolder, { kind, id, team }: Label, findings: F
     return []
   }
   const instruction =
-    'delete the Secret once Airflow reads from Vault; if the manifest is committed, check its history too'
+    'delete the Secret once Airflow reads from Vault; if the manifest is in Git, check the Git history for the value too'
   const place = { kind: 'file', file: key.placed.file.path, instruction } as const
   const object = entryWithId(
     { kind, id, team },
@@ -144,7 +147,7 @@ function sealedFinding(object: LocatedNode): Finding {
     code: 'import-helm-reference',
     where: placeOf(object),
     id: undefined,
-    text: `the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))} contains no readable values; the values are in the Secret that it creates in the cluster`,
+    text: `cannot read values from the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))}; they are available only in the resulting Secret in the cluster`,
     hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
   }
 }

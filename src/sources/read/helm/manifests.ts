@@ -47,8 +47,8 @@ export function readManifests(objects: readonly LocatedNode[], findings: Finding
 }
 
 /**
- * Returns the connection, variable or setting that the Secret's labels declare for Airflow's Kubernetes secrets
- * backend. The backend reads the value from the `value` key.
+ * Reads a Secret's labels to find which connection, variable or setting the Secret holds. Airflow's Kubernetes secrets
+ * backend finds Secrets by these labels, and reads their `value` key.
  */
 export function labelOf({ object }: KeyHolder): Label | undefined {
   const label = (name: string): string => textBelow(object, 'metadata', 'labels', name)

@@ -1,9 +1,9 @@
 /**
- * Merges several values files into one tree, as Helm does: mappings are merged key by key, any other value is replaced
- * by the later file, and `null` removes a key. Every node records the file that it came from.
+ * Merges several values files into one tree, as Helm does. Mappings are merged key by key. For any other value the
+ * later file wins, and `null` removes the key. Every node records the file that it came from.
  *
- * Invariant: if a later file replaces or removes a value that may contain a secret, a finding reports it, because the
- * secret is still in the earlier file.
+ * Invariant: an overridden or removed value is reported if it may contain a secret, because the secret is still in the
+ * earlier file.
  */
 import type { Finding } from '../found.ts'
 import { goScalar } from '../go-scalar.ts'
@@ -99,7 +99,7 @@ function replaced(before: LocatedNode, after: LocatedNode, path: readonly string
       where: formatYamlLocation(before),
       id: name,
       text: `this value is not read, because it is ${what} by ${formatYamlLocation(after)}`,
-      hint: 'remove the value here, or move it to the later file if you still need it; Helm merges only mappings',
+      hint: 'remove this value, or move it to the later values file if you still need it; Helm merges mappings, but replaces lists and scalars',
     },
   ]
 }

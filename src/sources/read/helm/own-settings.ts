@@ -1,7 +1,6 @@
 /**
- * Finds the settings of Airflow and its supporting services in chart values. These are the sections under `config`, and
- * the keys and passwords that have dedicated chart values. Settings are not imported, but a setting that contains a
- * plaintext secret is reported as a finding.
+ * Finds the settings of Airflow and its supporting services in Helm values: the `config` section, and dedicated values
+ * such as `fernetKey`. Settings are not imported, but any that contain a plaintext secret are reported.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'

@@ -37,7 +37,8 @@ function booleanText(written: string, text: string): ScalarText {
 }
 
 /**
- * Converts a number. Helm treats every number as a double, and formats it with an exponent from one million upwards.
+ * Converts a number in Helm values to a string. Helm treats every number as a double, and writes numbers from one
+ * million upwards with an exponent (`1e+06`).
  */
 function numberText(written: string, text: string, isExact: boolean): ScalarText {
   const size = Math.abs(Number(text))

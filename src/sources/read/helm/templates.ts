@@ -1,9 +1,9 @@
 /**
  * Parses the YAML that is embedded in the strings `extraEnv`, `extraEnvFrom`, `data` and `stringData`. The chart
- * renders these strings with `tpl`, but this module never renders templates. A scalar that contains a template is
- * returned as written, and `container-variables.ts` rejects that scalar.
+ * renders these strings with `tpl`, but Plenum never renders templates. A scalar that contains a template is returned
+ * as written, and is later rejected by `container-variables.ts`.
  *
- * Invariant: if templates control which lines the string contains, the whole string is skipped.
+ * Invariant: a string is skipped entirely if templates such as `{{ if }}` or `{{ range }}` can add or remove its lines.
  */
 import type { Finding } from '../found.ts'
 import type { YamlItem, YamlNode, YamlScalar } from '../located-tree.ts'
@@ -40,7 +40,7 @@ export function readNested(
   const masked = isExecuted ? maskTemplates(text) : { text, templates: [], alone: [] }
   const where = formatYamlLocation(placed)
   if (masked === undefined) {
-    const message = 'this block is skipped, because templates control which lines it contains'
+    const message = 'skipped this block, because its Helm templates can add or remove lines'
     findings.push(templateFinding(where, undefined, message))
     return undefined
   }
@@ -53,7 +53,7 @@ export function readNested(
     return undefined
   }
   for (const line of masked.alone) {
-    const message = 'this line contains only a template, whose output is not imported'
+    const message = 'skipped this line, because it contains only a Helm template'
     findings.push(templateFinding(lineAt(placed, firstLine, line), undefined, message))
   }
   for (const finding of inner) {
@@ -91,7 +91,8 @@ function maskTemplates(text: string): Masked | undefined {
     const isAlone = bare.trim() === '' && bare !== line
     if (isAlone && CONTROL.test(line)) return undefined
     if (isAlone && !COMMENT.test(line)) alone.push(index + 1)
-    // Turn a template-only line into a YAML comment. Inside a multi-line string, the line remains part of the string.
+    // If a line contains only a template, put `#` in front so that YAML skips it. Inside a multiline string, `#` does
+    // not start a comment, so the line is kept.
     lines.push(isAlone ? masked.replace(OPEN, `#${OPEN}`) : masked)
   }
   return { text: lines.join('\n'), templates, alone }
@@ -121,8 +122,8 @@ function unmask(text: string, templates: readonly string[]): string {
 }
 
 /**
- * Returns the line number in the file at which a string of embedded YAML starts. Returns 0 if the string's lines do not
- * match the file's lines. Findings then use the line number of the string's key.
+ * Returns the file line on which a string of embedded YAML starts. Returns 0 if lines in the string cannot be mapped to
+ * lines in the file. In that case, problems are reported at the YAML key that holds the string.
  */
 function firstLineOf(text: string, { span }: LocatedNode): number {
   let end = text.length
@@ -135,7 +136,10 @@ function lineAt(placed: LocatedNode, firstLine: number, line: number): string {
   return firstLine === 0 ? formatYamlLocation(placed) : `${placed.file.shown}:${firstLine + line - 1}:1`
 }
 
-/** Copies the parsed tree, with line numbers that refer to the file and with the original templates restored. */
+/**
+ * Copies the tree of embedded YAML, replacing the placeholders with the original Helm templates. Line numbers are
+ * converted from lines of the string to lines of the file.
+ */
 function restoreTree(node: YamlNode, placed: LocatedNode, firstLine: number, templates: readonly string[]): YamlNode {
   const item = ({ node: inner, span }: YamlItem): YamlItem => ({
     node: restoreTree(inner, placed, firstLine, templates),

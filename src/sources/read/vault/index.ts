@@ -29,7 +29,10 @@ export interface VaultSourceOptions {
   /** The folder to read. If empty, the whole mount is read. */
   readonly prefix: string
   readonly version: KvVersion
-  /** The folders for each kind of entry, relative to the mount rather than to `prefix`. */
+  /**
+   * The Vault folders that hold connections, variables and service secrets. The paths are relative to the mount, not to
+   * `prefix`.
+   */
   readonly layout: SourceLayout
   /** The maximum number of concurrent requests. */
   readonly concurrency: ConcurrencyLimit
@@ -48,7 +51,7 @@ export interface OlderVersion {
 
 export interface VaultReading extends Reading {
   /**
-   * The older versions of each entry, keyed by the path in its `origin.place`. Entries without older versions are
+   * The older versions of each entry, keyed by the entry's path in the source Vault. Entries without older versions are
    * omitted.
    */
   readonly history: ReadonlyMap<string, readonly OlderVersion[]>
@@ -103,8 +106,8 @@ export async function readVaultSource(client: VaultClient, options: VaultSourceO
 }
 
 /**
- * Checks whether a path belongs to the catalog that `plenum apply` generates from plenum.yaml. The catalog is not
- * imported, because every apply regenerates it.
+ * Checks whether a path belongs to Plenum's catalog, the summary of plenum.yaml that is stored in Vault. The catalog is
+ * not imported, because `plenum apply` regenerates it.
  */
 function isCatalog(path: string): boolean {
   return path.startsWith(`${catalogFolder(path.split('/')[1] ?? '')}/`)
@@ -186,7 +189,7 @@ function deletedText({ version, destroyed, standing }: Extract<RawSecret, { kind
 function placeNotes(where: string, { kind, superfluous }: Recognised): Note[] {
   if (superfluous === undefined) return []
   const right = kind === 'secret' ? 'clients never find the secret' : "Airflow's secrets backend never finds the entry"
-  const text = `the path ${where} has an extra ${JSON.stringify(superfluous)}, so ${right}; the entry is imported to the correct path`
+  const text = `the path ${where} has an extra ${JSON.stringify(superfluous)} prefix, so ${right}; Plenum imports the entry without that prefix`
   return [{ kind: 'normalised', text }]
 }
 
@@ -197,8 +200,8 @@ function versionNotes(versions: readonly number[], what: string): Note[] {
 }
 
 /**
- * Returns the custom metadata without Plenum's own keys. Those keys record the source hub and its sync state, which
- * have no meaning in the hub that receives the import.
+ * Returns the custom metadata without Plenum's own keys, such as `managed-by`. Those keys describe how the entry was
+ * managed in the source Vault, and do not apply in the destination.
  */
 function foreignMetadata(metadata: CustomMetadata): { customMetadata: CustomMetadata; notes: readonly Note[] } {
   const isOurs = (key: string): boolean => OWN_KEYS.includes(key) || key.startsWith('plenum-')

@@ -1,11 +1,10 @@
 /**
  * Lists all secrets under a folder of the source Vault, and checks that the mount has the expected KV version.
  *
- * Listing a folder with the wrong KV version's API returns no keys instead of an error. So if a folder looks empty,
- * both APIs are tried in order to detect a version mismatch.
+ * With the wrong KV version, a list request returns no keys instead of an error. A folder that looks empty is therefore
+ * checked with both versions.
  *
- * A subfolder that the token cannot list is reported as a finding, and the other folders are still read. If the token
- * cannot list the top folder, the import fails.
+ * The import fails if the token cannot list the top folder. A subfolder that cannot be listed is reported and skipped.
  */
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { listPlainSecrets, listSecrets, type VaultClient, VaultError } from '../../../vault/index.ts'

@@ -1,8 +1,8 @@
 /**
  * Reads one secret from the source Vault, with all versions that still exist.
  *
- * A secret whose latest version is deleted counts as deleted even if older versions exist, because clients cannot see
- * it. If the token cannot read metadata, only the latest version is read.
+ * If the latest version is deleted, the whole secret is treated as deleted: clients do not fall back to older versions.
+ * If the token cannot read metadata, only the latest version is read.
  */
 import type { JsonObject } from '../../../airflow/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
@@ -92,7 +92,8 @@ export async function readRawSecret(client: VaultClient, path: string, options: 
 async function readPlain(client: VaultClient, path: string, { mount, signal }: ReadOptions): Promise<RawSecret> {
   const data = await readPlainSecret(client, mount, path, signal, true)
   if (data === undefined) return { kind: 'absent' }
-  // If the data has these KV version 2 metadata fields, the mount is really version 2 and the path is under metadata/.
+  // Detect a KV version 2 mount that is being read as version 1. A path under metadata/ then returns these fields
+  // instead of a secret.
   const { versions, current_version: current } = data.reveal()
   if (typeof versions === 'object' && typeof current === 'number') throw otherVersion(mount, 2)
   const newest = { version: 0, createdAt: undefined, data }

@@ -1,10 +1,9 @@
 /**
  * Classifies a path in the source Vault as a connection, a variable or a secret, based on the folders that Airflow's
- * backend reads. Pure.
+ * backend reads. No side effects.
  *
- * It also detects the most common mistake, a duplicated prefix. Clients prepend the mount and `data/` to every path. If
- * a user passes a path that already includes them, the secret is stored with that prefix twice. No backend ever finds
- * such a secret.
+ * Also detects a common mistake: a repeated prefix, as in `secret/data/secret/data/…`. Vault clients add the mount and
+ * `data/` to every path, even if the user already included them. Airflow never finds a secret at such a path.
  */
 
 export interface SourceFolders {
@@ -18,7 +17,10 @@ export interface SourceFolders {
   readonly projects?: string | undefined
 }
 
-/** The layout of the source. `secrets` means that it has no connections or variables, so every path is a secret. */
+/**
+ * How the source Vault is organized. With `'secrets'`, every path is imported as a service secret, never as a
+ * connection or variable.
+ */
 export type SourceLayout = SourceFolders | 'secrets'
 
 export interface Recognised {
@@ -31,7 +33,8 @@ export interface Recognised {
 export interface RecogniseOptions {
   readonly mount: string
   /**
-   * The folder that was read. If a secret is outside the layout's folders, its id is its path relative to this folder.
+   * The Vault folder that is being imported. Secrets outside the connection, variable and project folders use their
+   * path below this folder as their id.
    */
   readonly prefix: string
   readonly layout: SourceLayout

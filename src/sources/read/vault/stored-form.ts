@@ -79,9 +79,10 @@ function connectionForm(id: string, record: JsonObject): StoredForm {
 }
 
 /**
- * Normalises the numbers in a connection. A port such as `443.0`, which Airflow accepts, becomes a plain number. If
- * storing `extra` as an object would change its numbers, `extra` is stored as a JSON string instead. Every other import
- * source does the same. HashiCorp Vault's KV version 2 preserves such numbers only inside a string.
+ * Prepares the numbers in a connection for Vault. A port such as `443.0`, which Airflow accepts, becomes `443`.
+ *
+ * Some numbers in `extra`, such as `1.0`, would change if HashiCorp Vault's KV version 2 stored them in an object. Such
+ * an `extra` is stored as a JSON string, as it is for every other import source.
  */
 function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
   const written = exactNumberText(port)
@@ -94,8 +95,8 @@ function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
 }
 
 /**
- * Removes the keys that would make Airflow fail to load the connection. A `conn_uri` overrides all other keys, but
- * Airflow treats an empty `conn_uri` as an unknown key.
+ * Removes unknown keys, which would make Airflow fail to load the connection. An empty `conn_uri` counts as unknown. If
+ * `conn_uri` has a value, Airflow ignores all other keys.
  */
 function withoutUnknownKeys(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
   const uri = record['conn_uri']
@@ -119,8 +120,8 @@ interface Texts {
 }
 
 /**
- * Ensures that the connection's string fields contain strings. If such a field contains a number, Airflow passes the
- * number through unchanged, and every hook then uses it as a string.
+ * Converts numbers to strings in fields such as `login`. Airflow would pass the number on unchanged, but every hook
+ * uses these fields as strings.
  */
 function textsOf(connection: ReadConnection): Texts {
   const { connType, description, host, login, schema } = connection
@@ -143,7 +144,7 @@ function readingNotes(kept: JsonObject, connection: ReadConnection, isOwnExtra: 
   if (kept['conn_uri'] !== undefined || kept['uri'] !== undefined) notes.push(URI)
   const { conn_type: type, port } = kept
   if (typeof type === 'string' && type !== normalizeConnType(type)) {
-    notes.push(normalised(`the type is read as ${normalizedTypeText(type)}`))
+    notes.push(normalised(`Airflow reads the connection type as ${normalizedTypeText(type)}`))
   }
   if (typeof port === 'string' && connection.port !== undefined) {
     notes.push(normalised('the port is converted from a string to a number, as Airflow does'))
@@ -154,20 +155,18 @@ function readingNotes(kept: JsonObject, connection: ReadConnection, isOwnExtra: 
   })
   if (numbers.length > 0) notes.push(normalised(`non-string fields are stored as strings: ${list(numbers)}`))
   if (isOwnExtra)
-    notes.push(
-      normalised('the extra is stored as a JSON string, because storing it as an object would change its numbers'),
-    )
+    notes.push(normalised('the extra field is stored as a JSON string, to keep its numbers exactly as written'))
   return notes
 }
 
 const URI: Note = {
   kind: 'lossy',
-  text: 'the connection is converted from a URI to separate fields; a URI cannot preserve a description, upper case in the host, or non-string query values',
+  text: 'the connection is converted from a URI to separate fields; the URI may already have lost the description, capital letters in the host, and the types of values in the extra field',
 }
 
 /**
- * Returns `extra` as its original JSON string if it contains numbers that JavaScript cannot represent exactly, and
- * undefined otherwise. The string comes from the `extra` field or from the URI.
+ * Returns the original JSON text of `extra` if parsing it in JavaScript would change a number. Otherwise returns
+ * undefined. The text comes from the `extra` field or from the URI.
  */
 function ownText({ extra, uri, conn_uri: connUri }: JsonObject): string | undefined {
   const written = connUri ?? uri
@@ -191,7 +190,8 @@ function variableForm(record: JsonObject): StoredForm {
       text: `${list(beside)} not imported: Airflow reads only the "value" key of a variable`,
     })
   }
-  if (typeof value !== 'string') notes.push(normalised('the value is not a string, so it is stored as a JSON string'))
+  if (typeof value !== 'string')
+    notes.push(normalised("the variable's value is not a string, so it is converted to JSON text"))
   const text = typeof value === 'string' ? value : exactJsonText(value)
   return { kind: 'stored', data: storedVariable(sensitive(text)), description: undefined, notes }
 }
