@@ -89,7 +89,7 @@ async function followed(folder, { dsn, fernetKey }, passes) {
   }
 }
 
-/** Returns the number of passes and the duration of the last pass. Both are zero until sync is listening. */
+/** Returns the number of passes and the duration of the last sync cycle. Both are zero until sync is listening. */
 async function passesSeen(port) {
   let text
   try {

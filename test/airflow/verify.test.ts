@@ -110,12 +110,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
           `[secrets]\nbackend = ${VAULT_BACKEND}\nbackend_kwargs_cmd = sed s,airflow/,elsewhere/, ${KWARGS}\n`,
         ),
       }),
-      `[secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg has keyword arguments that differ from those written by Plenum: connections_path, variables_path`,
+      `[secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg differ from the ones that Plenum generated: connections_path, variables_path`,
     ],
     [
       'kwargs in the environment, which go before the command',
       () => ({ VAULT_TOKEN: 'unused', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"mount_point": "secret"}' }),
-      'AIRFLOW__SECRETS__BACKEND_KWARGS has keyword arguments that differ from those written by Plenum: auth_type',
+      'AIRFLOW__SECRETS__BACKEND_KWARGS differ from the ones that Plenum generated: auth_type',
     ],
   ])('fails for %s', async (_, environment, cause) => {
     const { status, out, errors } = await verify(line, environment())

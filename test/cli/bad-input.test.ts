@@ -61,7 +61,7 @@ describe('a store that cannot be opened', () => {
       name: 'of a later version',
       spoil: ({ vault }) => overwrite(join(vault, 'store.json'), /"version":3/, '"version":7'),
       message:
-        /has format version 7, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it, or later/,
+        /has format version 7, but this version of Plenum supports 1 to 3: upgrade Plenum to at least the version that wrote the store/,
     },
     {
       name: 'whose store.json is damaged',

@@ -154,7 +154,7 @@ it('keeps environments separate, and picks up a team that is added to the hub', 
     env: { 0: { name: 'A' } },
   })
   write('values.yaml', read('values.yaml').replace('value: a', 'value: b'))
-  expect((await adopt()).said).toContain("The teams' workers do not get the same A")
+  expect((await adopt()).said).toContain("These environment variables are missing or different on the teams' workers: A")
 })
 
 it("does not point another environment's release at this Vault", async () => {

@@ -306,7 +306,7 @@ it('fails for a hidden option, a wrong role, an unbound account, and a role that
   const { said, status } = await run(['verify', '--kubectl'])
   for (const line of [
     /x workload +airflow-scheduler +AIRFLOW__CORE__FERNET_KEY overrides the option core.fernet_key in Vault \(the values differ\)/,
-    /x workload +airflow-worker-cranes +the settings are for role plenum-quay-airflow-shared, expected plenum-quay-team-cranes/,
+    /x workload +airflow-worker-cranes +the container is configured for role plenum-quay-airflow-shared, expected plenum-quay-team-cranes/,
     /x workload +airflow-triggerer +role plenum-quay-airflow-shared does not accept the workload's service account/,
     /x account +airflow\/airflow-migrate-database-job +role plenum-quay-airflow-shared does not accept this service account/,
     /x account +airflow\/airflow-worker +can log in as plenum-quay-team-cranes/,

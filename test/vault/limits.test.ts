@@ -170,7 +170,7 @@ describe('delete_version_after', () => {
     await hub.edit('AAPL', 'MSFT').apply()
     for (const line of ['plan', 'verify'])
       expect((await plenum(hub, line)).stderr).toContain(
-        'copies that expire at a different time than their original: airflow/variables/analytics/symbols (never)',
+        'these copies expire at a different time than their source entry: airflow/variables/analytics/symbols (never)',
       )
   })
 

@@ -146,7 +146,7 @@ it('rewrites the files on renewal, keeps the old secret ID, and warns until the 
   for (const command of ['verify', 'credentials']) expect((await plenum(command)).text).toContain(changed)
   await plenum('airflow config mwaa')
   const { text } = await plenum('credentials renew')
-  expect(text).toMatch(/settings for Astro have changed[^]*cannot detect whether Astro has the new secret ID/)
+  expect(text).toMatch(/settings for Astro have changed[^]*cannot detect whether Astro may not have the new secret ID yet/)
   expect(text).not.toContain(changed)
   expect((await plenum('credentials retire airflow --yes')).text).toContain('a restart is not enough')
   const { sections } = JSON.parse((await plenum('status --json', 1)).stdout)

@@ -178,7 +178,7 @@ it('lists the DAGs before a deletion, and shows entries that DAGs need but Vault
   const missing = () => person.page.getByRole('region', { name: 'Missing entries' }).innerText()
   await person.sees('1 lookup uses an id that is only known at run time')
   await person.press('project_trading_scratch')
-  await person.inspects('None found, but a DAG may still use it.')
+  await person.inspects('No uses found, but a DAG may still use this entry.')
   await person.press('Entries', 'orders', 'Delete')
   await person.inspects('Used by 2 DAGs (daily_load, hourly_sync).')
   await person.press('Delete version 1')
@@ -213,7 +213,7 @@ it('checks the visible rows if no index is published, and shows how to complete 
   for (const project of ['trading', 'analytics', '_hub'])
     await hub.target.request('DELETE', `${hub.name}/metadata/${indexPath(hub.name, project)}`)
   const person = await as('review', { isPlain: true })
-  await person.inspects(/No index is published for analytics, trading in dev.*plenum apply -e dev/)
+  await person.inspects(/Some details are unknown for analytics, trading in dev.*plenum apply -e dev/)
   await expect.poll(() => cell(person, 'warehouse', 'type'), { timeout: 20_000 }).toBe('redshift')
   expect([await cell(person, 'broker', 'rotation'), (await cell(person, 'warehouse', 'usage')).trim()]).toEqual([
     'unknown',

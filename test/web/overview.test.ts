@@ -124,7 +124,7 @@ it('shows the published status and its age if hub.json was saved for another ser
   await person.inspects('Out of date: checked 3 d ago')
   expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked'])
   await person.sees('plenum status -e prod')
-  await person.sees('Needs a role on the whole hub')
+  await person.sees('Requires a role in all projects')
   expect(person.requests.join()).not.toContain('/local/')
 })
 

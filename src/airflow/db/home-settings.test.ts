@@ -81,7 +81,7 @@ describe('the database', () => {
     })
     await expect(settings({ cfg: '[database]\nsql_alchemy_conn_secret = conn\n' })).rejects.toMatchObject({
       message:
-        "/hub/airflow.cfg [database] sql_alchemy_conn_secret reads the database URL from Airflow's secrets backend",
+        "/hub/airflow.cfg [database] sql_alchemy_conn_secret points to Airflow's secrets backend",
     })
   })
 

@@ -85,10 +85,10 @@ it('lists outdated keyword arguments', async () => {
 it('lets a variable override airflow.cfg, even if it comes from envFrom', async () => {
   const old = { old: { BACKEND_KWARGS: JSON.stringify({ ...KWARGS, kubernetes_role: 'other' }) } }
   const pod = podWith({ envFrom: [{ prefix: 'AIRFLOW__SECRETS__', secretRef: { name: 'old' } }] })
-  expect(await problems(old, pod)).toBe('error: the settings are for role other, expected central')
+  expect(await problems(old, pod)).toBe('error: the container is configured for role other, expected central')
   const env = [{ name: 'AIRFLOW__WORKERS__SECRETS_BACKEND', value: 'other.Backend' }]
   expect(await problems({}, podWith({ env }))).toContain(
-    'error: [workers] secrets_backend sets a backend other than Vault for tasks',
+    'error: the Airflow option `[workers] secrets_backend` makes tasks use a backend other than Vault',
   )
 })
 

@@ -131,16 +131,16 @@ describe('the causes', () => {
     ],
     [
       { differing: ['role_id', 'url'] },
-      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD has keyword arguments that differ from those written by Plenum: role_id, url',
+      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD differ from the ones that Plenum generated: role_id, url',
     ],
     [{ proxy: 'https_proxy' }, "https_proxy routes Airflow's requests for vault.example.com through a proxy"],
     [
       { variables: ['VAULT_CACERT'] },
-      'the backend takes settings that are not in its keyword arguments from the environment variable VAULT_CACERT',
+      'some backend kwargs are not set, so the secrets backend falls back to the environment variable VAULT_CACERT',
     ],
     [
       { variables: ['VAULT_ADDR', 'VAULT_CACERT'] },
-      'the backend takes settings that are not in its keyword arguments from the environment variables VAULT_ADDR, VAULT_CACERT',
+      'some backend kwargs are not set, so the secrets backend falls back to the environment variables VAULT_ADDR, VAULT_CACERT',
     ],
   ])('%j: %s', (asked, expected) => {
     expect(texts(asked)).toEqual([expected])

@@ -171,8 +171,8 @@ export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 
     admin === undefined
       ? `${store}. If no one knows the password, set a new one in the database and store it in Vault`
       : `run \`plenum rotate ${name}\`, or ${store}`
-  const block = by === 'postgres' ? 'If VALID UNTIL has passed, extend it' : 'If the account is locked, unlock it'
-  return `${fix}. ${block} first. Then ${check}`
+  const block = by === 'postgres' ? 'extend VALID UNTIL if it has passed' : 'unlock the account if it is locked'
+  return `${block}, then ${fix}. Finally, ${check}`
 }
 
 export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {

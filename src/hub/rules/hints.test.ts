@@ -52,10 +52,10 @@ describe('hints', () => {
   it('for a plaintext secret suggest a reference or { literal } on a key that supports them', () => {
     const reference = 'use a reference instead, for example  '
     expect(hintOf(connection('extra: { api_key: x }'))).toBe(
-      `${reference}api_key: { env: A_API_KEY }\nif it is not a secret, use  api_key: { literal: … }`,
+      `${reference}api_key: { env: A_API_KEY }\nif the value is not a secret, use  api_key: { literal: … }`,
     )
     expect(hintOf(variable('a', '{ b: { password: x } }'))).toBe(
-      `${reference}a: { env: A }\nif it is not a secret, use  a: { literal: … }`,
+      `${reference}a: { env: A }\nif the value is not a secret, use  a: { literal: … }`,
     )
   })
 

@@ -19,7 +19,7 @@ const jwt = (claims: string) => `{ jwt: { audience: vault, token_file: /token, c
 
 describe('a hub with teams', () => {
   it.each([
-    ['hub-teams', 'use together, moving or apart', hub('{ variables: { v: x } }', 'teams: separate')],
+    ['hub-teams', 'set teams to "together", "moving" or "apart"', hub('{ variables: { v: x } }', 'teams: separate')],
     ['hub-same-path', 'declare it only once and use share_with', hub('{ variables: { day: x } }')],
     [
       'hub-teams',

@@ -101,7 +101,7 @@ describe('removing names from a compose file', () => {
     const text = 'e:\n  A: &a planted\n  B: *a\n  C: 1\n'
     const { after, kept } = edit(text, 'remove', 'A')
     expect(after).toBe(text)
-    expect(kept).toEqual([{ name: 'A', text: 'a remaining entry uses the value through a YAML alias' }])
+    expect(kept).toEqual([{ name: 'A', text: 'another part of the file still uses the value through a YAML alias' }])
     expect(edit(text, 'remove', 'A', 'B').after).toBe('e:\n  C: 1\n')
     expect(edit('e:\n  &k A: 1\n  x: *k\n', 'remove', 'A').kept).toHaveLength(1)
   })

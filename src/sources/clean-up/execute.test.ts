@@ -182,7 +182,7 @@ describe('a row or file that changed in the meantime', () => {
     expect(one.database.rows).toEqual([])
     one.database.rows = [variableRow(7, 'r1', 'new')]
     const undone = await undoFinish(one.id, one.ports)
-    expect(undone).toMatchObject({ rows: [{ id: 'r2' }], left: [{ text: 'another row with the same id now exists' }] })
+    expect(undone).toMatchObject({ rows: [{ id: 'r2' }], left: [{ text: 'another row with the same conn_id or variable key now exists' }] })
     expect(one.database.rows).toEqual([variableRow(2, 'r2', 'planted-r2'), variableRow(7, 'r1', 'new')])
   })
 

@@ -229,7 +229,7 @@ it('lists stale and untested entries after a single or full restore, and revokes
   await run('rotate tide --yes --after 0s')
   await takeBackup(open(), how)
   expect(await run(`${restore} --entry tide --yes`)).toContain(
-    'variable tide was tested against its provider and works',
+    'variable tide works: its credentials were tested against the target system',
   )
   await run('revoke tide --yes')
   await run('revoke tide --lift --yes')

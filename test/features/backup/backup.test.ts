@@ -131,7 +131,7 @@ it('chooses among the backups of the running store, and asks for a name if there
   await expect(restoreBackup(hub, how)).rejects.toMatchObject({ code: 'backup-ambiguous' })
   await withVault({ hub, port: 0, observer: silent, work: async () => undefined })
   await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toThrow(
-    'none of the backups is from the one now running',
+    'none of the backups is from the running Vault',
   )
   expect((await restoreBackup(hub, { ...how, name: real, replace: true })).outcome).toBe('restored')
 

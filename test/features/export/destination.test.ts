@@ -46,7 +46,7 @@ it('canary: writes the secrets to a 0600 file and nowhere else, and leaves no se
   expect(existsSync(join(own.run, 'server.json'))).toBe(false)
 })
 
-it('fails for a hub that has no store on this machine', async () => {
+it('fails for a hub that has no embedded store on this machine', async () => {
   const { status, stdout, stderr } = await plenum(newPlace(), ['export', 'variables'])
   expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('[embedded-not-running]')])
 })

@@ -77,7 +77,7 @@ describe.each(['PostgreSQL', 'MariaDB', 'SQLite', 'SQLite with a live WAL'])('%s
       expect(reading.found[0]?.notes).toEqual([
         {
           kind: 'normalised',
-          text: 'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as postgres',
+          text: 'the connection type is stored unchanged, but the HashiCorp provider (4.7.2 or later) reads it as postgres',
         },
       ])
       expect(reading.label).not.toContain(postgres.password)

@@ -91,7 +91,7 @@ it('skips an unreadable DAG folder unless it was specified explicitly', () => {
       ...(isRoot ? { uid: UNPRIVILEGED, gid: UNPRIVILEGED } : {}),
     })
   const found = run()
-  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; cannot determine which ids its DAGs use$/m)
+  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; the DAGs at that path were not searched for connection and variable ids$/m)
   expect(found.status).toBe(0)
   const named = run('--dags', 'dags')
   expect(named.stderr).toMatch(/^plenum: dags cannot be read: EACCES/m)

@@ -185,7 +185,7 @@ describe('a dry run', () => {
     await plenum(place, ['init'])
     expect(await preview(cloneOf(place), 'init --trust')).toContain('would let this folder read and change')
     fs.rmSync(storeOf(place), { recursive: true })
-    expect(await preview(place, 'init --new-store')).toContain('would forget the missing store of dev')
+    expect(await preview(place, 'init --new-store')).toContain('would replace the missing store of environment dev')
   })
 
   it('of env, export or people does not start the server', async () => {

@@ -208,7 +208,7 @@ it("warns when a project's policy cannot list all its entries", async () => {
 
 it('names shared entries as the cause when there are too many of them', async () => {
   const large = await new TeamsHub().declare({ teams: 'together', projects: 'trading: { variables: { a: x } }' }).up()
-  const shared = Array.from({ length: 501 }, (_, index) => `v${index}: { value: x, shared_with: [trading] }`)
+  const shared = Array.from({ length: 501 }, (_, index) => `v${index}: { value: x, share_with: [trading] }`)
   large.edit('trading:', `other: { variables: { ${shared.join(', ')} } }\ntrading:`)
   const tell = vi.fn()
   await changePerson(large.open(), 'analyst', EDIT, { ...agreeing(), observer: { tell } })

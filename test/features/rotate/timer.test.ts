@@ -62,7 +62,7 @@ it("lists the timer's role, credentials and files in a dry run", async () => {
 it('lists the rotations and tests in a dry run, and leaves the password valid', async () => {
   expect(await changesOf(hub, 'rotate db')).toMatch(/^generate a new password of connection db, set it for user solo/)
   expect(await changesOf(hub, 'rotate --due')).toMatch(/invalidate the old password .*\ntest connection db/)
-  expect(await changesOf(hub, 'rotate --check')).toBe('test connection db at its provider and record the result')
+  expect(await changesOf(hub, 'rotate --check')).toBe('test connection db against its database or service and record the result')
   expect(await changesOf(hub, 'rotate')).toBe('')
   expect(await accepts(provider, { login: 'solo', password: FIRST })).toBe(true)
 })

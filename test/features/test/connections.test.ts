@@ -232,7 +232,7 @@ describe('plenum test', () => {
                              built-in postgres test, 127.0.0.1:PORT
       failed      stale      login: the server rejected the credentials
                              built-in postgres test, 127.0.0.1:PORT
-      unverified  cache      the port is open; the login was not tested
+      unverified  cache      the port is open; the credentials were not tested
                              reachability test, 127.0.0.1:PORT
       1 ok, 1 failed, 1 unverified
       "

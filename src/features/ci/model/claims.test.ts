@@ -17,7 +17,7 @@ it('shows only the bound claims that differ', () => {
 
 it('shows the claim that an outdated role rejects', () => {
   expect(explain({ ref: ['main'] }, 'claim "ref" does not match')).toEqual([
-    'the token\'s ref claim is "main", which plenum.yaml allows, but the role in Vault does not',
+    'the token\'s ref claim is "main": plenum.yaml allows this, but the role in Vault does not',
   ])
 })
 

@@ -63,7 +63,7 @@ it('reports each cause once', async () => {
     'the env_file a.env does not exist, but is required by a',
     'reads a, b every time the file is parsed (2 locations)',
     'Variable.get reads a variable every time the file is parsed',
-    'code reads AIRFLOW_CONN_A, AIRFLOW_CONN_B from the environment, which stops working once they move to Vault (2 locations)',
+    'code reads AIRFLOW_CONN_A, AIRFLOW_CONN_B directly from the environment; this will stop working when the values move to Vault (2 locations)',
     'os.getenv reads the secret S3_SECRET_KEY from the environment',
   ])
 })

@@ -82,7 +82,7 @@ describe('healthText', () => {
 
   it('is one line when there are no problems', () => {
     expect(healthText(well)).toBe('ok: the last pass began 1.3 s ago')
-    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no pass has completed yet')
+    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no sync cycle has completed yet')
   })
 
   it('counts the entries that need attention, and shows an error with its hint', () => {

@@ -123,7 +123,7 @@ describe('the bulk deletion error', () => {
     const { set } = judgement
     const error = new RowsGoneError('PostgreSQL db/airflow', judgement, { set: 'deadbeef', meant: 'delete' })
     expect(error.message).toBe(
-      'PostgreSQL db/airflow: the rows of 4 of 5 synced entries are missing; nothing was written to Vault',
+      'PostgreSQL db/airflow: the rows of 4 of 5 synced entries have disappeared from the database; no values in Vault were changed',
     )
     expect(error.hint).toContain('deadbeef does not match the current set')
     expect(error.hint).toContain(`--once --keep-gone ${set}`)

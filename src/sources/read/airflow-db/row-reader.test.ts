@@ -69,7 +69,7 @@ describe('a connection', () => {
       notes: [
         {
           kind: 'normalised',
-          text: 'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as postgres',
+          text: 'the connection type is stored unchanged, but the HashiCorp provider (4.7.2 or later) reads it as postgres',
         },
       ],
     })

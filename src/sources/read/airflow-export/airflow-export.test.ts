@@ -131,7 +131,7 @@ describe('connections as JSON', () => {
     expect(found.map(({ data }) => data.reveal()['conn_type'])).toEqual(['my-crm', 'my_crm'])
     expect(found.map((one) => notesOf(one, 'normalised'))).toEqual([
       [
-        'the type is stored unchanged, but provider 4.7.2 and later read it from Vault as the same name with "_" instead of "-"',
+        'the connection type is stored unchanged, but the HashiCorp provider (4.7.2 or later) reads it as the same name with "_" instead of "-"',
       ],
       [],
     ])
@@ -241,9 +241,9 @@ describe('connections as lines', () => {
       ['b', { conn_type: 'aws', password: 'k', extra: { n: 1 } }, 'connections.env:4'],
     ])
     expect(found.map((one) => notesOf(one, 'lossy'))).toEqual([
-      ['exporting as a URI drops the following, if present: description, capital letters in the connection type'],
+      ['the connection was exported as a URI, so any of these may have been lost: description, capital letters in the connection type'],
       [
-        'exporting as a URI drops the following, if present: description, capital letters in the connection type, a port of 0',
+        'the connection was exported as a URI, so any of these may have been lost: description, capital letters in the connection type, a port of 0',
       ],
     ])
   })

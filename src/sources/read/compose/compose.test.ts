@@ -195,7 +195,7 @@ describe('variables', () => {
     const reading = read(texts, { X: 'process' })
     expect(values(reading)).toEqual({ A: 'process-file', B: 'der$X', C: 'd', X: 'process', Y: 'file' })
     expect(reading.found[0]?.notes.map(({ text }) => text)).toEqual([
-      'the value contains X from the environment of this command',
+      'the value contains X from the current environment',
       'the value contains Y from .env:2',
     ])
     expect(codes(reading)).toEqual(['warning import-compose-variable c.yml:9:7'])

@@ -25,7 +25,7 @@ describe('a connection', () => {
     )
     expect(notes).toEqual([
       'normalised: non-string fields are stored as strings: "host"',
-      'normalised: the extra is stored as a JSON string, because storing it as an object would change its numbers',
+      'normalised: the extra field is stored as a JSON string, to keep its numbers exactly as written',
     ])
   })
 
@@ -34,7 +34,7 @@ describe('a connection', () => {
     const stored = form('connection', data)
     expect(stored.data).toEqual({ conn_type: 'postgres', port: 5432, extra: { a: 1 } })
     expect(stored.notes).toEqual([
-      'normalised: the type is read as postgres',
+      'normalised: Airflow reads the connection type as postgres',
       'normalised: the port is converted from a string to a number, as Airflow does',
     ])
   })
@@ -86,7 +86,7 @@ describe('a connection', () => {
     expect(form('connection', { conn_type: 'http', extra })).toEqual({
       data: { conn_type: 'http', extra },
       notes: [
-        'normalised: the extra is stored as a JSON string, because storing it as an object would change its numbers',
+        'normalised: the extra field is stored as a JSON string, to keep its numbers exactly as written',
       ],
     })
   })
