@@ -2,7 +2,7 @@
  * The embedded Vault-compatible server: a single process that serves the Vault HTTP API from one encrypted store.
  *
  * Only `core/` depends on all the other folders. `http/` only translates requests and responses, and each engine and
- * auth method sees only its own storage. ARCHITECTURE.md traces a request file by file.
+ * auth method sees only its own storage. The README.md in this folder describes each part.
  *
  * By default the server binds to loopback and serves plain HTTP. It has no replication or clustering: Plenum configures
  * a real Vault cluster and does not replace one.
