@@ -23,8 +23,8 @@ async function start(content?: ReturnType<EmbeddedServer['core']['content']>): P
 
 async function ask({ server, root }: World, method: string, path: string, body?: object, token = root) {
   const text = body === undefined ? undefined : JSON.stringify(body)
-  const answer = await server.answer({ method, path: `/v1/${path}`, headers: { 'x-vault-token': token }, body: text })
-  return { status: answer.status, json: answer.text === '' ? {} : JSON.parse(answer.text) }
+  const response = await server.answer({ method, path: `/v1/${path}`, headers: { 'x-vault-token': token }, body: text })
+  return { status: response.status, json: response.text === '' ? {} : JSON.parse(response.text) }
 }
 
 beforeEach(async () => {

@@ -35,8 +35,8 @@ async function both({
   body,
   headers = { 'x-vault-token': token },
 }: Asked): Promise<readonly { readonly status: number; readonly text: string }[]> {
-  const answer = await fetch(`${server.address}${path}`, { method, headers, ...(body === undefined ? {} : { body }) })
-  const wire = { status: answer.status, text: steady(await answer.text()) }
+  const response = await fetch(`${server.address}${path}`, { method, headers, ...(body === undefined ? {} : { body }) })
+  const wire = { status: response.status, text: steady(await response.text()) }
   const { status, text } = await server.answer({ method, path, headers, body })
   return [wire, { status, text: steady(text) }]
 }

@@ -11,8 +11,8 @@ it('adds an alias only at the listed position, and leaves the original unchanged
 })
 
 it('keeps null and does not add missing fields', () => {
-  const value: { fix: null; mend?: string; trouble: { text: string } | null } = { fix: null, trouble: null }
-  const aliased = withAliases(value, { fix: 'hint', mend: 'other', trouble: MESSAGE })
+  const value: { fix: null; absent?: string; trouble: { text: string } | null } = { fix: null, trouble: null }
+  const aliased = withAliases(value, { fix: 'hint', absent: 'other', trouble: MESSAGE })
   expect(aliased).toStrictEqual({ fix: null, hint: null, trouble: null })
 })
 

@@ -41,30 +41,30 @@ describe('/healthz', () => {
 
 describe('/metrics', () => {
   it('returns Prometheus text without entry names', async () => {
-    const answer = await fetch(`${listener.url}/metrics`)
-    expect(answer.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8')
-    const text = await answer.text()
+    const response = await fetch(`${listener.url}/metrics`)
+    expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8')
+    const text = await response.text()
     expect(text).toBe(status.metrics())
     expect(text).not.toContain('planted')
   })
 
   it('responds to HEAD without a body', async () => {
-    const answer = await fetch(`${listener.url}/metrics`, { method: 'HEAD' })
-    expect([answer.status, await answer.text()]).toEqual([200, ''])
+    const response = await fetch(`${listener.url}/metrics`, { method: 'HEAD' })
+    expect([response.status, await response.text()]).toEqual([200, ''])
   })
 })
 
 describe('other requests', () => {
   it.each(['POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS'])('%s is rejected', async (method) => {
-    const answer = await fetch(`${listener.url}/healthz`, { method })
-    expect([answer.status, answer.headers.get('allow')]).toEqual([405, 'GET, HEAD'])
-    await answer.text()
+    const response = await fetch(`${listener.url}/healthz`, { method })
+    expect([response.status, response.headers.get('allow')]).toEqual([405, 'GET, HEAD'])
+    await response.text()
   })
 
   it.each(['/', '/healthz/', '/metrics/x', '/v1/sys/health'])('%s is not found', async (path) => {
-    const answer = await fetch(`${listener.url}${path}`)
-    expect(answer.status).toBe(404)
-    expect(await answer.text()).toContain('/healthz or /metrics')
+    const response = await fetch(`${listener.url}${path}`)
+    expect(response.status).toBe(404)
+    expect(await response.text()).toContain('/healthz or /metrics')
   })
 })
 

@@ -24,9 +24,9 @@ distribute the key shares printed above.
 
 it.each([
   ['one on each line', Buffer.from(PLAIN)],
-  ['with CR alone as line end', Buffer.from(PLAIN.replaceAll('\n', '\r'))],
+  ['with CR line endings', Buffer.from(PLAIN.replaceAll('\n', '\r'))],
   ['with a byte order mark', Buffer.from(`\uFEFF${PLAIN}`)],
-  ['in UTF-16, with the line ends of Windows', Buffer.from(`\uFEFF${PLAIN.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['in UTF-16, with Windows line endings', Buffer.from(`\uFEFF${PLAIN.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['as the Vault command line prints them', Buffer.from(PRINTED)],
 ])('shares are read: %s', async (_, bytes) => {
   writeFileSync(file, bytes)

@@ -10,8 +10,8 @@ describe('injected failures', () => {
     const one = add({ breaks: true })
     const taken = [await source(read), await source(read), await source(read), await source(read)]
     const body = '{"errors":[]}\n'
-    const answer = { kind: 'answer', reply: { status: 503, body } }
-    expect(taken).toEqual([answer, answer, { kind: 'break' }, undefined])
+    const response = { kind: 'answer', reply: { status: 503, body } }
+    expect(taken).toEqual([response, response, { kind: 'break' }, undefined])
     expect([two.hits, one.hits]).toEqual([2, 1])
   })
 

@@ -49,7 +49,7 @@ describe('seeding secrets in a test', () => {
     ['an id with a slash', { connections: { 'a/b': 'http://x' } }],
     ['a key with an empty segment', { variables: { 'a//b': 'x' } }],
     ['a path with an empty segment', { kv: { '/a': { x: 'y' } } }],
-    ['one path twice', { variables: { a: 'x' }, kv: { 'airflow/variables/a': { value: 'y' } } }],
+    ['a duplicate path', { variables: { a: 'x' }, kv: { 'airflow/variables/a': { value: 'y' } } }],
   ])('rejects %s', (_, secrets) => {
     expect(() => seeds(secrets)).toThrow(expect.objectContaining({ code: 'testing-secrets' }))
   })

@@ -21,14 +21,14 @@ let vault: FakeVault
 
 afterEach(() => vault.close())
 
-async function fake(answer: (asked: Asked, count: number) => Answer): Promise<FakeVault> {
-  vault = await startFakeVault(answer)
+async function fake(respond: (asked: Asked, count: number) => Answer): Promise<FakeVault> {
+  vault = await startFakeVault(respond)
   return vault
 }
 
 /** Creates a handler that returns the responses in order, then keeps repeating the last one. */
-function inTurn(...answers: Answer[]): (asked: Asked, count: number) => Answer {
-  return (_, count) => answers[Math.min(count, answers.length) - 1] ?? ABSENT
+function inTurn(...responses: Answer[]): (asked: Asked, count: number) => Answer {
+  return (_, count) => responses[Math.min(count, responses.length) - 1] ?? ABSENT
 }
 
 const OK: Answer = { status: 200, json: { data: { a: 1 } } }
@@ -51,11 +51,11 @@ describe('a request', () => {
   it('includes the token, namespace, X-Vault-Request, query and body', async () => {
     const { asked, connect } = await fake(() => OK)
     const client = connect({ namespace: 'team/a' })
-    const answer = await client.request('POST', 'secret/data/a%20b', {
+    const response = await client.request('POST', 'secret/data/a%20b', {
       body: { data: { x: 1 } },
       query: { version: '2 &' },
     })
-    expect(answer).toEqual({ status: 200, body: { data: { a: 1 } } })
+    expect(response).toEqual({ status: 200, body: { data: { a: 1 } } })
     expect(asked[0]).toMatchObject({
       method: 'POST',
       url: '/v1/secret/data/a%20b?version=2+%26',
@@ -260,8 +260,8 @@ describe('a cluster', () => {
     [400, 'Waiting for the primary to upgrade from non-versioned to versioned data'],
     [400, 'Upgrading from non-versioned to versioned data'],
   ])('%d %s: any request is retried until the mount is ready', async (status, text) => {
-    const answers = [...Array.from({ length: 9 }, () => refused(status, text)), OK]
-    const { slept, connect } = await fake(inTurn(...answers))
+    const responses = [...Array.from({ length: 9 }, () => refused(status, text)), OK]
+    const { slept, connect } = await fake(inTurn(...responses))
     expect((await connect().request('POST', 'a', { body: {}, retry: false })).status).toBe(200)
     expect(slept.slice(0, 5)).toEqual([75, 150, 300, 600, 750])
     expect(slept).toHaveLength(9)
@@ -353,11 +353,15 @@ describe('responses', () => {
 
   it.each([
     ['a web page', { status: 200, text: '<html>' }, 'vault-malformed-answer'],
-    ['a page that is not found', { status: 404, text: '<html>' }, 'vault-malformed-answer'],
+    ['an HTML 404 page', { status: 404, text: '<html>' }, 'vault-malformed-answer'],
     ['an empty 404', { status: 404 }, 'vault-malformed-answer'],
     ["another service's 404", { status: 404, json: { message: 'not found' } }, 'vault-malformed-answer'],
-    ['a proxy without its Vault', { status: 502, text: '<html>Bad Gateway' }, 'vault-server'],
-    ['TLS behind plain HTTP', { status: 400, text: 'Client sent an HTTP request to an HTTPS server.\n' }, 'vault-tls'],
+    ['a proxy that cannot reach Vault', { status: 502, text: '<html>Bad Gateway' }, 'vault-server'],
+    [
+      'plain HTTP to a TLS listener',
+      { status: 400, text: 'Client sent an HTTP request to an HTTPS server.\n' },
+      'vault-tls',
+    ],
     ['sealed', refused(503, 'Vault is sealed'), 'vault-sealed'],
     ['uninitialised', { status: 501, json: { initialized: false } }, 'vault-uninitialized'],
     ['denied', refused(403, '1 error occurred:\n\t* permission denied\n\n'), 'vault-denied'],
@@ -365,10 +369,10 @@ describe('responses', () => {
     ['a lost race', refused(400, 'check-and-set parameter did not match the current version'), 'vault-cas-mismatch'],
     ['another refusal', refused(400, 'no data provided'), 'vault-bad-request'],
     ['an unknown operation', refused(405, 'unsupported operation'), 'vault-unsupported'],
-    ['a body too large', refused(413, 'http: request body too large'), 'vault-too-large'],
-    ['a redirect to nowhere', { status: 302 }, 'vault-malformed-answer'],
-  ] as const)('%s', async (_, answer, code) => {
-    const { connect } = await fake(() => answer)
+    ['an oversized body', refused(413, 'http: request body too large'), 'vault-too-large'],
+    ['a redirect without a location', { status: 302 }, 'vault-malformed-answer'],
+  ] as const)('%s', async (_, response, code) => {
+    const { connect } = await fake(() => response)
     expect((await failure(connect().request('GET', 'a'))).code).toBe(code)
   })
 
@@ -394,10 +398,10 @@ describe('secrets', () => {
   })
 
   it.each<[string, (one: Asked) => Answer]>([
-    ['behind a long text', (one) => refused(400, `${'.'.repeat(960)}${one.body}`)],
-    ['cut by the server', (one) => refused(500, one.body.slice(0, 50))],
+    ['after a long prefix', (one) => refused(400, `${'.'.repeat(960)}${one.body}`)],
+    ['in truncated form', (one) => refused(500, one.body.slice(0, 50))],
     ['escaped twice', (one) => refused(400, JSON.stringify(one.body))],
-    ['as the place to go to', (one) => ({ status: 302, headers: { location: `/x?${encodeURIComponent(one.body)}` } })],
+    ['in a redirect location', (one) => ({ status: 302, headers: { location: `/x?${encodeURIComponent(one.body)}` } })],
   ])('S10: request values that are echoed %s are not shown, even in part', async (_, echo) => {
     const { connect } = await fake(echo)
     const body = sensitive({ data: { password: 'planted "pass" word and planted end' } })

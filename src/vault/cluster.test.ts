@@ -7,9 +7,9 @@ const enterprise = (local: number, replicated: number): string => encoded(`v1:c:
 
 it.each([
   ['the first state seen is the newest', undefined, openbao(3), openbao(3)],
-  ['states are compared as numbers, not as text', openbao(9), openbao(10), openbao(10)],
+  ['states are compared as numbers, not as strings', openbao(9), openbao(10), openbao(10)],
   ['an older state, from a standby, is ignored', openbao(10), openbao(9), openbao(10)],
-  ['another cluster counts on its own', openbao(10), openbao(2, 'd'), openbao(2, 'd')],
+  ['another cluster has an independent counter', openbao(10), openbao(2, 'd'), openbao(2, 'd')],
   ['Vault Enterprise has two counters', enterprise(7, 9), enterprise(7, 10), enterprise(7, 10)],
   ['an older state of Vault Enterprise is ignored', enterprise(8, 9), enterprise(7, 9), enterprise(8, 9)],
   ['a state in an unknown format replaces the one before', openbao(10), 'else', 'else'],

@@ -18,8 +18,8 @@ import { noToken } from './token-providers.ts'
 
 let fake: FakeVault
 
-async function answering(answer: (asked: Asked) => Answer) {
-  fake = await startFakeVault(answer)
+async function clientWith(respond: (asked: Asked) => Answer) {
+  fake = await startFakeVault(respond)
   return fake.connect()
 }
 
@@ -33,11 +33,11 @@ describe('a write whose response was lost when the active node failed', () => {
   const version = (value: string) =>
     found({ data: { value }, metadata: { version: 1, created_time: T, custom_metadata: null } })
   const write = async (there: Answer): Promise<unknown> => {
-    const answers = [
+    const responses = [
       refused(500, 'local node not active but active cluster node not found'),
       refused(400, 'check-and-set parameter did not match the current version'),
     ]
-    const client = await answering(({ method }) => (method === 'GET' ? there : (answers.shift() ?? ABSENT)))
+    const client = await clientWith(({ method }) => (method === 'GET' ? there : (responses.shift() ?? ABSENT)))
     return writeSecret(client, 'kv', 'a', sensitive({ value: 'ours' }), 0)
   }
 
@@ -76,7 +76,7 @@ describe('a write that failed and changed nothing', () => {
 
 describe('KV version 1', () => {
   it('returns the data unchanged, wrapped as a sensitive value', async () => {
-    const client = await answering(() => found({ data: { nested: 1 }, ttl: '1h' }))
+    const client = await clientWith(() => found({ data: { nested: 1 }, ttl: '1h' }))
     const read = await readPlainSecret(client, 'kv', 'a b/c')
     expect(fake.asked[0]?.url).toBe('/v1/kv/a%20b/c')
     expect(String(read)).toBe('[sensitive]')
@@ -84,13 +84,15 @@ describe('KV version 1', () => {
   })
 
   it('returns undefined for a missing secret, and throws if permission is denied', async () => {
-    const client = await answering(({ url }) => (url.includes('none') ? ABSENT : { status: 403, json: { errors: [] } }))
+    const client = await clientWith(({ url }) =>
+      url.includes('none') ? ABSENT : { status: 403, json: { errors: [] } },
+    )
     expect(await readPlainSecret(client, 'kv', 'none')).toBeUndefined()
     expect((await failure(readPlainSecret(client, 'kv', 'x'))).code).toBe('vault-denied')
   })
 
   it('lists a folder and the mount itself', async () => {
-    const client = await answering(({ url }) => (url.includes('/empty') ? ABSENT : found({ keys: ['a', 'a/'] })))
+    const client = await clientWith(({ url }) => (url.includes('/empty') ? ABSENT : found({ keys: ['a', 'a/'] })))
     expect(await listPlainSecrets(client, 'kv', '')).toEqual(['a', 'a/'])
     expect(await listPlainSecrets(client, 'kv', 'f/')).toEqual(['a', 'a/'])
     expect(await listPlainSecrets(client, 'kv', 'empty')).toEqual([])
@@ -102,7 +104,7 @@ describe('KV version 1', () => {
   })
 
   it.each(['../x', '', 'a//b', 'a/b/'])('rejects a list that contains the invalid child name %j', async (key) => {
-    const client = await answering(() => found({ keys: ['fine', key] }))
+    const client = await clientWith(() => found({ keys: ['fine', key] }))
     expect((await failure(listPlainSecrets(client, 'kv', 'f'))).code).toBe('vault-malformed-answer')
     expect((await failure(listSecrets(client, 'kv', 'f'))).code).toBe('vault-malformed-answer')
   })
@@ -114,7 +116,7 @@ describe('versions of a KV version 2 secret', () => {
   const standing = { created_time: T, deletion_time: '', destroyed: false }
 
   it('are sorted oldest first, numerically', async () => {
-    const client = await answering(() =>
+    const client = await clientWith(() =>
       record({ 10: { ...standing, deletion_time: T }, 2: standing, 11: { ...standing, destroyed: true } }),
     )
     expect(await readSecretVersions(client, 'kv', 'x')).toEqual({
@@ -130,19 +132,19 @@ describe('versions of a KV version 2 secret', () => {
   })
 
   it('are empty if metadata was written before any data', async () => {
-    const client = await answering(() => record({}))
+    const client = await clientWith(() => record({}))
     expect((await readSecretVersions(client, 'kv', 'x'))?.versions).toEqual([])
   })
 
   it('are undefined if the secret does not exist', async () => {
-    const client = await answering(() => ABSENT)
+    const client = await clientWith(() => ABSENT)
     expect(await readSecretVersions(client, 'kv', 'x')).toBeUndefined()
   })
 
   it.each([[{ one: standing }], [{ 0: standing }], [undefined], [{ 1: { ...standing, destroyed: 'no' } }]])(
     'cause an error if they are malformed: %j',
     async (versions) => {
-      const client = await answering(() => record(versions))
+      const client = await clientWith(() => record(versions))
       expect((await failure(readSecretVersions(client, 'kv', 'x'))).code).toBe('vault-malformed-answer')
     },
   )

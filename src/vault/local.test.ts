@@ -21,8 +21,8 @@ describe('a client of an in-process server', () => {
       seen.push(request)
       return { status: 200, text: '{"data":{"k":"v"}}' }
     })
-    const answer = await client.request('POST', 'secret/data/a', { body: { data: { k: 'v' } } })
-    expect(answer.body).toEqual({ data: { k: 'v' } })
+    const response = await client.request('POST', 'secret/data/a', { body: { data: { k: 'v' } } })
+    expect(response.body).toEqual({ data: { k: 'v' } })
     expect(seen).toEqual([
       {
         method: 'POST',

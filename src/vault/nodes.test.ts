@@ -45,11 +45,11 @@ const served = (nodes: readonly Node[]): number[] => nodes.map((node) => node.se
 
 describe('with several addresses', () => {
   it.each<[string, Health[], number]>([
-    ['the active node is asked, wherever it is in the list', [429, 200, 429], 1],
-    ['a standby is asked when no node is active', [503, 429, 429], 1],
-    ['a performance standby is asked when no node is active', [501, 503, 473], 2],
-    ['a node that was removed, or has lost the other nodes, is not asked', [530, 474, 429], 2],
-    ['a disaster-recovery secondary is not asked', [472, 200], 1],
+    ['the active node is chosen, wherever it is in the list', [429, 200, 429], 1],
+    ['a standby is chosen when no node is active', [503, 429, 429], 1],
+    ['a performance standby is chosen when no node is active', [501, 503, 473], 2],
+    ['a node that was removed, or cannot reach its peers, is skipped', [530, 474, 429], 2],
+    ['a disaster-recovery secondary is skipped', [472, 200], 1],
   ])('%s', async (_, healths, chosen) => {
     const { nodes, client } = await startNodes(...healths)
     await client.request('GET', 'a')

@@ -23,7 +23,7 @@ describe('how long a request waits for a write that it depends on', () => {
 
   it.each([
     ['another secret', 'kv/data/a', 'GET', 'kv/data/b'],
-    ['a write of metadata, which creates them if there are none', 'kv/data/a', 'POST', 'kv/metadata/a'],
+    ['a metadata write, which creates missing metadata', 'kv/data/a', 'POST', 'kv/metadata/a'],
     ['a request after a login', 'auth/approle/login', 'GET', 'kv/data/a'],
   ])('no wait: %s', (_, written, method, path) => {
     expect(after(written, method, path)).toBe(0)
@@ -37,8 +37,8 @@ describe('how long a request waits for a write that it depends on', () => {
 it.each([
   ['OpenBao 2.6', '{"sealed":false,"version":"2.6.3"}', true],
   ['OpenBao 2.5', '{"version":"2.5.0"}', true],
-  ['OpenBao 2.7, whose answers name a state', '{"version":"2.7.2"}', false],
-  ['OpenBao 2.4, whose standbys pass every request on', '{"version":"2.4.4"}', false],
+  ['OpenBao 2.7, whose responses include a state', '{"version":"2.7.2"}', false],
+  ['OpenBao 2.4, whose standbys forward every request', '{"version":"2.4.4"}', false],
   ['a Vault with the same version number', '{"version":"2.5.1","enterprise":false}', false],
 ])('standbysLag: %s', (_, health, expected) => {
   expect(standbysLag(health)).toBe(expected)

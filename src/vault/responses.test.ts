@@ -10,7 +10,7 @@ function refusal(status: number, text: string, sent = call): VaultError {
   } catch (error) {
     return error as VaultError
   }
-  throw new Error('it is no refusal')
+  throw new Error('expected an error')
 }
 
 describe('the error for an oversized request reports its size and the limit of', () => {

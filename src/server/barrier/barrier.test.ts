@@ -24,7 +24,7 @@ storageSuite({
   runs: 60,
 })
 storageSuite({
-  name: 'a barrier view that rotates all the time',
+  name: 'a barrier view with frequent key rotation',
   open: async () =>
     (await makeBarrier(createMemoryStorage(), { maxEncryptions: 6000, reserveAtOnce: 2 })).barrier.view('auth/2/'),
   closes: false,

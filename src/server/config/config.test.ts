@@ -135,7 +135,7 @@ describe('configuration problems', () => {
     ],
     ['seal "awskms" {}', '1:1 unknown key "seal"'],
     ['storage "consul" {}', '1:18 storage "consul": unsupported storage type: expected file, raft or inmem'],
-    ['storage "file" {}', '1:16 storage "file": path is required: set it to the folder for the store'],
+    ['storage "file" {}', '1:16 storage "file": path is required: set it to the folder for the server\'s data'],
     ['storage "inmem" {\n  path = "x"\n}', '2:3 storage "inmem": unknown key "path"'],
     ['storage "inmem" {}\nbackend "inmem" {}', '2:17 backend "inmem": only one storage block is allowed'],
     [

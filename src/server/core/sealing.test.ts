@@ -89,11 +89,11 @@ describe('sealing and unsealing during other requests', () => {
     const device = { type: 'file', options: { file_path: 'stdout' } }
     expect((await send('POST', 'sys/audit/out', device)).status).toBe(204)
     const arrived = holdEntries()
-    const answer = send('POST', path, body)
+    const response = send('POST', path, body)
     await arrived
     await core.seal()
     letThrough()
-    expect(await answer).toEqual({ status: 503, body: '{"errors":["Vault is sealed"]}\n' })
+    expect(await response).toEqual({ status: 503, body: '{"errors":["Vault is sealed"]}\n' })
     expect(kinds()).not.toContain('internal-error')
     await unseal()
     expect((await send('GET', 'sys/internal/ui/mounts/late')).status).toBe(403)

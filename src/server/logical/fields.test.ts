@@ -23,7 +23,7 @@ function refusal(read: () => unknown): LogicalError {
     if (error instanceof LogicalError) return error
     throw error
   }
-  throw new Error('nothing was refused')
+  throw new Error('expected an error')
 }
 
 describe('request fields', () => {
@@ -119,20 +119,20 @@ describe('request fields', () => {
     ['boolean from 2', boolField, 2],
     ['integer from a word', intField, 'planted'],
     ['integer from a fraction', intField, 1.5],
-    ['integer beyond what is exact', intField, new ExactNumber('12345678901234567890')],
+    ['integer outside the safe range', intField, new ExactNumber('12345678901234567890')],
     ['integer from a boolean', intField, true],
     ['duration from a word', durationField, 'planted'],
     ['duration from a fraction', durationField, 1.5],
     ['duration from a boolean', durationField, true],
     ['duration from an exponent', durationField, new ExactNumber('1e3')],
-    ['object from a text', objectField, 'planted'],
+    ['object from a string', objectField, 'planted'],
     ['object from a list', objectField, ['planted']],
     ['object from a number', objectField, new ExactNumber('1.0')],
     ['list with an object', stringListField, [{ planted: 1 }]],
     ['list from an object', stringListField, { planted: 1 }],
     ['map with a list', stringMapField, { a: ['planted'] }],
     ['map from pairs without =', stringMapField, ['planted']],
-    ['map from a text', stringMapField, 'planted'],
+    ['map from a string', stringMapField, 'planted'],
   ]
 
   it.each(wrong)('S10: rejects %s, reporting the field name but not the value', (_, read, value) => {

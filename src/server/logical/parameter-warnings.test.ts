@@ -38,27 +38,27 @@ function ask(
   return Promise.resolve(handle(request))
 }
 
-const ANSWER: LogicalResponse = { kind: 'data', data: { k: 'v' } }
+const RESPONSE: LogicalResponse = { kind: 'data', data: { k: 'v' } }
 
 describe('warnings about parameters', () => {
   it('list unused and path-overridden parameters, sorted, after any existing warnings', async () => {
-    const told = { ...ANSWER, warnings: ['first'] }
+    const told = { ...RESPONSE, warnings: ['first'] }
     expect(await ask(told, { b: 1, known: 2, a: 3, name: 'y' })).toEqual({
-      ...ANSWER,
+      ...RESPONSE,
       warnings: ['first', IGNORED, REPLACED],
     })
-    expect(await ask(Promise.resolve(ANSWER), { a: 1, b: 1 })).toEqual({ ...ANSWER, warnings: [IGNORED] })
+    expect(await ask(Promise.resolve(RESPONSE), { a: 1, b: 1 })).toEqual({ ...RESPONSE, warnings: [IGNORED] })
   })
 
   it('are omitted for declared fields, an empty request, or a path parameter sent as null', async () => {
-    for (const data of [{}, { known: 1 }, { name: null }]) expect(await ask(ANSWER, data)).toBe(ANSWER)
+    for (const data of [{}, { known: 1 }, { name: null }]) expect(await ask(RESPONSE, data)).toBe(RESPONSE)
   })
 
   it('are omitted if the route declares no fields or accepts arbitrary ones', async () => {
-    const undeclared = router([{ pattern: /thing/, operations: { read: () => ANSWER } }])
+    const undeclared = router([{ pattern: /thing/, operations: { read: () => RESPONSE } }])
     const request = { operation: 'read', path: 'thing', data: { a: 1 } } as unknown as LogicalRequest
-    expect(await undeclared(request)).toBe(ANSWER)
-    expect(await ask(ANSWER, { a: 1, name: 'y' }, { route: { arbitrary: true } })).toBe(ANSWER)
+    expect(await undeclared(request)).toBe(RESPONSE)
+    expect(await ask(RESPONSE, { a: 1, name: 'y' }, { route: { arbitrary: true } })).toBe(RESPONSE)
   })
 
   it.each<LogicalResponse>([
@@ -85,12 +85,12 @@ describe('warnings about parameters', () => {
   it('skip the pagination fields of a list, which the pipeline reads', async () => {
     const list: LogicalResponse = { kind: 'list', keys: ['k'] }
     expect(await ask(list, { after: '', limit: 1 }, { operation: 'list' })).toBe(list)
-    expect(await ask(ANSWER, { limit: 1 })).toMatchObject({ warnings: [expect.stringContaining('[limit]')] })
+    expect(await ask(RESPONSE, { limit: 1 })).toMatchObject({ warnings: [expect.stringContaining('[limit]')] })
   })
 
   it('S10, S55: contain no values, and treat __proto__ as an ordinary name', async () => {
     const data = Object.assign(Object.create(null) as JsonObject, { a: 'planted', ['__proto__']: 'planted' })
-    const answer = await ask(ANSWER, data)
-    expect(answer.warnings).toEqual(['Endpoint ignored these unrecognized parameters: [__proto__ a]'])
+    const response = await ask(RESPONSE, data)
+    expect(response.warnings).toEqual(['Endpoint ignored these unrecognized parameters: [__proto__ a]'])
   })
 })

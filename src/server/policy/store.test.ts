@@ -58,7 +58,7 @@ describe('the policy store', () => {
     expect(store.acl(['ab'])).not.toBe(store.acl(['a', 'b']))
     const subject = { id: '1', name: 'n', metadata: {}, aliases: [], groups: [] }
     const notAsked = (): never => {
-      throw new Error('a policy without templates does not ask who it is')
+      throw new Error('unexpected identity lookup for a policy without templates')
     }
     expect(store.acl(['a'], notAsked)).toBe(store.acl(['a']))
     await store.put('own', ruleText('{{identity.entity.name}}/a', ['read']))

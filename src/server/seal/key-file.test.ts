@@ -83,18 +83,18 @@ describe('the key file', () => {
   const key = 'ab'.repeat(32)
   it.each([
     ['', ''],
-    ['no JSON', `"key":"${key}"`],
+    ['with invalid JSON', `"key":"${key}"`],
     ['of another format', `{"format":"other","version":1,"store":"${store}","key":"${key}"}`],
     ['of another version', `{"format":"plenum-unseal-key","version":2,"store":"${store}","key":"${key}"}`],
     ['without a key', `{"format":"plenum-unseal-key","version":1,"store":"${store}"}`],
     ['with a short key', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"abcd"}`],
     ['with a long key', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}00"}`],
+    ['with a non-hex key', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key.slice(2)}xy"}`],
+    ['that is truncated', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}`],
     [
-      'with a key of other letters',
-      `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key.slice(2)}xy"}`,
+      'that is too large',
+      `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}"}${' '.repeat(5000)}`,
     ],
-    ['cut off', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}`],
-    ['too large', `{"format":"plenum-unseal-key","version":1,"store":"${store}","key":"${key}"}${' '.repeat(5000)}`],
   ])('S10: %s is rejected without revealing its contents', (_, text) => {
     const path = placed(text)
     expect(() => readKeyFile(path, store)).toThrow(code('key-file-corrupt'))

@@ -52,7 +52,7 @@ beforeAll(async () => {
 /** Returns the message that the keys are rejected with, after checking that it does not echo them. */
 async function refusal(texts: readonly string[], at = now): Promise<string> {
   const error: unknown = await readPgpKeys(texts, { now: at }).then(
-    () => new Error('nothing was refused'),
+    () => new Error('expected an error'),
     (reason: unknown) => reason,
   )
   const { code, message } = error as { readonly code?: string; readonly message: string }

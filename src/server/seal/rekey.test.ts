@@ -25,7 +25,7 @@ async function complete(
 }
 
 const opensWith = (lower: Storage, keys: readonly Buffer[]): Promise<boolean> => unsealWith(make(lower).seal, keys)
-const noBackup = () => Promise.reject(new Error('nobody asked for a backup'))
+const noBackup = () => Promise.reject(new Error('unexpected backup request'))
 const two = { shares: 5, threshold: 3, verify: false }
 
 describe('a rekey', () => {
@@ -158,8 +158,8 @@ describe('a rekey', () => {
     for (const verify of [false, true]) {
       const { rekey, keys } = await world(4, 2)
       const { nonce } = rekey.start({ ...two, verify })
-      const answers = await Promise.allSettled(keys.map((key) => rekey.submit(hex(key), nonce)))
-      expect(answers.filter((one) => one.status === 'fulfilled' && one.value.kind === 'complete')).toHaveLength(1)
+      const responses = await Promise.allSettled(keys.map((key) => rekey.submit(hex(key), nonce)))
+      expect(responses.filter((one) => one.status === 'fulfilled' && one.value.kind === 'complete')).toHaveLength(1)
     }
   })
 

@@ -126,8 +126,8 @@ describe('generating a root token', () => {
   it('creates only one token when two quorums complete concurrently', async () => {
     const { generation, keys, tokens } = await world(4, 2)
     const { nonce } = generation.start(undefined)
-    const answers = await Promise.allSettled(keys.map((key) => generation.submit(hex(key), nonce)))
-    expect(answers.filter((one) => one.status === 'fulfilled' && one.value.complete)).toHaveLength(1)
+    const responses = await Promise.allSettled(keys.map((key) => generation.submit(hex(key), nonce)))
+    expect(responses.filter((one) => one.status === 'fulfilled' && one.value.complete)).toHaveLength(1)
     expect(tokens()).toBe(1)
   })
 })

@@ -160,7 +160,7 @@ describe('the format file', () => {
     expect(refusal(folder)).toMatchObject({
       code: 'store-version',
       text: expect.stringContaining(
-        'has format version 4, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it',
+        'has format version 4, but this version of Plenum supports formats 1 to 3: upgrade Plenum to at least the version that wrote the store',
       ),
     })
     expect(readFileSync(join(folder, 'store.json'), 'utf8')).toBe(text)
@@ -215,25 +215,25 @@ describe('S46: a damaged data file is an error, never an empty store and never a
   const pageSize = 4096
   const damages: readonly (readonly [string, (data: Buffer) => Buffer])[] = [
     ['emptied', () => Buffer.alloc(0)],
-    ['cut within its header', (data) => data.subarray(0, 100)],
-    ['cut after its first page', (data) => data.subarray(0, pageSize)],
-    ['cut in half', (data) => data.subarray(0, data.length / 2)],
-    ['cut in the middle of a page', (data) => data.subarray(0, data.length * 0.75 + 17)],
+    ['truncated within its header', (data) => data.subarray(0, 100)],
+    ['truncated after its first page', (data) => data.subarray(0, pageSize)],
+    ['truncated to half its size', (data) => data.subarray(0, data.length / 2)],
+    ['truncated in the middle of a page', (data) => data.subarray(0, data.length * 0.75 + 17)],
     ['overwritten', (data) => data.fill(0xa7)],
     ['zeroed', (data) => data.fill(0)],
-    ['overwritten behind its header', (data) => data.fill(0xa7, 2 * pageSize)],
-    ['zeroed behind its header', (data) => data.fill(0, 2 * pageSize)],
+    ['overwritten after its header', (data) => data.fill(0xa7, 2 * pageSize)],
+    ['zeroed after its header', (data) => data.fill(0, 2 * pageSize)],
     ['without its first header', (data) => data.fill(0, 0, pageSize)],
     ['without its second header', (data) => data.fill(0, pageSize, 2 * pageSize)],
-    ['with the newer of its headers as it was long before', (data) => olderHeader(data, 4n)],
+    ['with its newer header rolled back', (data) => olderHeader(data, 4n)],
 
     ['of another data version', (data) => withUint32(data, 28, 7)],
     ['with another page size', (data) => withUint32(data, 48, 3000)],
-    ['with a page whose length is impossible', (data) => data.fill(2, rootAt(data) + 20, rootAt(data) + 24)],
+    ['with an invalid page length', (data) => data.fill(2, rootAt(data) + 20, rootAt(data) + 24)],
     ['with a leaf where a branch should be', (data) => withUint16(data, rootAt(data) + 18, 2)],
     ['with two keys in the wrong order', (data) => swapUint16(data, rootAt(data) + 26, rootAt(data) + 28)],
-    ['with a tree of another depth', (data) => withUint16(withUint16(data, 102, 7), pageSize + 102, 7)],
-    ['with the flags of a database in it', (data) => withUint16(data, firstLeafEntry(data) + 4, 2)],
+    ['with the wrong tree depth', (data) => withUint16(withUint16(data, 102, 7), pageSize + 102, 7)],
+    ['with an entry flagged as a sub-database', (data) => withUint16(data, firstLeafEntry(data) + 4, 2)],
   ]
 
   it.each(damages)('%s', async (_, damage) => {
@@ -387,8 +387,8 @@ describe('one process at a time', () => {
   })
 
   it.each([
-    ['a process that is gone', JSON.stringify({ pid: 4_194_303, started: 'boot:1' })],
-    ['a process whose number another one has now', JSON.stringify({ pid: process.pid, started: 'boot:1' })],
+    ['a process that has exited', JSON.stringify({ pid: 4_194_303, started: 'boot:1' })],
+    ['a process whose PID was reused', JSON.stringify({ pid: process.pid, started: 'boot:1' })],
   ])('takes over the lock of %s', async (_, left) => {
     const folder = await makeStore()
     writeFileSync(join(folder, 'server.lock'), left)

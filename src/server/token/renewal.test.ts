@@ -22,8 +22,8 @@ describe('renewal', () => {
 
   it.each<[string, Partial<NewToken>, string]>([
     ['not renewable', { renewable: false }, 'lease is not renewable'],
-    ['without end', { ttl: 0 }, 'lease is not renewable'],
-    ['of an auth method that is gone', { path: 'auth/gone/login' }, 'lease is not renewable'],
+    ['never expires', { ttl: 0 }, 'lease is not renewable'],
+    ['its auth method was removed', { path: 'auth/gone/login' }, 'lease is not renewable'],
     ['batch', { type: 'batch' }, 'batch tokens cannot be renewed'],
   ])('is refused: %s', async (_, fields, text) => {
     const { tokens } = await createTokenWorld()

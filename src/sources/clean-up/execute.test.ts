@@ -182,7 +182,10 @@ describe('a row or file that changed in the meantime', () => {
     expect(one.database.rows).toEqual([])
     one.database.rows = [variableRow(7, 'r1', 'new')]
     const undone = await undoFinish(one.id, one.ports)
-    expect(undone).toMatchObject({ rows: [{ id: 'r2' }], left: [{ text: 'another row with the same conn_id or variable key now exists' }] })
+    expect(undone).toMatchObject({
+      rows: [{ id: 'r2' }],
+      left: [{ text: 'another row with the same conn_id or variable key now exists' }],
+    })
     expect(one.database.rows).toEqual([variableRow(2, 'r2', 'planted-r2'), variableRow(7, 'r1', 'new')])
   })
 
@@ -301,9 +304,9 @@ class Crashes {
   client(client: VaultClient): VaultClient {
     const request: VaultClient['request'] = async (...call) => {
       const isNow = this.step()
-      const answer = await client.request(...call)
+      const response = await client.request(...call)
       this.over(isNow)
-      return answer
+      return response
     }
     // The getter reads a private field, which a derived object lacks.
     const repeatsCheckedWrites = { get: () => client.repeatsCheckedWrites }

@@ -91,7 +91,7 @@ describe('a plan for text files', () => {
     const { files: edited } = plan(files, () => ({ isProven }))
     expect(edited.map(({ path, notes }) => [path, notes])).toEqual([
       ['/.env', []],
-      ['/c.yml', ['the value of AAA came from UUU, which is still set in .env']],
+      ['/c.yml', ['the value of AAA came from the variable UUU, which is still set in .env']],
     ])
   })
 

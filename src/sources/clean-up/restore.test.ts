@@ -137,7 +137,7 @@ describe('undoing a clean-up in a file that was edited since', () => {
     expect(back(current, done)).toEqual({
       text: current,
       names: [],
-      left: [{ names: ['B1'], text: 'B1 was set again after the clean-up' }],
+      left: [{ names: ['B1'], text: 'the variable B1 was set again after the clean-up' }],
     })
   })
 

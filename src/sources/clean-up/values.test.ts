@@ -85,7 +85,7 @@ describe('the clean-up of chart values', () => {
       ),
     ],
     [
-      'a key that extraEnvFrom passes on, below airflow',
+      'a key loaded by extraEnvFrom, nested under airflow',
       lines(
         'airflow:',
         '  extraEnvFrom: "- secretRef: {name: s}"',
@@ -105,12 +105,12 @@ describe('the clean-up of chart values', () => {
       ),
     ],
     [
-      'a list that an alias repeats',
+      'a list that an alias refers to',
       lines('workers:', '  env: &e', '    - { name: AIRFLOW_VAR_A, value: planted }', 'scheduler: { env: *e }'),
       lines('workers:', '  env: &e []', 'scheduler: { env: *e }'),
     ],
     [
-      'an item that an alias repeats',
+      'an item that an alias refers to',
       lines(
         'workers:',
         '  env:',
@@ -146,17 +146,17 @@ describe('the clean-up of chart values', () => {
       {
         'values.yaml': `${REFERENCE}  - { envName: AIRFLOW__CELERY__BROKER_URL, secretName: s, secretKey: K }\n${SECRET}`,
       },
-      'needs the key K of s',
+      'needs the key K of the Secret or ConfigMap s',
     ],
     [
-      'the values of another environment do',
+      'the values file of another environment refers to its key',
       { 'values.yaml': REFERENCE + SECRET, 'other.yaml': REFERENCE },
       'in other.yaml',
     ],
     [
       'its Secret is mounted',
       { 'values.yaml': `${REFERENCE}${SECRET}volumes: [{ name: v, secret: { secretName: s } }]` },
-      'needs the key K of s',
+      'needs the key K of the Secret or ConfigMap s',
     ],
     [
       'the chart reads its key',
@@ -165,7 +165,7 @@ describe('the clean-up of chart values', () => {
           .replaceAll('K:', 'connection:')
           .replace('K }', 'connection }'),
       },
-      'needs the key connection of s',
+      'needs the key connection of the Secret or ConfigMap s',
     ],
     [
       'its key is in a quoted string',
@@ -178,7 +178,7 @@ describe('the clean-up of chart values', () => {
         'values.yaml':
           'env: [{ name: AIRFLOW_VAR_A, value: planted }, { name: AIRFLOW__A__B, value: $(AIRFLOW_VAR_A) }]',
       },
-      'refers to this one',
+      'refers to this variable',
     ],
     [
       'a component has another value',
@@ -198,12 +198,12 @@ describe('the clean-up of chart values', () => {
       'other.yaml reads the variable directly from the environment',
     ]),
     [
-      'no container gets its Secret',
+      'no container uses its Secret',
       { 'values.yaml': SECRET.replace('K:', 'AIRFLOW_VAR_A:') },
       'do not pass this Secret or ConfigMap to any container',
     ],
     [
-      'an alias repeats its value',
+      'an alias refers to its value',
       { 'values.yaml': 'env:\n  - { name: AIRFLOW_VAR_A, value: &v planted }\nredis: { password: *v }' },
       'through a YAML alias',
     ],

@@ -94,12 +94,12 @@ describe('bad input', () => {
   })
 
   it.each([
-    ['imports in a circle', 'from b import *\nfrom b import x\nprint(x, y)'],
+    ['circular imports', 'from b import *\nfrom b import x\nprint(x, y)'],
     ['recursion', 'def f(x):\n    return f(x) + f(x)\nprint(f(1))\nOp(conn_id=f(1))'],
     ['a class that is its own base', 'from b import B\nclass A(B):\n    pass\nA().f()'],
-    ['deep brackets', `x = ${'['.repeat(5000)}${']'.repeat(5000)}`],
+    ['deeply nested brackets', `x = ${'['.repeat(5000)}${']'.repeat(5000)}`],
     ['a long chain', `print(a${'.b()'.repeat(5000)})`],
-    ['a text that doubles', `x = "${'a'.repeat(300)}"\n${'x = x + x\n'.repeat(100)}Op(conn_id=x)`],
+    ['a string that grows exponentially', `x = "${'a'.repeat(300)}"\n${'x = x + x\n'.repeat(100)}Op(conn_id=x)`],
   ])('terminates on %s', async (_, text) => {
     const { uses } = await read({
       'dags/a.py': `${text}\nVariable.get("z")`,

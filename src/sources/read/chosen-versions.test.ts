@@ -15,12 +15,16 @@ function chosen(
 
 describe('the versions in a new plenum.yaml', () => {
   it.each([
-    ['a line that reads secrets alike', [airflow('c.yml:3', '2.9.3')], ['2.9', '3.7']],
-    ['a release that does not', [airflow('c.yml:3', '3.3.0')], ['3.3.0', '4.7.1']],
-    ['the provider that this release has, not its line', [airflow('c.yml:3', '2.9.1')], ['2.9', '3.6']],
-    ['the provider that is pinned', [airflow('c.yml:3', '2.9.3'), provider('r.txt:1', '4.0.0')], ['2.9', '4.0']],
-    ['what fits both', [airflow('the database', '2.10', '2.11'), airflow('c.yml:3', '2.10.5')], ['2.10', '4.0']],
-    ['two releases that read alike', [airflow('a', '2.9.3'), airflow('b', '2.9.2')], ['2.9', '3.7']],
+    ['the minor version if it reads secrets the same way', [airflow('c.yml:3', '2.9.3')], ['2.9', '3.7']],
+    ['the exact release if it reads secrets differently', [airflow('c.yml:3', '3.3.0')], ['3.3.0', '4.7.1']],
+    ['the provider of the exact release, not of its minor version', [airflow('c.yml:3', '2.9.1')], ['2.9', '3.6']],
+    ['the pinned provider', [airflow('c.yml:3', '2.9.3'), provider('r.txt:1', '4.0.0')], ['2.9', '4.0']],
+    [
+      'the version that matches both sources',
+      [airflow('the database', '2.10', '2.11'), airflow('c.yml:3', '2.10.5')],
+      ['2.10', '4.0'],
+    ],
+    ['the minor version of two equivalent releases', [airflow('a', '2.9.3'), airflow('b', '2.9.2')], ['2.9', '3.7']],
   ])('are %s', (_, said, expected) => {
     expect(chosen(said)).toEqual(expected)
   })

@@ -8,10 +8,10 @@ const mentions = (ids: readonly string[], ...files: { path: string; text: string
 
 describe('mentionsOf', () => {
   it.each([
-    ['a Python text', 'x.py', 'hook = PostgresHook(postgres_conn_id="my_db")'],
+    ['a Python string', 'x.py', 'hook = PostgresHook(postgres_conn_id="my_db")'],
     ['single quotes', 'deep/er/x.py', "Variable.get('my_db', default=None)"],
     ['a template', 'x.sql', 'select {{ conn.my_db.host }}'],
-    ['a template without blanks', 'x.sql', '{{var.value.my_db}}'],
+    ['a template without spaces', 'x.sql', '{{var.value.my_db}}'],
     ['YAML', 'x.yaml', 'postgres_conn_id: my_db'],
     ['JSON', 'x.json', '{"conn_id":"my_db"}'],
     ['a path', 'x.py', 'ObjectStoragePath("s3://my_db@bucket/key")'],
@@ -25,8 +25,8 @@ describe('mentionsOf', () => {
   it.each([
     ['a longer word', 'my_db2 xmy_db my_db_x'],
     ['a word with a dash', 'my_db-2'],
-    ['a word of other letters', 'ümy_db'],
-    ['other case', 'MY_DB'],
+    ['a word with non-ASCII letters', 'ümy_db'],
+    ['a word with different capitalization', 'MY_DB'],
   ])('finds no id in %s', (_, text) => {
     expect(mentions(['my_db'], file('trading/x.py', text))).toEqual({})
   })

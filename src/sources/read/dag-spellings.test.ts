@@ -10,23 +10,23 @@ function spellings(...texts: readonly (readonly [string, string])[]): string[] {
 describe('findDagSpellings', () => {
   it.each([
     ['a variable', 'x.py', 'Variable.get("TIDE_TABLE")'],
-    ['one with a default', 'x.py', "Variable.get('TIDE_TABLE', default=None)"],
+    ['a variable with a default', 'x.py', "Variable.get('TIDE_TABLE', default=None)"],
     ['a connection', 'x.py', 'BaseHook.get_connection("TIDE_TABLE")'],
     ['an argument', 'x.py', 'PostgresHook(postgres_conn_id="TIDE_TABLE")'],
     ['a constant', 'x.py', 'KEY = "TIDE_TABLE"\nVariable.get(KEY)'],
     ['a template in Python', 'x.py', 'BashOperator(bash_command="echo {{ var.value.TIDE_TABLE }}")'],
     ['get in a template', 'x.py', `sql="{{ var.json.get('TIDE_TABLE', {}).rows }}"`],
     ['escaped quotes in a template', 'x.json', String.raw`{"sql": "{{ var.value[\"TIDE_TABLE\"] }}"}`],
-    ['a template behind an f-string’s braces', 'x.py', 'f"{{{{ conn.TIDE_TABLE.host }}}}"'],
-    ['a statement of a template', 'x.sql', '{% if var.value.TIDE_TABLE == "a" %} select 1 {% endif %}'],
-    ['a template of SQL', 'x.sql', "select '{{conn.TIDE_TABLE.host}}'"],
+    ['a template in an f-string’s escaped braces', 'x.py', 'f"{{{{ conn.TIDE_TABLE.host }}}}"'],
+    ['a template statement', 'x.sql', '{% if var.value.TIDE_TABLE == "a" %} select 1 {% endif %}'],
+    ['a SQL template', 'x.sql', "select '{{conn.TIDE_TABLE.host}}'"],
     ['YAML', 'x.yaml', 'load:\n  postgres_conn_id: TIDE_TABLE  # of the harbour\n'],
     ['a list in YAML', 'x.yml', 'connections:\n  - &first TIDE_TABLE\n'],
-    ['a list in brackets', 'x.yml', 'connections: [other, TIDE_TABLE]'],
+    ['a flow-style list', 'x.yml', 'connections: [other, TIDE_TABLE]'],
     ['quotes in YAML', 'x.yml', `conn_id: 'TIDE_TABLE'`],
     ['JSON', 'x.json', '{"conn_id":"TIDE_TABLE"}'],
-    ['a key, where nothing else asks', 'x.py', 'for key in {"TIDE_TABLE": 1}: Variable.get(key)'],
-    ['a key of YAML, where nothing else asks', 'x.yaml', 'variables:\n  TIDE_TABLE:\n    default: 1'],
+    ['a dict key, if there is no other reference', 'x.py', 'for key in {"TIDE_TABLE": 1}: Variable.get(key)'],
+    ['a YAML key, if there is no other reference', 'x.yaml', 'variables:\n  TIDE_TABLE:\n    default: 1'],
   ])('finds %s', (_, path, text) => {
     expect(spellings([path, text])).toEqual(['TIDE_TABLE'])
   })
@@ -34,17 +34,17 @@ describe('findDagSpellings', () => {
   it.each([
     ['an identifier', 'x.py', 'TIDE_TABLE = 1\nprint(TIDE_TABLE)'],
     ['a comment', 'x.py', '# Variable.get("TIDE_TABLE")'],
-    ['a comment of YAML', 'x.yaml', 'a: b # TIDE_TABLE\n# TIDE_TABLE'],
-    ['a text of several lines', 'x.py', '"""Reads "TIDE_TABLE" and more."""'],
+    ['a YAML comment', 'x.yaml', 'a: b # TIDE_TABLE\n# TIDE_TABLE'],
+    ['a triple-quoted string', 'x.py', '"""Reads "TIDE_TABLE" and more."""'],
     ['the name of the environment variable', 'x.py', 'os.environ["AIRFLOW_VAR_TIDE_TABLE"]'],
     [
       'the process environment',
       'x.py',
       'os.environ["TIDE_TABLE"], os.environ.get("TIDE_TABLE"), os.getenv("TIDE_TABLE")',
     ],
-    ['a part of a text', 'x.py', '"select * from TIDE_TABLE"'],
+    ['part of a string', 'x.py', '"select * from TIDE_TABLE"'],
     ['a longer word', 'x.py', '"{{ var.value.TIDE_TABLE_2 }}"'],
-    ['a value of SQL', 'x.sql', "select 'TIDE_TABLE'"],
+    ['a SQL literal', 'x.sql', "select 'TIDE_TABLE'"],
   ])('ignores %s', (_, path, text) => {
     expect(spellings([path, text])).toEqual([])
   })

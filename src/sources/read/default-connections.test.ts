@@ -15,9 +15,9 @@ describe('isUntouchedDefault', () => {
   it.each([
     ['another host', { ...postgres, host: 'db.example.com' }],
     ['a port', { ...postgres, port: 5432 }],
-    ['a field less', { conn_type: 'postgres', host: 'postgres' }],
+    ['missing fields', { conn_type: 'postgres', host: 'postgres' }],
     ['another type', { ...postgres, conn_type: 'redshift' }],
-    ['a password in other letters', { ...postgres, password: 'Airflow' }],
+    ['a differently capitalized password', { ...postgres, password: 'Airflow' }],
   ])('treats a connection with %s as user-defined', (_, data) => {
     expect(isUntouchedDefault(connection('postgres_default', data))).toBe(false)
   })

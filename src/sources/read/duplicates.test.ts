@@ -24,7 +24,10 @@ describe('duplicatesOf', () => {
   })
 
   it.each([
-    ['what is no secret', [variable('a', 'eu-central'), variable('b', 'eu-central'), envName('REGION', 'eu-central')]],
+    [
+      'values that are not secrets',
+      [variable('a', 'eu-central'), variable('b', 'eu-central'), envName('REGION', 'eu-central')],
+    ],
     ['short values', [variable('a_token', 'abcde'), variable('b_token', 'abcde')]],
     ['other fields', [connection('a', { host: 'db.example.com' }), connection('b', { host: 'db.example.com' })]],
     ['numbers', [connection('a', { extra: { token: 1_000_000 } }), connection('b', { extra: { token: 1_000_000 } })]],

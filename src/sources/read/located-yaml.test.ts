@@ -81,17 +81,17 @@ describe('parsing YAML into a tree', () => {
   })
 
   it.each([
-    ['an open quote', 'a: "open', 'import-yaml'],
-    ['a mapping in a line', 'a: b: c', 'import-yaml'],
-    ['an open bracket', 'a: [1', 'import-yaml'],
+    ['an unclosed quote', 'a: "open', 'import-yaml'],
+    ['a nested mapping on one line', 'a: b: c', 'import-yaml'],
+    ['an unclosed bracket', 'a: [1', 'import-yaml'],
     ['a tab', 'a:\n\t- b', 'import-yaml'],
-    ['an alias of nothing', 'a: *nowhere', 'import-yaml'],
+    ['an undefined alias', 'a: *nowhere', 'import-yaml'],
     ['a cycle', 'a: &a\n  b: *a', 'import-yaml'],
     ['a list as key', '? [x]\n: 1', 'import-yaml'],
-    ['a merge of text', 'a:\n  <<: text', 'import-yaml'],
-    ['lists without end', '['.repeat(20_000), 'import-yaml-size'],
-    ['mappings too deep', `a: ${'{ a: '.repeat(100)}1${'}'.repeat(100)}`, 'import-yaml-size'],
-    ['a key twice', 'a: 1\nb: 2\na: 3', 'import-duplicate-key'],
+    ['a merge key with a string value', 'a:\n  <<: text', 'import-yaml'],
+    ['lists nested too deeply', '['.repeat(20_000), 'import-yaml-size'],
+    ['mappings nested too deeply', `a: ${'{ a: '.repeat(100)}1${'}'.repeat(100)}`, 'import-yaml-size'],
+    ['a duplicate key', 'a: 1\nb: 2\na: 3', 'import-duplicate-key'],
   ])('produces a finding with a location for %s', (_, text, code) => {
     const { nodes, findings } = read(text)
     expect(findings.map((finding) => finding.code)).toContain(code)

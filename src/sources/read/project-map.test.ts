@@ -24,9 +24,9 @@ describe('parseProjectMap', () => {
 
   it.each([
     ['a title', 'Who owns what, by team\nAs of;2024-05-01;\n\nid;project\nmail;platform\nlake;data\n'],
-    ['a header of two rows', 'Airflow,Owner\nid,project\nmail,platform\nlake,data\n'],
-    ['a note of two lines', 'id,project,note\nmail,platform,"ask ""Eva""\nfirst, please"\nlake,data,\n'],
-    ['quotes that do not close', 'mail,platform,"old\nlake,data,"new\n'],
+    ['a two-row header', 'Airflow,Owner\nid,project\nmail,platform\nlake,data\n'],
+    ['a two-line note', 'id,project,note\nmail,platform,"ask ""Eva""\nfirst, please"\nlake,data,\n'],
+    ['unclosed quotes', 'mail,platform,"old\nlake,data,"new\n'],
   ])('reads a table with %s', (_, text) => {
     expect(parsed('map.csv', text)).toEqual(['mail platform', 'lake data'])
   })
@@ -46,15 +46,15 @@ describe('parseProjectMap', () => {
   })
 
   it.each([
-    ['bare commas below', 'pattern,project\nmail,platform\n,\n,\n'],
-    ['a comma at the end', 'pattern,project,\nmail,platform,\n'],
+    ['trailing empty rows', 'pattern,project\nmail,platform\n,\n,\n'],
+    ['trailing commas', 'pattern,project,\nmail,platform,\n'],
     ['a third column', 'pattern,project,owner\nmail,platform,"Eva, Tom"\n'],
-    ['a third column without a head', 'mail,platform,Eva\n'],
-    ['a head in other words', 'Connection,Project\nmail,platform\n'],
-    ['a head of its own', 'Where,Project\nmail,platform\n'],
+    ['a third column and no header', 'mail,platform,Eva\n'],
+    ['alternative column names', 'Connection,Project\nmail,platform\n'],
+    ['a custom column name', 'Where,Project\nmail,platform\n'],
     ['columns in another order', 'owner;project;conn_id\nEva;platform;mail\n'],
     ['lines that end in CR', 'pattern,project\rmail,platform\r'],
-    ['its separator in front', 'sep=;\r\npattern;project\r\nmail;platform\r\n'],
+    ['a leading sep= line', 'sep=;\r\npattern;project\r\nmail;platform\r\n'],
     ['semicolons', 'pattern;project\r\nmail;platform\r\n'],
     ['tabs in UTF-16', Buffer.from('\uFEFFpattern\tproject\r\nmail\tplatform\r\n', 'utf16le')],
   ])('reads a table as spreadsheets save it, with %s', (_, text) => {

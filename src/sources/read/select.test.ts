@@ -75,8 +75,8 @@ describe('selectEntriesToImport', () => {
     ]
     const texts = (options: Partial<SelectOptions>): string[] => select(all, options).findings.map(({ text }) => text)
     expect(texts({})).toEqual([
-      'these entries belong to team sales in Airflow, but in Vault the tasks of every team can read them: a, b',
-      'these entries belong to team ops in Airflow, but in Vault the tasks of every team can read them: d',
+      'Airflow restricts these entries to team sales: a, b; after the import, the tasks of every team can read them from Vault',
+      'Airflow restricts these entries to team ops: d; after the import, the tasks of every team can read them from Vault',
     ])
     expect(texts({ except: ['a', 'b', 'd'] })).toEqual([])
     expect(texts({ openTeams: true })).toEqual([])

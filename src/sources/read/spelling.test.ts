@@ -92,7 +92,7 @@ describe('an id from the name of an environment variable', () => {
     const lower = select([envFile(ENV_TEXT)], '')
     expect(ids(lower)).toEqual(['connection pilot_db', 'variable tide_table'])
     expect(notes(lower)).toContain(
-      'AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: no source shows the case of this id; pass --spelling upper to import it as TIDE_TABLE',
+      "AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: cannot determine the id's capitalization, so lower case is assumed; pass --spelling upper to import it as TIDE_TABLE",
     )
     const upper = select([envFile(ENV_TEXT)], '', { spelling: { asked: new Map(), otherwise: 'upper' } })
     expect(ids(upper)).toEqual(['connection PILOT_DB', 'variable TIDE_TABLE'])

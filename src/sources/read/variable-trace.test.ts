@@ -41,7 +41,7 @@ describe('a value that refers to an empty variable', () => {
     ['a compose secret', composeReading({ 'compose.yml': SECRET }, { K: '' }), 'warning'],
     ['env-file: ${K:-}', envFile('AIRFLOW_VAR_A=${K:-}\n'), 'warning'],
     ['env-file: ${K}', envFile('AIRFLOW_CONN_A=ftp://u:${K}@h\n'), 'error'],
-    ['env-file: through a line above', envFile('K=\nAT=u:${K}@h\nAIRFLOW_CONN_A=ftp://${AT}\n'), 'error'],
+    ['env-file: through an earlier line', envFile('K=\nAT=u:${K}@h\nAIRFLOW_CONN_A=ftp://${AT}\n'), 'error'],
     [
       'devcontainer.json',
       composeReading({ 'devcontainer.json': '{"containerEnv": {"AIRFLOW_VAR_A": "${localEnv:K:}"}}' }),
@@ -73,13 +73,13 @@ describe('a value that refers to an empty variable', () => {
 describe('fromShell', () => {
   it.each<[string, Reading, string[] | undefined]>([
     ['a literal', compose('AIRFLOW_VAR_A: x'), undefined],
-    ['a variable of .env', compose('AIRFLOW_VAR_A: ${K:-d}', 'K=x\n'), undefined],
-    ['a bare name of .env', compose('- AIRFLOW_VAR_A', 'AIRFLOW_VAR_A=x\n'), undefined],
+    ['a variable from .env', compose('AIRFLOW_VAR_A: ${K:-d}', 'K=x\n'), undefined],
+    ['a bare name from .env', compose('- AIRFLOW_VAR_A', 'AIRFLOW_VAR_A=x\n'), undefined],
     ['a default', compose('AIRFLOW_VAR_A: ${K:-d}'), ['K']],
     ['nested defaults', compose('AIRFLOW_VAR_A: ${K:-${L:-d}}'), ['K', 'L']],
     ['the shell', compose('- AIRFLOW_VAR_A=$K$L', 'L=y\n', { K: 'x' }), ['K']],
-    ['the shell over .env', compose('AIRFLOW_VAR_A: $K', 'K=y\n', { K: 'x' }), ['K']],
-    ['a test of a variable', compose('AIRFLOW_VAR_A: a${K:+b}${L:+c}', '', { K: 'x' }), ['K', 'L']],
+    ['the shell overriding .env', compose('AIRFLOW_VAR_A: $K', 'K=y\n', { K: 'x' }), ['K']],
+    ['a conditional expansion', compose('AIRFLOW_VAR_A: a${K:+b}${L:+c}', '', { K: 'x' }), ['K', 'L']],
     ['a bare name', compose('AIRFLOW_VAR_A:', '', { AIRFLOW_VAR_A: 'x' }), ['AIRFLOW_VAR_A']],
     ['through .env', compose('AIRFLOW_VAR_A: $L', 'L=${K:-d}\n'), ['K']],
     ['env_file', serviceEnvFile('L=$K\nAIRFLOW_VAR_A=$L\n', { K: 'x' }), ['K']],

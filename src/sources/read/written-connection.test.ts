@@ -18,7 +18,7 @@ describe('a number in a string field of a connection', () => {
     ['compose', composeReading({ 'compose.yml': composeWith(`AIRFLOW_CONN_A: '${JSON_FORM}'`) })],
     ['a JSON export', exported('connections.json', `{"a": ${JSON_FORM}}`)],
     ['a YAML export', exported('connections.yaml', `a: ${JSON_FORM.replaceAll('"', '')}`)],
-    ['an export of lines', exported('connections.env', `a=${JSON_FORM}\n`)],
+    ['an env-format export', exported('connections.env', `a=${JSON_FORM}\n`)],
   ])('is stored as a string, with a note: %s', (_, { found: [one], findings }) => {
     expect(findings).toEqual([])
     expect(one?.data.reveal()).toEqual({ conn_type: 'redis', host: '10.5', login: '12345678901234567891', schema: '0' })

@@ -119,7 +119,7 @@ describe('an approle login', () => {
   it('writes nothing to storage for a secret ID with unlimited uses', async () => {
     const world = await ready()
     const before = world.shelf.commits
-    const answer = world.backend.handle({
+    const response = world.backend.handle({
       id: '',
       operation: 'update',
       mountPoint: MOUNT_POINT,
@@ -130,7 +130,7 @@ describe('an approle login', () => {
       sudo: false,
       remoteAddress: '::1',
     })
-    expect(answer).not.toBeInstanceOf(Promise)
+    expect(response).not.toBeInstanceOf(Promise)
     expect(world.shelf.commits).toBe(before)
   })
 

@@ -250,8 +250,8 @@ describe('secret IDs', () => {
     world.pass(60_000)
     expect(await world.ask('update', 'role/a/secret-id/lookup', { secret_id: short.secret })).toEqual({ kind: 'none' })
     expect(await world.ask('list', 'role/a/secret-id/')).toEqual({ kind: 'list', keys: [long.accessor] })
-    const answers = await Promise.all([world.ask('update', 'tidy/secret-id'), world.ask('update', 'tidy/secret-id')])
-    expect(answers).toEqual([
+    const responses = await Promise.all([world.ask('update', 'tidy/secret-id'), world.ask('update', 'tidy/secret-id')])
+    expect(responses).toEqual([
       { kind: 'accepted', warnings: ['Tidy operation successfully started.'] },
       { kind: 'accepted', warnings: ['Tidy operation already in progress.'] },
     ])

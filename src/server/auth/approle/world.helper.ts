@@ -86,7 +86,7 @@ export async function createAppRoleWorld(): Promise<AppRoleWorld> {
 
 function textOf(data: JsonObject, name: string): string {
   const value = data[name]
-  if (typeof value !== 'string') throw new Error(`expected ${name} to be a text`)
+  if (typeof value !== 'string') throw new Error(`expected ${name} to be a string`)
   return value
 }
 

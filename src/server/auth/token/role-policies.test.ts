@@ -15,17 +15,37 @@ describe('policies granted through a role', () => {
   })
 
   it.each<[string, Partial<TokenRole>, string[], string[]]>([
-    ['all that is allowed, when nothing is asked', { allowedPolicies: ['a', 'b'] }, [], ['a', 'b', 'default']],
-    ['no globs then', { allowedPolicies: ['a'], allowedPoliciesGlob: ['t-*'] }, [], ['a', 'default']],
-    ['default alone where only globs are allowed', { allowedPoliciesGlob: ['t-*'] }, [], ['default']],
-    ['what is asked and allowed', { allowedPolicies: ['a', 'b'] }, ['b'], ['b', 'default']],
-    ['what is asked and matches', { allowedPoliciesGlob: ['t-*'] }, ['t-1', 't-2'], ['default', 't-1', 't-2']],
-    ['default when asked, as it would be added', { allowedPolicies: ['a'] }, ['a', 'default'], ['a', 'default']],
-    ['no default when the role says so', { allowedPolicies: ['a'], noDefaultPolicy: true }, ['a'], ['a']],
+    ['all allowed policies if none are requested', { allowedPolicies: ['a', 'b'] }, [], ['a', 'b', 'default']],
+    [
+      'no glob patterns if no policies are requested',
+      { allowedPolicies: ['a'], allowedPoliciesGlob: ['t-*'] },
+      [],
+      ['a', 'default'],
+    ],
+    ['only default if the role allows only globs', { allowedPoliciesGlob: ['t-*'] }, [], ['default']],
+    ['requested policies that are allowed', { allowedPolicies: ['a', 'b'] }, ['b'], ['b', 'default']],
+    [
+      'requested policies that match a glob',
+      { allowedPoliciesGlob: ['t-*'] },
+      ['t-1', 't-2'],
+      ['default', 't-1', 't-2'],
+    ],
+    [
+      'default on request, because it would be added anyway',
+      { allowedPolicies: ['a'] },
+      ['a', 'default'],
+      ['a', 'default'],
+    ],
+    ['no default when the role disables it', { allowedPolicies: ['a'], noDefaultPolicy: true }, ['a'], ['a']],
     ['no default when it is disallowed', { disallowedPolicies: ['default'] }, ['a'], ['a']],
     ['no default when a glob disallows it', { disallowedPoliciesGlob: ['de*'] }, ['a'], ['a']],
     ['anything that is not disallowed', { disallowedPolicies: ['x'] }, ['anything'], ['anything', 'default']],
-    ['the parent’s, when nothing is asked or allowed', { disallowedPolicies: ['x'] }, [], ['default', 'parent']],
+    [
+      'the parent’s policies if none are requested or allowed',
+      { disallowedPolicies: ['x'] },
+      [],
+      ['default', 'parent'],
+    ],
   ])('grants %s', (_, fields, wanted, given) => expect(through(fields, wanted)).toEqual(given))
 
   it('omits the default policy when the caller opts out', () => {

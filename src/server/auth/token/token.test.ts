@@ -433,8 +433,8 @@ describe('auth/token', () => {
     const world = await createWorld()
     await world.make({ ttl: 10, policies: ['a'] })
     world.now += 60_000
-    const answers = await Promise.all([world.ask('update', 'tidy'), world.ask('update', 'tidy')])
-    expect(answers).toEqual([
+    const responses = await Promise.all([world.ask('update', 'tidy'), world.ask('update', 'tidy')])
+    expect(responses).toEqual([
       { kind: 'accepted', warnings: ['Tidy operation successfully started.'] },
       { kind: 'accepted', warnings: ['Tidy operation already in progress.'] },
     ])

@@ -64,8 +64,8 @@ describe('the cubbyhole', () => {
     const backend = open()
     await ask(backend, ALICE, 'update', 'a', '{"x":1}')
     for (const path of ['h1/secret/a', 'secret/a', '../h1/secret/a', '/h1/secret/a']) {
-      const answer = await ask(backend, BOB, 'read', path).catch((error: Error) => error.name)
-      expect(['none', 'Error']).toContain(answer)
+      const response = await ask(backend, BOB, 'read', path).catch((error: Error) => error.name)
+      expect(['none', 'Error']).toContain(response)
     }
   })
 

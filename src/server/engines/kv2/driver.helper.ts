@@ -56,7 +56,7 @@ export function openDriver(storage: Storage = createMemoryStorage(), time: numbe
       })
     },
     async get(operation, path, data) {
-      return plainAnswer(await driver.ask(operation, path, data))
+      return plainResponse(await driver.ask(operation, path, data))
     },
     async refused(operation, path, data) {
       try {
@@ -71,7 +71,7 @@ export function openDriver(storage: Storage = createMemoryStorage(), time: numbe
   return driver
 }
 
-function plainAnswer(response: LogicalResponse): unknown {
+function plainResponse(response: LogicalResponse): unknown {
   if (response.kind === 'list') return { keys: response.keys }
   if (response.kind === 'data') return JSON.parse(stringifyJson(response.data))
   if (response.kind === 'gone')

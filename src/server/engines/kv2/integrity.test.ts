@@ -19,7 +19,7 @@ describe('the stored entries of a key', () => {
     ['an undeletion', 'update', 'undelete/a', { versions: [1] }],
     ['a destruction', 'update', 'destroy/a', { versions: [1] }],
     ['a change of settings', 'update', 'metadata/a', { cas_required: true }],
-    ['its end', 'delete', 'metadata/a', {}],
+    ['deletion of the key', 'delete', 'metadata/a', {}],
   ] as const)('S46: detects any single entry rolled back to before %s', async (_, operation, path, data) => {
     const kv = openDriver()
     await kv.ask('update', 'data/a', { data: { k: 'old' } })
@@ -67,7 +67,7 @@ describe('the stored entries of a key', () => {
     for (const [key, bytes] of broken) {
       const current = kv.storage.get(key)
       await put(kv.storage, key, bytes)
-      await expect(kv.restart().ask('read', 'data/a')).rejects.toThrow('is not in format 1')
+      await expect(kv.restart().ask('read', 'data/a')).rejects.toThrow('this server reads only format 1')
       await put(kv.storage, key, current)
     }
     await put(kv.storage, 'config', format2)
@@ -163,7 +163,7 @@ describe('a read concurrent with a write', () => {
 })
 
 describe('a cached read', () => {
-  const documentOf = (answer: LogicalResponse) => (answer.kind === 'data' ? answer.data['data'] : undefined)
+  const documentOf = (response: LogicalResponse) => (response.kind === 'data' ? response.data['data'] : undefined)
 
   it('does not access storage, and returns the same response', async () => {
     const storage = createMemoryStorage()

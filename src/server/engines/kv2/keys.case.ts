@@ -95,10 +95,10 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
         await kv.ask('update', 'metadata/a', { max_versions: 3 })
         const shown = async (path: string): Promise<unknown> => kv.get('read', `metadata/${path}`)
         const keyInfo = async (operation: 'list' | 'scan', path: string, page = {}): Promise<unknown> => {
-          const answer = await kv.ask(operation, path, page)
-          if (answer.kind !== 'list') throw new Error(answer.kind)
-          const info = answer.more === undefined ? {} : JSON.parse(stringifyJson(answer.more))
-          return [answer.keys, Object.entries(info['key_info'] ?? {})]
+          const response = await kv.ask(operation, path, page)
+          if (response.kind !== 'list') throw new Error(response.kind)
+          const info = response.more === undefined ? {} : JSON.parse(stringifyJson(response.more))
+          return [response.keys, Object.entries(info['key_info'] ?? {})]
         }
         const [proto, a, c] = [await shown('__proto__'), await shown('a'), await shown('a/c')]
         expect(await keyInfo('list', 'detailed-metadata/')).toEqual([
@@ -174,8 +174,8 @@ export function keysSuite(name: string, createStorage: () => Storage): void {
       it('warns when the mount requires check-and-set anyway', async () => {
         const kv = open()
         await kv.ask('update', 'config', { cas_required: true })
-        const answer = await kv.ask('update', 'metadata/a', { cas_required: false })
-        expect(answer).toEqual({
+        const response = await kv.ask('update', 'metadata/a', { cas_required: false })
+        expect(response).toEqual({
           kind: 'none',
           warnings: ['"cas_required" set to false, but is mandated by backend config. This value will be ignored.'],
         })

@@ -31,7 +31,7 @@ describe('custom_metadata', () => {
     ['65 keys', many(65), text('payload must contain at most 64 keys, provided 65')],
     ['an empty key', { '': 'v' }, text('length of key "" is 0 but must be 0 < len(key) <= 128')],
     [
-      'a key that is long in bytes',
+      'a multibyte key over the byte limit',
       { ['é'.repeat(65)]: 'v' },
       text(`length of key "${'é'.repeat(65)}" is 130 but must be 0 < len(key) <= 128`),
     ],
@@ -46,7 +46,7 @@ describe('custom_metadata', () => {
       ),
     ],
     ['a key with a line feed', { 'a\nb': 'v' }, text('key "a\\nb" (a\nb) contains unprintable characters')],
-    ['a value with a zero', { k: 'planted\u0000' }, text('value for key "k" contains unprintable characters')],
+    ['a value with a NUL character', { k: 'planted\u0000' }, text('value for key "k" contains unprintable characters')],
     ['a value with a lone surrogate', '{"k":"\\ud800"}', text('value for key "k" contains unprintable characters')],
     ['a list', { k: ['planted'] }, text('value for key "k" must be a string')],
     ['an object', { k: { planted: 1 } }, text('value for key "k" must be a string')],

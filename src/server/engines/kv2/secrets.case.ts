@@ -57,8 +57,8 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
           '{"data":{"n":[12345678901234567890,1.10,1e400,-0.0],"__proto__":{"constructor":1},"ключ":"é\\u0000"}}'
         await kv.ask('update', 'data/a', text)
         for (const one of [kv, kv.restart()]) {
-          const answer = await one.ask('read', 'data/a')
-          const data = answer.kind === 'data' ? (answer.data['data'] as { readonly text: string }) : undefined
+          const response = await one.ask('read', 'data/a')
+          const data = response.kind === 'data' ? (response.data['data'] as { readonly text: string }) : undefined
           expect(data?.text).toBe(
             '{"n":[12345678901234567890,1.10,1e400,-0.0],"__proto__":{"constructor":1},"ключ":"é\\u0000"}',
           )
@@ -139,8 +139,8 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
         const patch =
           '{"data":{"gone":null,"nest":{"x":null,"z":{"deep":null,"k":"v"}},"list":{"now":"object"},"no":null}}'
         expect(await kv.get('patch', 'data/a', patch)).toEqual(version(2))
-        const answer = await kv.restart().ask('read', 'data/a')
-        const data = answer.kind === 'data' ? (answer.data['data'] as { readonly text: string }) : undefined
+        const response = await kv.restart().ask('read', 'data/a')
+        const data = response.kind === 'data' ? (response.data['data'] as { readonly text: string }) : undefined
         expect(data?.text).toBe('{"keep":1.10,"nest":{"y":[1],"z":{"k":"v"}},"list":{"now":"object"}}')
         expect(await kv.get('read', 'data/a', { version: 1 })).toMatchObject({ data: { gone: 1, list: [1, 2] } })
       })
@@ -176,8 +176,8 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
 
       it('warns about unused body fields', async () => {
         const kv = open()
-        const answer = await kv.ask('update', 'data/a', { data: {}, z: 1, b: 2, path: 'x' })
-        expect(answer.kind === 'data' && answer.warnings).toEqual([
+        const response = await kv.ask('update', 'data/a', { data: {}, z: 1, b: 2, path: 'x' })
+        expect(response.kind === 'data' && response.warnings).toEqual([
           'Endpoint ignored these unrecognized parameters: [b z]',
           "Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [path]",
         ])
@@ -239,7 +239,7 @@ export function secretsSuite(name: string, createStorage: () => Storage): void {
       const kv = open()
       await kv.ask('update', 'config', { max_versions: 50 })
       const writes = Array.from({ length: 30 }, (_, k) => kv.get('update', 'data/a', { data: { k } }))
-      const numbers = (await Promise.all(writes)).map((answer) => (answer as { version: number }).version)
+      const numbers = (await Promise.all(writes)).map((response) => (response as { version: number }).version)
       expect(numbers).toEqual(Array.from({ length: 30 }, (_, index) => index + 1))
       expect(await kv.restart().get('read', 'data/a', { version: 17 })).toMatchObject({ data: { k: 16 } })
     })

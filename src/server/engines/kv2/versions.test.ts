@@ -28,17 +28,17 @@ function withVersions(count: number, mount: MountConfig = config(), settings: Pa
 describe('checkCas', () => {
   const one = withVersions(1)
   it.each<[string, KeyMetadata | undefined, MountConfig, Cas, string]>([
-    ['unset, nothing there', undefined, config(), UNSET, 'ok'],
+    ['unset, new key', undefined, config(), UNSET, 'ok'],
     ['unset, required by the mount', undefined, config({ casRequired: true }), UNSET, 'cas-required'],
     ['unset, required by the key', withVersions(1, config(), { casRequired: true }), config(), UNSET, 'cas-required'],
-    ['0, nothing there', undefined, config(), expecting(0), 'ok'],
+    ['0, new key', undefined, config(), expecting(0), 'ok'],
     ['0, metadata only', withVersions(0), config(), expecting(0), 'ok'],
-    ['0, a version there', one, config(), expecting(0), 'cas-mismatch'],
-    ['0, the latest deleted', softDelete(one, [1], 50).next, config(), expecting(0), 'cas-mismatch'],
-    ['1, the latest deleted', softDelete(one, [1], 50).next, config(), expecting(1), 'ok'],
-    ['1, the latest destroyed', destroy(one, [1], 50).next, config(), expecting(1), 'ok'],
-    ['the version', one, config({ casRequired: true }), expecting(1), 'ok'],
-    ['one too many', one, config(), expecting(2), 'cas-mismatch'],
+    ['0, a version exists', one, config(), expecting(0), 'cas-mismatch'],
+    ['0, latest version deleted', softDelete(one, [1], 50).next, config(), expecting(0), 'cas-mismatch'],
+    ['1, latest version deleted', softDelete(one, [1], 50).next, config(), expecting(1), 'ok'],
+    ['1, latest version destroyed', destroy(one, [1], 50).next, config(), expecting(1), 'ok'],
+    ['the current version', one, config({ casRequired: true }), expecting(1), 'ok'],
+    ['the current version plus one', one, config(), expecting(2), 'cas-mismatch'],
     ['negative', undefined, config(), expecting(-1), 'cas-mismatch'],
   ])('%s', (_, meta, mount, cas, result) => {
     expect(checkCas(meta, mount, cas)).toBe(result)

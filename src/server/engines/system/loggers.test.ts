@@ -14,8 +14,8 @@ function plant() {
   )
   return async (operation: Operation, path: string, data: JsonObject = {}): Promise<unknown> => {
     try {
-      const answer = await handle({ operation, path, data } as LogicalRequest)
-      return answer.kind === 'data' ? answer.data : answer.kind
+      const response = await handle({ operation, path, data } as LogicalRequest)
+      return response.kind === 'data' ? response.data : response.kind
     } catch (error) {
       if (error instanceof LogicalError) return `${error.status} ${error.clientText}`
       throw error

@@ -96,12 +96,12 @@ describe('the API key and secret of an exchange', () => {
 
 it.each([
   [
-    'key and secret at the top',
+    'a key and a secret at module level',
     `${KEYS.join('\n')}\n${inTask('buy(api_key, api_secret)')}`,
     inTask(FETCH, ...FIELDS, 'buy(api_key, api_secret)'),
   ],
   [
-    'loose values',
+    'connection fields in separate variables',
     inTask('connection = f(Variable.get("q_host"), Variable.get("q_port"), Variable.get("q_password"))'),
     inTask(
       'q_connection = BaseHook.get_connection("q")',
@@ -109,7 +109,7 @@ it.each([
     ),
   ],
   [
-    'loose values that may not be read',
+    'connection fields that are read conditionally',
     inTask('x or f(Variable.get("q_host"), Variable.get("q_password"))'),
     inTask('x or f(BaseHook.get_connection("q").host, BaseHook.get_connection("q").password)'),
   ],
@@ -120,14 +120,18 @@ it.each([
     bash('env={"R": Variable.get("a", default_var="b")}'),
     bash(`env={"R": "{{ var.value.get('a', 'b') }}"}`),
   ],
-  ['a part of JSON', CFG + bash('env={"B": CFG["b"]["items"]}'), bash(`env={"B": "{{ var.json.cfg.b['items'] }}"}`)],
+  [
+    'a nested JSON field',
+    CFG + bash('env={"B": CFG["b"]["items"]}'),
+    bash(`env={"B": "{{ var.json.cfg.b['items'] }}"}`),
+  ],
   [
     'an f-string',
     ROW + bash('bash_command=f"pick {ROW} {ROW}"'),
     bash('bash_command="pick {{ var.value.row }} {{ var.value.row }}"'),
   ],
   [
-    'an f-string with more in it',
+    'an f-string with other placeholders',
     ROW + bash('bash_command=f"pick {ROW} {n}"'),
     bash('bash_command=f"pick {{{{ var.value.row }}}} {n}"'),
   ],
@@ -138,7 +142,7 @@ it.each([
   ],
   ['a chain of assignments', inTask(`a = b = ${TOKEN}`), inTask('a = b = post(Variable.get("pit_token"))')],
   [
-    'an operator of the project',
+    'a custom operator',
     `class A(BashOperator):\n  def execute(self, context):\n    ${TOKEN}`,
     'class A(BashOperator):\n  def execute(self, context):\n    post(Variable.get("pit_token"))',
   ],
@@ -149,7 +153,7 @@ it.each([
     `def f():\n  ${ROW}  post(ROW)\nPythonOperator(python_callable=f)`,
   ],
   [
-    'a secret, and no plain setting',
+    'a secret, but not an ordinary setting,',
     inTask('f(os.getenv("PIT_TOKEN"), os.getenv("PIT_DEPTH"))'),
     inTask('f(Variable.get("pit_token", None), os.getenv("PIT_DEPTH"))'),
   ],

@@ -100,7 +100,7 @@ describe('a connection', () => {
       'the Fernet key cannot decrypt the password column',
     ],
     [
-      'no key of two',
+      'two wrong keys',
       connection({ extra: HELLO, is_extra_encrypted: true }),
       `${OTHER},${OTHER}`,
       'import-row-key-lost',
@@ -108,7 +108,7 @@ describe('a connection', () => {
     ],
     ['garbage', connection({ password: 'planted', is_encrypted: true }), KEY, 'import-row-key-lost', 'altered'],
     [
-      'keys not known',
+      'unknown keys',
       connection({ password: HELLO, is_encrypted: true }),
       undefined,
       'import-row-encrypted',
@@ -121,11 +121,17 @@ describe('a connection', () => {
       'import-row-encrypted',
       'the val column is encrypted',
     ],
-    ['an encrypted nothing', variable({ val: '', is_encrypted: true }), KEY, 'import-row-key-lost', 'the val column'],
-    ['extra that is no JSON', connection({ extra: 'planted' }), KEY, 'import-row-extra', 'not valid JSON'],
-    ['extra that is no object', connection({ extra: '["planted"]' }), KEY, 'import-row-extra', 'not an object'],
-    ['a port that is text', connection({ port: 'planted' }), KEY, 'import-row-port', 'not an integer'],
-    ['a port with a point', connection({ port: 54.32 }), KEY, 'import-row-port', 'not an integer'],
+    [
+      'an empty value marked as encrypted',
+      variable({ val: '', is_encrypted: true }),
+      KEY,
+      'import-row-key-lost',
+      'the val column',
+    ],
+    ['extra that is not JSON', connection({ extra: 'planted' }), KEY, 'import-row-extra', 'not valid JSON'],
+    ['extra that is not an object', connection({ extra: '["planted"]' }), KEY, 'import-row-extra', 'not an object'],
+    ['a non-numeric port', connection({ port: 'planted' }), KEY, 'import-row-port', 'not an integer'],
+    ['a fractional port', connection({ port: 54.32 }), KEY, 'import-row-port', 'not an integer'],
     [
       'bytes',
       connection({ host: 'planted' }, { unreadable: ['host'] }),
@@ -133,7 +139,7 @@ describe('a connection', () => {
       'import-row-bytes',
       'binary data in the host column',
     ],
-    ['no id', connection({ conn_id: null }, { key: '' }), KEY, 'import-row-id', 'no id'],
+    ['no id', connection({ conn_id: null }, { key: '' }), KEY, 'import-row-id', 'empty conn_id or key'],
     ['no value', variable({ val: null }), KEY, 'import-row-empty', 'no value'],
   ])('or variable that cannot be read produces a finding: %s', (_, row, keys, code, text) => {
     const reading = createRowReader(keys === undefined ? undefined : sensitive(keys)).read(row)
@@ -174,9 +180,9 @@ describe('a variable', () => {
 
 describe('a team', () => {
   it.each<[string, RawRow, string | undefined]>([
-    ['of 3.1, by the join', variable({ team_id: '0192' }, { team: 'trading' }), 'trading'],
-    ['of 3.1, when its table cannot be read', variable({ team_id: '0192' }), '0192'],
-    ['of 3.2', variable({ team_name: 'trading' }), 'trading'],
+    ['in Airflow 3.1, from the joined table', variable({ team_id: '0192' }, { team: 'trading' }), 'trading'],
+    ['in Airflow 3.1, when the team table cannot be read', variable({ team_id: '0192' }), '0192'],
+    ['in Airflow 3.2', variable({ team_name: 'trading' }), 'trading'],
     ['none', variable({ team_name: null }), undefined],
   ])('%s', (_, row, team) => {
     expect(read(row)).toMatchObject({ team })

@@ -241,7 +241,9 @@ describe('connections as lines', () => {
       ['b', { conn_type: 'aws', password: 'k', extra: { n: 1 } }, 'connections.env:4'],
     ])
     expect(found.map((one) => notesOf(one, 'lossy'))).toEqual([
-      ['the connection was exported as a URI, so any of these may have been lost: description, capital letters in the connection type'],
+      [
+        'the connection was exported as a URI, so any of these may have been lost: description, capital letters in the connection type',
+      ],
       [
         'the connection was exported as a URI, so any of these may have been lost: description, capital letters in the connection type, a port of 0',
       ],
@@ -388,9 +390,9 @@ describe('variables', () => {
 
 describe('the kind of an export file', () => {
   it.each([
-    ['texts that may be URIs', 'x.json', '{"a": "http://h", "b": "ftp://h"}'],
-    ['some of both', 'x.json', '{"a": {"conn_type": "http"}, "b": 1}'],
-    ['lines of which none is a connection', 'x.env', 'a=1\nb=text\n'],
+    ['strings that may be URIs', 'x.json', '{"a": "http://h", "b": "ftp://h"}'],
+    ['a mix of connections and variables', 'x.json', '{"a": {"conn_type": "http"}, "b": 1}'],
+    ['an env file without connections', 'x.env', 'a=1\nb=text\n'],
   ])('must be specified by the user for %s', (_, name, text) => {
     const reading = read(name, text)
     expect(reading.found).toEqual([])
@@ -441,7 +443,7 @@ describe('the kind of an export file', () => {
 
   it.each([
     ['a list', 'x.json', '[]'],
-    ['a text', 'x.yaml', 'some text'],
+    ['a string', 'x.yaml', 'some text'],
     ['nothing', 'x.yaml', ''],
     ['several documents', 'x.yaml', 'a: 1\n---\nb: 2\n'],
     ['environment variables', '.env', 'A=1\nAIRFLOW_CONN_A=http://h\n'],
@@ -474,19 +476,19 @@ describe('the kind of an export file', () => {
 
 describe('bad input', () => {
   it.each([
-    ['no JSON', 'x.json', '{"a": ', 'import-json'],
+    ['invalid JSON', 'x.json', '{"a": ', 'import-json'],
     ['an empty JSON file', 'x.json', '', 'import-json'],
-    ['too deep JSON', 'x.json', `{"a": ${'['.repeat(5000)}`, 'import-json'],
-    ['no YAML', 'x.yaml', 'a: [', 'import-yaml'],
-    ['an anchor in itself', 'x.yaml', 'a: &x [*x]\n', 'import-yaml'],
-    ['too deep YAML', 'x.yaml', `a: ${'['.repeat(5000)}`, 'import-yaml-size'],
+    ['JSON that is nested too deeply', 'x.json', `{"a": ${'['.repeat(5000)}`, 'import-json'],
+    ['invalid YAML', 'x.yaml', 'a: [', 'import-yaml'],
+    ['a self-referencing anchor', 'x.yaml', 'a: &x [*x]\n', 'import-yaml'],
+    ['YAML that is nested too deeply', 'x.yaml', `a: ${'['.repeat(5000)}`, 'import-yaml-size'],
     [
-      'a bomb',
+      'an alias bomb',
       'x.yaml',
       `a: &a [1,1,1,1,1,1,1,1,1,1]\n${[...'bcdefgh'].map((one, at) => `${one}: &${one} [${Array(10).fill(`*${'abcdefg'[at]}`).join(',')}]\n`).join('')}`,
       'import-yaml-size',
     ],
-    ['no UTF-8', 'x.json', Buffer.from('{"a": "\xff"}', 'latin1'), 'import-not-text'],
+    ['invalid UTF-8', 'x.json', Buffer.from('{"a": "\xff"}', 'latin1'), 'import-not-text'],
   ])('with %s produces a finding', (_, name, text, code) => {
     const { found, findings } = read(name, text)
     expect(found).toEqual([])

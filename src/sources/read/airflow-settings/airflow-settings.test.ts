@@ -188,9 +188,9 @@ describe('airflow_settings.yaml', () => {
   })
 
   it.each([
-    ['12345678901234567890123', 'loses precision'],
-    ['0.1234567890123456789', 'loses precision'],
-    ['.inf', 'loses precision'],
+    ['12345678901234567890123', 'would round it'],
+    ['0.1234567890123456789', 'would round it'],
+    ['.inf', 'would round it'],
     ['2026-01-02', 'reject the file'],
     ["it's", 'single quote'],
   ])('keeps %s as written and notes what the Astro CLI does with it', (written, said) => {
@@ -261,15 +261,15 @@ describe('airflow_settings.yaml', () => {
 
   it.each([
     ['a list', '- a', 'import-settings-shape'],
-    ['a text', 'text', 'import-settings-shape'],
+    ['a string', 'text', 'import-settings-shape'],
     ['another mapping', 'services: {a: 1}', 'import-settings-shape'],
-    ['airflow as a list', 'airflow: [a]', 'import-settings-shape'],
+    ['a mapping with airflow as a list', 'airflow: [a]', 'import-settings-shape'],
     ['two documents', 'airflow:\n---\nairflow:', 'import-settings-shape'],
-    ['connections as text', 'airflow: {connections: text}', 'import-settings-shape'],
-    ['no YAML', 'airflow: "', 'import-yaml'],
+    ['a mapping with connections as a string', 'airflow: {connections: text}', 'import-settings-shape'],
+    ['invalid YAML', 'airflow: "', 'import-yaml'],
     ['a cycle', 'airflow: &a\n  connections: *a', 'import-yaml'],
-    ['depth', `airflow: ${'['.repeat(20_000)}`, 'import-yaml-size'],
-    ['a key twice', 'airflow: {}\nairflow: {}', 'import-duplicate-key'],
+    ['nested too deeply', `airflow: ${'['.repeat(20_000)}`, 'import-yaml-size'],
+    ['a mapping with a duplicate key', 'airflow: {}\nairflow: {}', 'import-duplicate-key'],
   ])('that is %s produces a finding', (_, text, code) => {
     expect(read(text).findings.map((finding) => finding.code)).toEqual([code])
   })

@@ -195,8 +195,8 @@ describe('variables', () => {
     const reading = read(texts, { X: 'process' })
     expect(values(reading)).toEqual({ A: 'process-file', B: 'der$X', C: 'd', X: 'process', Y: 'file' })
     expect(reading.found[0]?.notes.map(({ text }) => text)).toEqual([
-      'the value contains X from the current environment',
-      'the value contains Y from .env:2',
+      'the value uses the variable X from the current environment',
+      'the value uses the variable Y from .env:2',
     ])
     expect(codes(reading)).toEqual(['warning import-compose-variable c.yml:9:7'])
   })
@@ -338,13 +338,13 @@ describe('several files', () => {
 
   it.each([
     ['itself', 'services:\n  a:\n    extends: a\n    environment: {A: 1}\n'],
-    ['in a circle', 'services:\n  a:\n    extends: b\n    environment: {A: 1}\n  b:\n    extends: {service: a}\n'],
-    ['nobody', 'services:\n  a:\n    extends: gone\n    environment: {A: 1}\n'],
-    ['a file that is gone', 'services:\n  a:\n    extends: {file: gone.yml, service: a}\n    environment: {A: 1}\n'],
     [
-      'another machine',
-      'services:\n  a:\n    extends: {file: "https://x/c.yml", service: a}\n    environment: {A: 1}\n',
+      'another service in a cycle',
+      'services:\n  a:\n    extends: b\n    environment: {A: 1}\n  b:\n    extends: {service: a}\n',
     ],
+    ['a missing service', 'services:\n  a:\n    extends: gone\n    environment: {A: 1}\n'],
+    ['a missing file', 'services:\n  a:\n    extends: {file: gone.yml, service: a}\n    environment: {A: 1}\n'],
+    ['a remote file', 'services:\n  a:\n    extends: {file: "https://x/c.yml", service: a}\n    environment: {A: 1}\n'],
   ])('are read even if a service extends %s', (_, text) => {
     const reading = one(text)
     expect(codes(reading)).toContain('error import-compose-extends c.yml:3:5')
@@ -377,11 +377,11 @@ describe('several files', () => {
 
   it.each([
     [
-      'a circle',
+      'a cycle',
       { 'c.yml': 'include: [d.yml]\nservices: {a: {environment: {A: 1}}}', 'd.yml': 'include: [c.yml]\nservices: {}' },
     ],
-    ['a file that is gone', { 'c.yml': 'include: [d.yml]\nservices: {a: {environment: {A: 1}}}' }],
-    ['another machine', { 'c.yml': 'include: ["oci://x/y"]\nservices: {a: {environment: {A: 1}}}' }],
+    ['a missing file', { 'c.yml': 'include: [d.yml]\nservices: {a: {environment: {A: 1}}}' }],
+    ['a remote file', { 'c.yml': 'include: ["oci://x/y"]\nservices: {a: {environment: {A: 1}}}' }],
   ])('are read even if they include %s', (_, texts) => {
     const reading = read(texts)
     expect(reading.findings.map(({ code }) => code)).toEqual(['import-compose-include'])
@@ -556,12 +556,12 @@ describe('malformed and unusual files', () => {
   const bomb = `a: &a [x, x, x, x, x, x, x, x, x, x]\n${Array.from({ length: 8 }, (_, at) => `b${at}: &b${at} [${Array.from({ length: 10 }, () => (at === 0 ? '*a' : `*b${at - 1}`)).join()}]`).join('\n')}\n`
 
   it.each<[string, string | Buffer, string]>([
-    ['no YAML', 'services: {a: [}', 'import-yaml'],
-    ['a circle of anchors', 'services: &s\n  a: *s\n', 'import-yaml'],
-    ['a bomb of aliases', bomb, 'import-yaml-size'],
-    ['a deep text', `a: ${'['.repeat(5000)}`, 'import-yaml-size'],
-    ['a key that stands twice', 'services: {}\nservices: {}\n', 'import-duplicate-key'],
-    ['bytes that are no text', Buffer.from([0x61, 0x3a, 0xff]), 'import-not-text'],
+    ['invalid YAML', 'services: {a: [}', 'import-yaml'],
+    ['circular anchors', 'services: &s\n  a: *s\n', 'import-yaml'],
+    ['an alias bomb', bomb, 'import-yaml-size'],
+    ['excessive nesting', `a: ${'['.repeat(5000)}`, 'import-yaml-size'],
+    ['a duplicate key', 'services: {}\nservices: {}\n', 'import-duplicate-key'],
+    ['binary data', Buffer.from([0x61, 0x3a, 0xff]), 'import-not-text'],
   ])('%s', (_, text, code) => {
     const reading = read({ 'c.yml': text, 'd.yml': 'services: {a: {environment: {A: 1}}}' }, {}, ['c.yml', 'd.yml'])
     expect(reading.findings.map((finding) => finding.code)).toEqual([code])

@@ -33,7 +33,7 @@ describe('devcontainer.json', () => {
       ['C', ':9:24', 'z'],
     ])
     expect(found[1]?.notes.map(({ text }) => text)).toEqual([
-      'the value contains TOKEN from the current environment',
+      'the value uses the variable TOKEN from the current environment',
     ])
     expect(findings.map(({ code, text }) => [code, text])).toEqual([
       [

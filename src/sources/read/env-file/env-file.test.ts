@@ -41,7 +41,9 @@ describe('.env files', () => {
       ['connection', 'api', { conn_type: 'http', host: 'api.example.com', extra: { n: 1 } }],
     ])
     expect(found.map(({ environmentName }) => environmentName)).toEqual(['AIRFLOW_CONN_MY_DB', 'AIRFLOW_CONN_API'])
-    expect(found[0]?.notes.map(({ text }) => text)).toEqual(['Airflow reads the connection type "postgresql" as "postgres"'])
+    expect(found[0]?.notes.map(({ text }) => text)).toEqual([
+      'Airflow reads the connection type "postgresql" as "postgres"',
+    ])
   })
 
   it('may define a connection as JSON with a uri', () => {
@@ -191,7 +193,7 @@ describe('.env files', () => {
     const env = { get: (name: string) => (name === 'HOME_HOST' ? 'h' : undefined) }
     const { found } = readEnvFiles([file('A=${HOME_HOST}/${NOWHERE}\n')], { env })
     const notes = found[0]?.notes.map(({ text }) => text)
-    expect(notes).toContain('the value contains HOME_HOST from the current environment')
+    expect(notes).toContain('the value uses HOME_HOST from the current environment')
     expect(notes).toContain(
       'a ${…} in the value refers to an unset variable and was replaced with an empty string; use single quotes to keep it as written',
     )

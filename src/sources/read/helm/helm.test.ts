@@ -42,10 +42,14 @@ function base64(text: string | Buffer): string {
 describe('the Airflow version', () => {
   it.each<[string, string, string[]]>([
     ['airflowVersion', 'airflowVersion: "2.9.3"', ['2.9.3 values.yaml:1:1']],
-    ['the usual tag', 'defaultAirflowTag: 2.9.3-python3.11', ['2.9.3 values.yaml:1:1']],
-    ['the tag that counts', 'defaultAirflowTag: 2.9.1\nimages: {airflow: {tag: 2.9.3}}', ['2.9.3 values.yaml:2:20']],
+    ['the default tag', 'defaultAirflowTag: 2.9.3-python3.11', ['2.9.3 values.yaml:1:1']],
+    [
+      'an image tag that overrides the default',
+      'defaultAirflowTag: 2.9.1\nimages: {airflow: {tag: 2.9.3}}',
+      ['2.9.3 values.yaml:2:20'],
+    ],
     ['the User-Community chart', 'airflow: {image: {tag: 2.8.4-python3.9}}', ['2.8.4 values.yaml:1:19']],
-    ['an image of its own', 'images: {airflow: {repository: example/hub, tag: 2.4.1}}', []],
+    ['a custom image', 'images: {airflow: {repository: example/hub, tag: 2.4.1}}', []],
     ['no version', 'airflowVersion: ~', []],
   ])('%s', (_, text, expected) => {
     expect(read(text).versions?.map(({ versions, where }) => `${versions.join()} ${where}`)).toEqual(expected)
@@ -245,9 +249,9 @@ extraEnvFrom: |
   })
 
   it.each([
-    ['no base64', 'hunter2!'],
-    ['base64 without its end', 'YQ'],
-    ['bytes that are no text', base64(Buffer.from([0xff, 0xfe]))],
+    ['invalid base64', 'hunter2!'],
+    ['unpadded base64', 'YQ'],
+    ['binary data', base64(Buffer.from([0xff, 0xfe]))],
   ])('with %s produce a finding', (_, written) => {
     const reading = read(`extraSecrets:\n  s:\n    data: |\n      A: ${written}\n      B: ${base64('b')}\n`)
     expect(reading.found.map(({ id }) => id)).toEqual(['B'])
@@ -341,8 +345,8 @@ extraSecrets:
 
   it.each([
     ['conditions', '{{- if .x }}\n  - {name: A, value: x}\n  {{- end }}'],
-    ['one over several lines', '- name: A\n    value: {{ .x |\n      quote }}'],
-    ['no YAML without them', '- name: A\n    value: "x" {{ .x }}'],
+    ['a multi-line expression', '- name: A\n    value: {{ .x |\n      quote }}'],
+    ['invalid YAML until rendered', '- name: A\n    value: "x" {{ .x }}'],
   ])('that control which lines are rendered prevent the whole string from being read: %s', (_, text) => {
     const reading = read(`extraEnv: |\n  ${text}\n`)
     expect(reading.found).toEqual([])
@@ -538,15 +542,19 @@ extraConfigMaps: hunter2
 
   it.each([
     ['a list', '- a', 'import-helm-shape'],
-    ['a text', 'text', 'import-helm-shape'],
+    ['a string', 'text', 'import-helm-shape'],
     ['two documents', 'a: 1\n---\nb: 1', 'import-helm-shape'],
-    ['no YAML', 'env: "', 'import-yaml'],
+    ['invalid YAML', 'env: "', 'import-yaml'],
     ['a cycle', 'env: &a\n  - *a', 'import-yaml'],
-    ['depth', `env: ${'['.repeat(20_000)}`, 'import-yaml-size'],
-    ['a key twice', 'env: []\nenv: []', 'import-duplicate-key'],
-    ['no YAML in a text', 'extraEnv: |\n  - "', 'import-yaml'],
-    ['depth in a text', `extraEnv: "${'['.repeat(100)}"`, 'import-yaml-size'],
-    ['a key twice in a text', 'extraSecrets:\n  s:\n    stringData: |\n      A: 1\n      A: 2', 'import-duplicate-key'],
+    ['nested too deeply', `env: ${'['.repeat(20_000)}`, 'import-yaml-size'],
+    ['a mapping with a duplicate key', 'env: []\nenv: []', 'import-duplicate-key'],
+    ['invalid YAML inside a string', 'extraEnv: |\n  - "', 'import-yaml'],
+    ['nested too deeply inside a string', `extraEnv: "${'['.repeat(100)}"`, 'import-yaml-size'],
+    [
+      'a mapping with a duplicate key inside a string',
+      'extraSecrets:\n  s:\n    stringData: |\n      A: 1\n      A: 2',
+      'import-duplicate-key',
+    ],
   ])('that are %s produce a finding', (_, text, code) => {
     const { findings } = read(text)
     expect(findings.map((finding) => finding.code)).toEqual([code])

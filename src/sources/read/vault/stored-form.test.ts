@@ -51,7 +51,9 @@ describe('a connection', () => {
       extra: { a: 'b' },
     })
     expect(stored.notes?.[0]).toContain('"note" not imported: Airflow ignores all other fields when conn_uri is set')
-    expect(stored.notes?.[1]).toMatch(/^lossy: the connection is a URI, which cannot have a description/)
+    expect(stored.notes?.[1]).toMatch(
+      /^lossy: the connection is converted from a URI to separate fields; the URI may already have lost the description/,
+    )
     expect(form('connection', { uri: 'http://h/' }).data).toEqual({ conn_type: 'http', host: 'h' })
     expect(form('connection', { conn_uri: '{"conn_type": "http"}' }).data).toEqual({ conn_type: 'http' })
   })
@@ -85,9 +87,7 @@ describe('a connection', () => {
   it.each(['{"id": 12345678901234567890}', '{"timeout": 1.0}'])('keeps the extra %s as a string', (extra) => {
     expect(form('connection', { conn_type: 'http', extra })).toEqual({
       data: { conn_type: 'http', extra },
-      notes: [
-        'normalised: the extra field is stored as a JSON string, to keep its numbers exactly as written',
-      ],
+      notes: ['normalised: the extra field is stored as a JSON string, to keep its numbers exactly as written'],
     })
   })
 
@@ -139,7 +139,7 @@ describe('an extra in a URI', () => {
     const extra = '{"id": 12345678901234567890}'
     const { data, notes } = form('connection', { [key]: `http://h/?__extra__=${encodeURIComponent(extra)}` })
     expect(data).toEqual({ conn_type: 'http', host: 'h', extra })
-    expect(notes?.at(-1)).toContain('the extra is stored as a JSON string')
+    expect(notes?.at(-1)).toContain('the extra field is stored as a JSON string')
   })
 })
 
@@ -153,7 +153,7 @@ describe('a variable', () => {
     const stored = form('variable', { value: { a: 1 }, owner: 'planted' })
     expect(stored.data).toEqual({ value: '{"a":1}' })
     expect(stored.notes?.join()).toMatch(
-      /"owner" not imported: Airflow reads only the "value" key.*stored as a JSON string/,
+      /"owner" not imported: Airflow reads only the "value" key.*converted to JSON text/,
     )
     expect(stored.notes?.join()).not.toContain('planted')
     expect(readStoredVariable(sensitive(stored.data ?? {})).kind).toBe('variable')

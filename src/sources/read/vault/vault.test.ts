@@ -20,7 +20,7 @@ let old: FakeVault
 
 beforeAll(async () => {
   server = await startTestServer()
-  old = await startFakeVault(answerOfOld)
+  old = await startFakeVault(respondAsOldVault)
   const { client } = server
   const put = async (path: string, ...versions: JsonObject[]): Promise<void> => {
     for (const [cas, data] of versions.entries()) await writeSecret(client, 'secret', path, sensitive(data), cas)
@@ -61,7 +61,7 @@ const OLD_SECRETS: Readonly<Record<string, JsonObject>> = {
   '/v1/old/airflow/connections': { both: 'leaf and folder' },
 }
 
-function answerOfOld({ url }: Asked): Answer {
+function respondAsOldVault({ url }: Asked): Answer {
   if (url.endsWith('/no')) return { status: 403, json: { errors: ['permission denied'] } }
   const keys = OLD_LISTS[url]
   const data = keys === undefined ? OLD_SECRETS[url] : { keys }
