@@ -78,7 +78,7 @@ async function timeReads({ cwd }, agentAddress, reads, print) {
     while (times.length < reads) {
       const began = performance.now()
       const { body } = await client.request({ method: 'GET', path: '/v1/secret/data/airflow/variables/timed', headers })
-      if (!(await body.text()).includes('south')) throw new Error(`the ${name} gave a wrong answer`)
+      if (!(await body.text()).includes('south')) throw new Error(`the ${name} returned a wrong response`)
       times.push(performance.now() - began)
     }
     await client.close()
@@ -103,7 +103,7 @@ async function countRequests({ cwd, run, start }, { settings, tasks, startAgent,
   start([...AIRFLOW, 'api-server', '--host', '127.0.0.1', '--port', String(port), '--workers', '1'], common)
   await answers(`http://127.0.0.1:${port}/api/v2/version`)
   print(
-    `\n| Airflow 3.3, ${tasks} tasks with 2 look-ups each | requests at Vault | of these logins | seconds |\n|---|---|---|---|`,
+    `\n| Airflow 3.3, ${tasks} tasks with 2 lookups each | requests to Vault | logins among them | seconds |\n|---|---|---|---|`,
   )
   for (const [way, env] of Object.entries(settings)) {
     const done = join(cwd, way)
@@ -112,7 +112,7 @@ async function countRequests({ cwd, run, start }, { settings, tasks, startAgent,
     const began = Date.now()
     if (way === 'agent') await startAgent('tasks')
     const stop = start([...AIRFLOW, 'scheduler', '--skip-serve-logs'], { ...common, ...env, DONE: done })
-    await until('the end of all tasks', () => readdirSync(done).length === tasks, 180 + tasks * 10)
+    await until('all tasks to finish', () => readdirSync(done).length === tasks, 180 + tasks * 10)
     const seconds = Math.round((Date.now() - began) / 1000)
     await stop()
     const paths = readFileSync(join(cwd, '.plenum/audit.log'), 'utf8')

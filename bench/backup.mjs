@@ -19,7 +19,7 @@ const VERSIONS = 10
 const MAIN = join(import.meta.dirname, '../dist/cli/main.js')
 
 export async function backup({ quick, objects = quick ? 1000 : 10_000, print, note }) {
-  print(`\n| ${objects} secrets, ${VERSIONS} versions | size | backup | backup and proof |\n|---|---|---|---|`)
+  print(`\n| ${objects} secrets, ${VERSIONS} versions | size | backup | with restore test |\n|---|---|---|---|`)
   print(await measure(undefined, objects, note))
   const server = await realVault()
   if (server === undefined) note('backup: no row for OpenBao, because there is no bao on PATH')
@@ -66,7 +66,7 @@ async function measure(server, objects, note) {
     }
     const alone = await plenum(...take, '--prove-every', '0')
     const proven = await plenum(...take, '--prove')
-    if (proven.backup.proof.versions < objects * VERSIONS) throw new Error('the proof has left versions out')
+    if (proven.backup.proof.versions < objects * VERSIONS) throw new Error('the restore test skipped some versions')
     return `| ${name} | ${(alone.backup.bytes / 1e6).toFixed(1)} MB | ${alone.time} | ${proven.time} |`
   } finally {
     await server?.stop()

@@ -27,7 +27,7 @@ export async function bulk({ quick, print, note }) {
     if (ran.status !== 0) throw new Error(`plenum ${args.join(' ')}: exit ${ran.status}: ${ran.stderr}`)
     return (performance.now() - began) / 1000
   }
-  note(`plan and apply of ${objects} objects ...`)
+  note(`plan and apply of ${objects} entries ...`)
   declare()
   const rows = [
     ['first plan', plenum('plan')],
@@ -41,10 +41,10 @@ export async function bulk({ quick, print, note }) {
   await server.stop()
   rmSync(hub, { recursive: true, force: true })
 
-  print(`\n| ${objects.toLocaleString('en')} objects, whole command | s |\n|---|---|`)
+  print(`\n| ${objects.toLocaleString('en')} entries, whole command | s |\n|---|---|`)
   for (const [name, seconds] of rows) print(`| ${name} | ${seconds.toFixed(1)} |`)
   print(
-    `\n| start to first answer, ms | |\n|---|---|\n| empty store | ${empty.toFixed(0)} |\n| ${objects.toLocaleString('en')} secrets stored | ${full.toFixed(0)} |\n| memory just after, MB: own + mapped files | ${memory.own.toFixed(0)} + ${memory.mapped.toFixed(0)} |`,
+    `\n| start to first response, ms | |\n|---|---|\n| empty store | ${empty.toFixed(0)} |\n| ${objects.toLocaleString('en')} secrets stored | ${full.toFixed(0)} |\n| memory just after, MB: own + mapped files | ${memory.own.toFixed(0)} + ${memory.mapped.toFixed(0)} |`,
   )
 }
 

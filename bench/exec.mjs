@@ -21,7 +21,7 @@ export async function exec({ quick, objects = 10, print }) {
       const child = spawn(program, args, options)
       child.stdout.once('data', () => starts.push(performance.now() - began))
       const [status] = await once(child, 'close')
-      if (status !== 0) throw new Error(`${args.join(' ')} ended with ${status}`)
+      if (status !== 0) throw new Error(`${args.join(' ')} exited with status ${status}`)
       ends.push(performance.now() - began)
     }
     return [starts, ends].map((times) => times.toSorted((a, b) => a - b)[times.length >> 1])
@@ -37,7 +37,7 @@ export async function exec({ quick, objects = 10, print }) {
   try {
     run([...PLENUM, 'up', '--detach', '--port', '0', '-q'])
     const bare = await medians(['echo'])
-    print(`\n| a program with ${objects} secrets | added to its start, ms | to its end, ms |\n|---|---|---|`)
+    print(`\n| a program with ${objects} secrets | added startup time, ms | added total time, ms |\n|---|---|---|`)
     for (const [name, before] of Object.entries({
       'Node alone': [process.execPath, '-p', '1'],
       'exec --project': [...PLENUM, 'exec', '--project', 'app', '--'],

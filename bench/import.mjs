@@ -26,15 +26,15 @@ export async function importing({ quick, objects = quick ? 300 : 10_000, only = 
   const passes = []
   const size = total.toLocaleString('en')
   try {
-    print(header(`import of ${size} objects, s`, COLUMNS))
+    print(header(`import of ${size} entries, s`, COLUMNS))
     for (const [name, measure] of Object.entries(MEASURES)) {
       if (!name.includes(only)) continue
-      note(`import of ${total} objects: ${name} ...`)
+      note(`import of ${total} entries: ${name} ...`)
       const row = await measure({ database, total, passes })
       if (row === undefined) note('neither `bao` nor `vault` is on PATH: measuring without one')
       else print(line(row.name ?? name, COLUMNS, row, total))
     }
-    if (passes.length > 0) print(header(`a pass over ${size} objects that changes nothing`, PASS_COLUMNS))
+    if (passes.length > 0) print(header(`a pass over ${size} entries that changes nothing`, PASS_COLUMNS))
     for (const { name, ...row } of passes) print(line(name, PASS_COLUMNS, row, total))
   } finally {
     await database.stop()
@@ -54,7 +54,7 @@ const COLUMNS = [
   ['plan', ({ phases }) => seconds(phases.plan)],
   ['apply', ({ phases }) => seconds(phases.apply)],
   ['prove', ({ phases }) => seconds(phases.prove)],
-  ['requests per object', ({ requests }, total) => (requests === undefined ? '-' : (requests / total).toFixed(2))],
+  ['requests per entry', ({ requests }, total) => (requests === undefined ? '-' : (requests / total).toFixed(2))],
   CPU,
   ['CPU of the server', ({ serverCpu }) => seconds(serverCpu)],
   PEAK,

@@ -52,7 +52,7 @@ end
   ])
   rmSync(folder, { recursive: true, force: true })
   const found = /RESULT (\d+) (\d+) (\d+) (\d+)/.exec(out)
-  if (found === null) throw new Error(`wrk said: ${out}${errors}`)
+  if (found === null) throw new Error(`unexpected output from wrk: ${out}${errors}`)
   const [requests, microseconds, p99, bad] = found.slice(1).map(Number)
   return { perSecond: requests / (microseconds / 1e6), p99Ms: p99 / 1000, bad }
 }
@@ -65,7 +65,7 @@ async function loadWithNode(request, seconds) {
   try {
     return JSON.parse(out)
   } catch (error) {
-    throw new Error(`the load process said: ${out}${errors}`, { cause: error })
+    throw new Error(`unexpected output from the load process: ${out}${errors}`, { cause: error })
   }
 }
 

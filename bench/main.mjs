@@ -44,7 +44,7 @@ const PARTS = {
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))
 const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name))
-if (unknown !== undefined) throw new Error(`there is no part ${unknown}, only ${Object.keys(PARTS).join(', ')}`)
+if (unknown !== undefined) throw new Error(`Unknown part: ${unknown}. Valid parts: ${Object.keys(PARTS).join(', ')}`)
 const tools = {
   quick: args.includes('--quick'),
   /** `--objects=2000` sets the number of connections, and of variables, for the import and sync benchmarks. */

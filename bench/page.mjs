@@ -56,7 +56,7 @@ export async function page({ quick, print, note }) {
   if (findChromium() === undefined) return note(`the web UI is not measured: ${NO_CHROMIUM}`)
   const browser = await startChromium()
   print(
-    '\n| server | entries | from a new tab to a usable list, ms | to the last response, ms | requests | slowest key in the search, ms |',
+    '\n| server | entries | from a new tab to a usable list, ms | to the last response, ms | requests | slowest keystroke in the search, ms |',
   )
   print('|---|---|---|---|---|---|')
   for (const start of [plenumServer, () => realVault([vaultProgram()])]) {

@@ -49,7 +49,7 @@ export async function project({ quick, print, note }) {
   const objects = quick ? 1000 : 10_000
   const each = objects / PROJECTS
   const server = await plenumServer()
-  note(`one project of ${PROJECTS}, and the whole hub of ${objects} objects ...`)
+  note(`one project of ${PROJECTS}, and the whole hub of ${objects} entries ...`)
   const [large, small] = [makeHub(server, 'large', PROJECTS, each), makeHub(server, 'small', 1, each)]
   const ways = [[large, '--project', 'p0'], [small], [large]].map(([hub, ...args]) => ({
     hub,
@@ -68,7 +68,7 @@ export async function project({ quick, print, note }) {
   for (const { folder } of [large, small]) rmSync(folder, { recursive: true, force: true })
 
   print(
-    `\n| ${objects.toLocaleString('en')} objects in ${PROJECTS} projects, s | one project | a hub of it alone | whole hub | one / alone | one / whole |\n|---|---|---|---|---|---|`,
+    `\n| ${objects.toLocaleString('en')} entries in ${PROJECTS} projects, s | one project | alone in a hub | whole hub | one / alone | one / whole |\n|---|---|---|---|---|---|`,
   )
   const row = (name, command) => {
     const [one, alone, whole] = ways.map((way) => median(way[command]))

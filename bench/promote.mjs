@@ -19,13 +19,13 @@ export async function promoting({ quick, objects = quick ? 500 : 10_000, print, 
   try {
     const { reads } = await bare(source, objects)
     print(
-      `\n| promote ${objects.toLocaleString('en')} objects to, s | promote | bare, source | bare, target | promote / slower server | second run |\n|---|---|---|---|---|---|`,
+      `\n| promote ${objects.toLocaleString('en')} entries to, s | promote | bare, source | bare, target | promote / slower server | second run |\n|---|---|---|---|---|---|`,
     )
     for (const start of [plenumServer, realVault]) {
       const target = await start()
       if (target === undefined) continue
       try {
-        note(`promote ${objects} objects to ${target.name} ...`)
+        note(`promote ${objects} entries to ${target.name} ...`)
         const there = await bare(target, objects, 'floor')
         const floor = there.writes + there.reads
         const [first, second] = await promoteTwice(source, target, objects)
@@ -65,7 +65,7 @@ async function promoteTwice(source, target, objects) {
     const began = performance.now()
     const args = ['promote', '--from', 'dev', '--to', 'prod', '--yes', '--hub', folder]
     const { stdout } = await node('../dist/cli/main.js', args, { HOME: folder, DEV: source.token, PROD: target.token })
-    if (!stdout.includes(`${objects} ${expected}`)) throw new Error(`promote did something else: ${stdout}`)
+    if (!stdout.includes(`${objects} ${expected}`)) throw new Error(`unexpected output from promote: ${stdout}`)
     return (performance.now() - began) / 1000
   }
   try {

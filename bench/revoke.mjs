@@ -39,7 +39,7 @@ export async function revoking({ quick, objects = quick ? 2000 : 100_000, print,
     const seconds = (performance.now() - began) / 1000
     const cpu = cpuOf(server.pid) - cpuBefore
     const alive = (await call(server, 'GET', 'auth/token/accessors?list=true')).data.keys.length
-    if (tokens < objects || alive > 1) throw new Error(`${tokens} tokens were revoked, and ${alive} are alive`)
+    if (tokens < objects || alive > 1) throw new Error(`${tokens} tokens were revoked, and ${alive} are still valid`)
     print(
       "\n| revoke a project | the command, s | tokens/s | the server's CPU, s | the drill's estimate, s |\n|---|---|---|---|---|",
     )

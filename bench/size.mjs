@@ -24,7 +24,7 @@ export async function sizes({ quick, print, note }) {
   const steps = quick ? [500, 1000] : [2500, 5000, 10_000, 20_000]
   const rows = new Map()
   for (const objects of steps) {
-    note(`commands with ${objects} objects ...`)
+    note(`commands with ${objects} entries ...`)
     for (const [source, commands] of Object.entries(COMMANDS)) {
       const server = await plenumServer()
       const hub = mkdtempSync(join(tmpdir(), 'plenum-bench-size-'))
@@ -40,7 +40,7 @@ export async function sizes({ quick, print, note }) {
     }
   }
   print(
-    `\n| objects: s, peak MB | ${steps.map((count) => count.toLocaleString('en')).join(' | ')} | time, last / first |`,
+    `\n| entries: s, peak MB | ${steps.map((count) => count.toLocaleString('en')).join(' | ')} | time, last / first |`,
   )
   print(`|---|${'---|'.repeat(steps.length + 1)}`)
   for (const [name, cells] of rows) {

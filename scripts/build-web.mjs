@@ -33,7 +33,8 @@ const {
   output: { format: 'esm', minify: true },
 })
 const foreign = [...script.imports, ...(script.code.match(/\b(?:Buffer|process)\.\w+/g) ?? [])]
-if (foreign.length > 0) throw new Error(`the page needs what a browser does not have: ${foreign.join(', ')}`)
+if (foreign.length > 0)
+  throw new Error(`the web UI uses modules or globals that are unavailable in a browser: ${foreign.join(', ')}`)
 
 mkdirSync(folder, { recursive: true })
 writeFileSync(join(folder, 'page.js'), script.code)
@@ -62,6 +63,6 @@ writeFileSync(
 
 for (const [name, limit] of Object.entries(LIMITS)) {
   const { length } = gzipSync(readFileSync(join(folder, name)))
-  if (length > limit) throw new Error(`${name} has ${length} bytes after gzip, and may have ${limit}`)
+  if (length > limit) throw new Error(`${name} is ${length} bytes after gzip, but the limit is ${limit}`)
   console.log(`${name}: ${length} of ${limit} bytes after gzip`)
 }

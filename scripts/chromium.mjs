@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
-export const NO_CHROMIUM = 'there is no chromium on the PATH, and PLENUM_TEST_CHROMIUM names none'
+export const NO_CHROMIUM = 'Chromium not found: add it to PATH or set PLENUM_TEST_CHROMIUM'
 
 export function findChromium() {
   const folders = (process.env.PATH ?? '').split(delimiter)

@@ -123,15 +123,15 @@ export async function clock({ jumps, seed, note, print }) {
       const byTime = elapsed - thing.made >= thing.ttl * 1000 + 1000
       const byClock = now() - thing.shown >= thing.ttl * 1000
       const what = `round ${round} of seed ${seed}: ${thing.what} of ${thing.ttl} s, made ${(elapsed - thing.made) / 1000} s ago`
-      if (judge && alive && byTime) throw new Error(`${what}, is alive`)
-      if (judge && !alive && !byClock) throw new Error(`${what}, is dead`)
+      if (judge && alive && byTime) throw new Error(`${what}, is still valid`)
+      if (judge && !alive && !byClock) throw new Error(`${what}, expired early`)
       counts[alive ? 'alive' : 'dead'] += 1
       if (alive) things.push(thing)
     }
     for (const { path, deleted } of lasting.slice(-20)) {
       const { status } = await ask('GET', `secret/data/${path}`)
       if (judge && status !== (deleted ? 404 : 200))
-        throw new Error(`round ${round} of seed ${seed}: a ${deleted ? 'deleted' : 'lasting'} version gives ${status}`)
+        throw new Error(`round ${round} of seed ${seed}: a ${deleted ? 'deleted' : 'live'} version gives ${status}`)
     }
   }
 
@@ -140,7 +140,7 @@ export async function clock({ jumps, seed, note, print }) {
     await must('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
     await must('POST', 'sys/auth/approle', { type: 'approle' })
     await must('POST', 'auth/approle/role/soak', { token_policies: ['default'] })
-    const kinds = ['a token', 'a wrapped answer', 'a secret-id', 'a version']
+    const kinds = ['a token', 'a wrapped response', 'a secret ID', 'a version']
     for (let round = 0; round < jumps; round += 1) {
       const kind = random.below(makers.length)
       const ttl = 1 + random.below(100_000)
@@ -182,6 +182,6 @@ export async function clock({ jumps, seed, note, print }) {
   print(`| forwards, up to 40 days | ${counts.forward} |`)
   print(`| backwards, up to 40 days | ${counts.back} |`)
   print(`| restarts in between | ${counts.restarts} |`)
-  print(`| looks at what has an end | ${counts.alive} alive, ${counts.dead} dead |`)
-  print('| alive beyond its time, dead before it, negative times, failed requests | 0 |\n')
+  print(`| expiry checks | ${counts.alive} valid, ${counts.dead} expired |`)
+  print('| late expiries, early expiries, negative TTLs, failed requests | 0 |\n')
 }

@@ -23,7 +23,7 @@ const later = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 function mountDisk(disk) {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'it needs root on Linux, to mount a small disk'
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK}`, 'plenum-soak', disk])
-  return status === 0 ? undefined : 'it needs the right to mount a small disk'
+  return status === 0 ? undefined : 'it needs permission to mount a small disk'
 }
 
 /** Fills the disk until only `left` bytes are free. */
@@ -120,9 +120,9 @@ export async function full({ rounds, seed, note, print }) {
   print(`| seed | ${seed} |`)
   print(`| times that the disk became full | ${rounds} |`)
   print(
-    `| of these, killed while it was full | ${counts.killed}; ${counts.noStart} times no start before there was room |`,
+    `| of these, killed while it was full | ${counts.killed}; ${counts.noStart} restarts failed until space was freed |`,
   )
   print(`| acknowledged writes | ${sum('acknowledged').toLocaleString('en')} |`)
-  print(`| writes refused for want of room | ${sum('refused').toLocaleString('en')} |`)
-  print('| lost, or there in part | 0 |\n')
+  print(`| writes rejected because the disk was full | ${sum('refused').toLocaleString('en')} |`)
+  print('| lost or partial writes | 0 |\n')
 }

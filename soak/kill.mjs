@@ -84,7 +84,7 @@ export async function kill({ kills, seed, note, print }) {
         const texts = wrong.map((error) => (error instanceof Loss ? error.message : error.stack)).join('\n  ')
         throw new Error(`after kill ${done + 1} of seed ${seed} (store kept in ${folder}):\n  ${texts}\n${life.said}`)
       }
-      if (life.said !== '') throw new Error(`after kill ${done + 1} of seed ${seed} the server said: ${life.said}`)
+      if (life.said !== '') throw new Error(`after kill ${done + 1} of seed ${seed} the server logged: ${life.said}`)
       if ((done + 1) % 25 === 0) note(`kill: ${done + 1} of ${kills}`)
     }
     await life.kill()
@@ -99,11 +99,11 @@ export async function kill({ kills, seed, note, print }) {
   print(`| seed | ${seed} |`)
   print(`| kills while writing | ${counts.whileWriting} |`)
   print(`| kills while starting | ${counts.whileStarting} |`)
-  print(`| things written to at once | ${accounts.length} |`)
+  print(`| resources written concurrently | ${accounts.length} |`)
   print(`| acknowledged writes | ${sum('acknowledged').toLocaleString('en')} |`)
   print(
-    `| writes that a kill cut off | ${sum('cutOff').toLocaleString('en')}, of which ${sum('happened').toLocaleString('en')} had happened |`,
+    `| writes interrupted by a kill | ${sum('cutOff').toLocaleString('en')}, of which ${sum('happened').toLocaleString('en')} were committed |`,
   )
-  print('| lost, or there in part | 0 |')
+  print('| lost or partial writes | 0 |')
   print(`| minutes | ${minutes.toFixed(1)} |\n`)
 }

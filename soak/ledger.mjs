@@ -108,7 +108,7 @@ export class Account {
     if (at === -1) {
       const states = this.#possible.map((state) => JSON.stringify(show(state))).join('\n    or    ')
       throw new Loss(
-        `${name}: acknowledged last: ${this.#last}; under way at the kill: ${this.#doing}\n    right ${states}\n    found ${JSON.stringify(seen)}`,
+        `${name}: last acknowledged: ${this.#last}; in flight at the kill: ${this.#doing}\n    expected ${states}\n    found ${JSON.stringify(seen)}`,
       )
     }
     if (at > 0) this.counts.happened += 1

@@ -57,7 +57,9 @@ export class Life {
         this.#child.once('close', (code, signal) => {
           this.#ended = true
           reject(
-            this.#killed ? new Gone() : new Error(`the server ended with ${code ?? signal}, unasked: ${this.said}`),
+            this.#killed
+              ? new Gone()
+              : new Error(`the server exited unexpectedly with ${code ?? signal}: ${this.said}`),
           )
           done({ code, signal })
         })
@@ -111,7 +113,7 @@ export class Life {
       // The process may have crashed without its exit being reported yet.
       await Promise.race([this.gone, new Promise((resolve) => setTimeout(resolve, 200))])
       throw new Error(
-        `${method} ${path} failed ${this.#ended ? 'with the server' : 'while the server lives'}: ${this.said}`,
+        `${method} ${path} failed ${this.#ended ? 'when the server exited' : 'while the server was running'}: ${this.said}`,
         {
           cause: error,
         },

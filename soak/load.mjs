@@ -101,7 +101,7 @@ export async function load({ minutes, seed, note, print }) {
         count('requests')
         // The token has expired, as it should.
         if (status === 403) await login()
-        else if (status >= 400 && status !== 404) throw new Error(`an answer of ${status}`)
+        else if (status >= 400 && status !== 404) throw new Error(`a response with status ${status}`)
       }
     }
     const points = []
@@ -116,7 +116,7 @@ export async function load({ minutes, seed, note, print }) {
     } finally {
       clearInterval(sampler)
     }
-    if (life.said !== '') throw new Error(`the server said: ${life.said}`)
+    if (life.said !== '') throw new Error(`the server logged: ${life.said}`)
     const warm = points.filter(([at]) => at > minutes * 0.3)
     const own = warm.map(([, value]) => value)
     const megabytes = (value) => value.toFixed(0)

@@ -35,7 +35,7 @@ const PARTS = {
 const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))
 const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name))
-if (unknown !== undefined) throw new Error(`there is no part ${unknown}, only ${Object.keys(PARTS).join(', ')}`)
+if (unknown !== undefined) throw new Error(`Unknown part: ${unknown}. Valid parts: ${Object.keys(PARTS).join(', ')}`)
 const numberOf = (name, otherwise) => {
   const given = args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3)
   if (given === undefined) return otherwise

@@ -57,7 +57,7 @@ async function whileInitializing(kills, random, seed) {
       const { key } = JSON.parse(readFileSync(place.keyFile, 'utf8'))
       const status = await again.must('PUT', 'sys/unseal', { key }, { token: '' })
       if (status.sealed)
-        throw new Error(`init, kill ${done + 1} of seed ${seed}: initialised, and its key does not open it`)
+        throw new Error(`init, kill ${done + 1} of seed ${seed}: initialised, but its key does not unseal it`)
     } else {
       found.uninitialised += 1
     }
@@ -105,10 +105,10 @@ async function whileRekeying(kills, random, seed) {
     const right = acknowledged === undefined ? byOld || byNew : byNew
     if (!right)
       throw new Error(
-        `rekey, kill ${done + 1} of seed ${seed}: acknowledged ${acknowledged !== undefined}, old key opens ${byOld}, new key ${byNew}`,
+        `rekey, kill ${done + 1} of seed ${seed}: acknowledged ${acknowledged !== undefined}, old key unseals ${byOld}, new key ${byNew}`,
       )
     const { data } = await life.must('GET', 'secret/data/one', undefined, asRoot)
-    if (data.data.n !== 1) throw new Error(`rekey, kill ${done + 1} of seed ${seed}: a secret is another`)
+    if (data.data.n !== 1) throw new Error(`rekey, kill ${done + 1} of seed ${seed}: a secret has changed`)
     found[byOld ? 'old' : 'new'] += 1
     if (byNew) key = next
   }
@@ -134,7 +134,7 @@ async function whileUpgrading(kills, random, seed) {
     life = await new Life(place).ready
     const version = (await life.must('GET', 'sys/mounts')).data[`${mount}/`].options.version
     if (acknowledged === true && version !== '2')
-      throw new Error(`upgrade, kill ${done + 1} of seed ${seed}: it was acknowledged, and is not there`)
+      throw new Error(`upgrade, kill ${done + 1} of seed ${seed}: the upgrade was acknowledged, but was lost`)
     const read = async (n) => {
       for (let tries = 0; tries < 500; tries += 1) {
         const path = version === '2' ? `${mount}/data/folder-${n % 7}/${n}` : `${mount}/folder-${n % 7}/${n}`
@@ -144,7 +144,7 @@ async function whileUpgrading(kills, random, seed) {
         if (!/Upgrading/.test(JSON.stringify(body))) return { status, body }
         await later(10)
       }
-      return 'it upgrades for ever'
+      return 'the upgrade did not finish'
     }
     for (const n of numbers) {
       const got = await read(n)
@@ -163,15 +163,15 @@ async function whileUpgrading(kills, random, seed) {
 
 export async function moments({ kills: wanted, seed, note, print }) {
   const kills = Math.max(3, Math.round(wanted / 10))
-  print('| kill -9 at moments that come once | kills | left behind |\n|---|---|---|')
+  print('| kill -9 during one-time operations | kills | resulting state |\n|---|---|---|')
   const init = await whileInitializing(kills, randomOf(seed, 'init'), seed)
   print(
-    `| initialisation | ${kills} | ${init.uninitialised} times an empty store, ${init.initialised} times a whole one |`,
+    `| initialisation | ${kills} | ${init.uninitialised} times an empty store, ${init.initialised} times a complete one |`,
   )
   note('moments: init')
   const rekey = await whileRekeying(kills, randomOf(seed, 'rekey'), seed)
   print(
-    `| a rekey, at its verification | ${kills} | ${rekey.old} times the old key opens, ${rekey.new} times the new one; never neither, and never the old one after the answer |`,
+    `| a rekey, at its verification | ${kills} | ${rekey.old} times the old key unseals, ${rekey.new} times the new one; never neither, and never the old one after the response |`,
   )
   note('moments: rekey')
   const upgrade = await whileUpgrading(kills, randomOf(seed, 'upgrade'), seed)

@@ -65,7 +65,7 @@ export const user = (name) =>
     numberIn: (data) => data.token_policies[0].slice(1),
     async also(life, n) {
       const login = await life.ask('POST', `auth/userpass/login/${name}`, { password: `password-${n}` }, { token: '' })
-      if (login.status !== 200) return `its password is another: ${login.status}`
+      if (login.status !== 200) return `its password does not match: ${login.status}`
       await life.must('POST', 'auth/token/revoke', { token: login.body.auth.client_token })
       return undefined
     },
@@ -118,7 +118,7 @@ export function kvMount(name) {
         send: (life) => life.must('POST', 'sys/remount', { from: state.at, to: at }),
       }
     }
-    return { label: 'end of the mount', to: null, send: (life) => life.must('DELETE', `sys/mounts/${state.at}`) }
+    return { label: 'unmount', to: null, send: (life) => life.must('DELETE', `sys/mounts/${state.at}`) }
   }
 
   /** Reads the secret. Waits while the mount reports that it is still upgrading from version 1. */

@@ -179,7 +179,7 @@ export function approle(name) {
       }
       if (random() < 0.1)
         return {
-          label: `destruction of secret-id ${secret}`,
+          label: `destruction of secret ID ${secret}`,
           to: { ...state, left: 0 },
           send: (life) => life.must('POST', `${role}/secret-id/destroy`, { secret_id: secretOf(secret) }),
         }

@@ -18,7 +18,7 @@ export function rotation(tools) {
 export function agent(tools) {
   const { minutes, print } = tools
   if (runTest('agent', { PLENUM_TEST_OUTAGE_MINUTES: String(minutes) }, tools))
-    print(`Vault was dead for ${minutes} minutes: no task failed or got a wrong value, and each step had one probe.`)
+    print(`Vault was down for ${minutes} minutes: no task failed or got a wrong value, and each step had one probe.`)
 }
 
 export function production(tools) {

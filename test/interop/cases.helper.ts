@@ -6,24 +6,24 @@
 /** The cases that every client must run. */
 export const EVERY_CLIENT: readonly string[] = [
   'kv 1: write, read, list, delete',
-  'kv 1: what is not there',
+  'kv 1: a missing secret',
   'kv 2: write and read',
-  'kv 2: check-and-set, as it should be',
+  'kv 2: check-and-set, the current version',
   'kv 2: check-and-set, the wrong version',
   'kv 2: an older version',
   'kv 2: patch',
   'kv 2: delete and undelete',
   'kv 2: destroy',
   'kv 2: settings and custom metadata',
-  'kv 2: list, and all of a key removed',
-  'kv 2: what is not there',
+  'kv 2: list, and delete all versions of a key',
+  'kv 2: a missing secret',
   'tokens: create with options',
-  'tokens: look-up by token, by accessor, of oneself',
+  'tokens: lookup by token, by accessor and of self',
   'tokens: renew',
   'tokens: revoke',
   'tokens: roles',
   'tokens: batch',
-  'tokens: a wrong one',
+  'tokens: an invalid token',
   'approle: role, role_id, secret_id, login',
   'approle: a wrapped secret_id',
   'approle: a wrong secret_id',
@@ -32,11 +32,11 @@ export const EVERY_CLIENT: readonly string[] = [
   'userpass: a new password',
   'policies: write, read, list, delete',
   'policies: capabilities',
-  'policies: a refusal',
+  'policies: permission denied',
   'wrapping: a read',
   'wrapping: a login',
-  'wrapping: taken once',
-  'leases: look-up and list',
+  'wrapping: single use',
+  'leases: lookup and list',
   'leases: revoke by prefix',
   'audit: enable, hash, list, disable; no secret in the file',
   'sys: health and seal status',
@@ -49,23 +49,23 @@ export const EVERY_CLIENT: readonly string[] = [
 /**
  * Cases that run only against the embedded server, because other servers have no listener with the test certificate.
  */
-export const OVER_TLS: readonly string[] = ['tls: with its authority', 'tls: without its authority']
+export const OVER_TLS: readonly string[] = ['tls: with the CA certificate', 'tls: without the CA certificate']
 
 /** Additional cases that are specific to one client. */
 export const OWN: Readonly<Record<ClientName, readonly string[]>> = {
-  hvac: ['hvac: is_authenticated', 'hvac: a deleted version that is asked for'],
+  hvac: ['hvac: is_authenticated', 'hvac: reading a deleted version'],
   'node-vault': ['node-vault: lists without the LIST verb', 'node-vault: keeps its token alive'],
   'vault/api': [
     'go: LifetimeWatcher renews a token',
-    'go: LifetimeWatcher ends with the longest lifetime',
-    'go: KVv2 takes a version back',
-    'go: numbers keep their text',
+    'go: LifetimeWatcher stops at the max TTL',
+    'go: KVv2 rolls back to an earlier version',
+    'go: numbers are preserved exactly',
   ],
   'openbao/api': [
     'go: LifetimeWatcher renews a token',
-    'go: LifetimeWatcher ends with the longest lifetime',
-    'go: KVv2 takes a version back',
-    'go: numbers keep their text',
+    'go: LifetimeWatcher stops at the max TTL',
+    'go: KVv2 rolls back to an earlier version',
+    'go: numbers are preserved exactly',
   ],
 }
 

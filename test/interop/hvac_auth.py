@@ -34,7 +34,7 @@ def _():
     assert orphan["policies"] == [READER] and orphan["orphan"] is True
 
 
-@case("tokens: look-up by token, by accessor, of oneself")
+@case("tokens: lookup by token, by accessor and of self")
 def _():
     auth = child()
     own = connect(auth["client_token"]).auth.token.lookup_self()["data"]
@@ -93,7 +93,7 @@ def _():
         tokens.revoke(auth["client_token"])
 
 
-@case("tokens: a wrong one")
+@case("tokens: an invalid token")
 def _():
     with refused(exceptions.Forbidden, "permission denied"):
         connect("hvs.nobody").auth.token.lookup_self()

@@ -6,7 +6,7 @@ of JSON. The cases check what users of hvac see: what its methods return, and it
 import json
 import traceback
 
-# Each of these modules adds its cases.
+# Importing these modules registers their cases.
 import hvac_auth  # noqa: F401
 import hvac_kv  # noqa: F401
 import hvac_system  # noqa: F401

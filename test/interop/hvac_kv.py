@@ -24,7 +24,7 @@ def _():
         kv1.read_secret("team/one", mount_point=KV1)
 
 
-@case("kv 1: what is not there")
+@case("kv 1: a missing secret")
 def _():
     with refused(exceptions.InvalidPath) as raised:
         kv1.read_secret("nowhere", mount_point=KV1)
@@ -43,7 +43,7 @@ def _():
     assert read["metadata"]["version"] == 1 and read["metadata"]["deletion_time"] == "", read
 
 
-@case("kv 2: check-and-set, as it should be")
+@case("kv 2: check-and-set, the current version")
 def _():
     assert put("checked", {"n": 1}, cas=0)["version"] == 1
     assert put("checked", {"n": 2}, cas=1)["version"] == 2
@@ -116,7 +116,7 @@ def _():
     assert kv2.read_configuration(mount_point=KV2)["data"]["max_versions"] == 7
 
 
-@case("kv 2: list, and all of a key removed")
+@case("kv 2: list, and delete all versions of a key")
 def _():
     put("folder/a", {"n": 1})
     put("folder/sub/b", {"n": 1})
@@ -127,7 +127,7 @@ def _():
         kv2.read_secret_metadata("folder/a", mount_point=KV2)
 
 
-@case("kv 2: what is not there")
+@case("kv 2: a missing secret")
 def _():
     with refused(exceptions.InvalidPath):
         get("nowhere")
@@ -135,7 +135,7 @@ def _():
         kv2.list_secrets("nowhere", mount_point=KV2)
 
 
-@case("hvac: a deleted version that is asked for")
+@case("hvac: reading a deleted version")
 def _():
     put("asked-for", {"n": 1})
     kv2.delete_latest_version_of_secret("asked-for", mount_point=KV2)

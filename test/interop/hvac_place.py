@@ -1,6 +1,6 @@
 """
-What hvac's test cases share: the server that they are given, a mount and an auth method of each kind, a policy, and
-checks.
+Shared setup for hvac's test cases: the target server, a mount and an auth method of each kind, a policy, and
+assertion helpers.
 """
 
 import json
@@ -28,7 +28,7 @@ def case(name):
 
 
 def connect(token=None, **more):
-    # hvac takes an empty token for none; `None` makes it look into the environment and the home folder.
+    # An empty string means no token. With `None`, hvac would read one from the environment or the home folder.
     return hvac.Client(url=given["address"], token=token or "", **more)
 
 
@@ -78,7 +78,7 @@ def get(path, version=None, client=vault):
     return client.secrets.kv.v2.read_secret_version(path, version=version, mount_point=KV2)["data"]
 
 
-# Another server upgrades a new mount in the background, and refuses writes for a moment.
+# Vault and OpenBao upgrade a new mount in the background, and reject writes until that is done.
 if not given["embedded"]:
     time.sleep(1)
 put("open", {"word": "open to the reader"})

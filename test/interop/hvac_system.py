@@ -56,7 +56,7 @@ def _():
         assert {path: answer["data"][path] for path in expected} == expected, answer["data"]
 
 
-@case("policies: a refusal")
+@case("policies: permission denied")
 def _():
     reader = connect(child()["client_token"])
     with refused(exceptions.Forbidden) as raised:
@@ -87,7 +87,7 @@ def _():
     assert connect(auth["client_token"]).is_authenticated()
 
 
-@case("wrapping: taken once")
+@case("wrapping: single use")
 def _():
     wrapped = vault.sys.wrap({"word": "once"}, ttl=60)["wrap_info"]
     assert connect(wrapped["token"]).sys.unwrap()["data"] == {"word": "once"}
@@ -96,7 +96,7 @@ def _():
     assert raised.error.errors == ["wrapping token is not valid or does not exist"], raised.error.errors
 
 
-@case("leases: look-up and list")
+@case("leases: lookup and list")
 def _():
     new_user("leased")
     log_in("leased")
@@ -168,7 +168,7 @@ def _():
     move = vault.sys.move_backend(before, after)["data"]["migration_id"]
     ends = time.monotonic() + 10
     while vault.read(f"sys/remount/status/{move}")["data"]["migration_info"]["status"] != "success":
-        assert time.monotonic() < ends, "the move does not end"
+        assert time.monotonic() < ends, "the remount did not finish"
     assert kv1.read_secret("key", mount_point=after)["data"] == {"word": "moved"}
     vault.sys.disable_secrets_engine(after)
 
@@ -189,17 +189,17 @@ def _():
         connect(TOKEN, namespace=name("team")).auth.token.lookup_self()
     except (exceptions.InvalidPath, exceptions.Forbidden):
         return
-    raise AssertionError("a namespace that there is not is answered")
+    raise AssertionError("a request to an unknown namespace succeeded")
 
 
 if "tls" in given:
     tls = given["tls"]
 
-    @case("tls: with its authority")
+    @case("tls: with the CA certificate")
     def _():
         assert hvac.Client(url=tls["address"], token=tls["token"], verify=tls["authority"]).is_authenticated()
 
-    @case("tls: without its authority")
+    @case("tls: without the CA certificate")
     def _():
         with refused(requests.exceptions.SSLError, "CERTIFICATE_VERIFY_FAILED"):
             hvac.Client(url=tls["address"], token=tls["token"]).is_authenticated()

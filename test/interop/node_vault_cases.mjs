@@ -67,7 +67,7 @@ const cases = {
     await vault.delete(`${kv1}/team/one`)
     await assert.rejects(vault.read(`${kv1}/team/one`), refused(404))
   },
-  async 'kv 1: what is not there'() {
+  async 'kv 1: a missing secret'() {
     await assert.rejects(vault.read(`${kv1}/nowhere`), refused(404, 'Status 404'))
     await assert.rejects(vault.list(`${kv1}/nowhere`), refused(404, 'Status 404'))
   },
@@ -80,7 +80,7 @@ const cases = {
     assert.equal(data.metadata.version, 1)
     assert.equal(data.metadata.deletion_time, '')
   },
-  async 'kv 2: check-and-set, as it should be'() {
+  async 'kv 2: check-and-set, the current version'() {
     assert.equal((await put('checked', { n: 1 }, { cas: 0 })).data.version, 1)
     assert.equal((await put('checked', { n: 2 }, { cas: 1 })).data.version, 2)
   },
@@ -139,7 +139,7 @@ const cases = {
     assert.deepEqual(after.custom_metadata, { owner: 'team', seen: 'yes' })
     assert.deepEqual((await get('described')).data.metadata.custom_metadata, { owner: 'team', seen: 'yes' })
   },
-  async 'kv 2: list, and all of a key removed'() {
+  async 'kv 2: list, and delete all versions of a key'() {
     await put('folder/a', { n: 1 })
     await put('folder/sub/b', { n: 1 })
     assert.deepEqual((await vault.list(`${kv2}/metadata/folder`)).data.keys, ['a', 'sub/'])
@@ -147,7 +147,7 @@ const cases = {
     assert.deepEqual((await vault.list(`${kv2}/metadata/folder`)).data.keys, ['sub/'])
     await assert.rejects(vault.read(`${kv2}/metadata/folder/a`), refused(404))
   },
-  async 'kv 2: what is not there'() {
+  async 'kv 2: a missing secret'() {
     await assert.rejects(get('nowhere'), refused(404, 'Status 404'))
     await assert.rejects(vault.list(`${kv2}/metadata/nowhere`), refused(404, 'Status 404'))
   },
@@ -166,7 +166,7 @@ const cases = {
     assert.deepEqual(orphan.policies, [reader])
     assert.equal(orphan.orphan, true)
   },
-  async 'tokens: look-up by token, by accessor, of oneself'() {
+  async 'tokens: lookup by token, by accessor and of self'() {
     const auth = await child()
     const { data } = await connect(auth.client_token).tokenLookupSelf()
     assert.equal(data.id, auth.client_token)
@@ -211,7 +211,7 @@ const cases = {
     assert.equal((await connect(auth.client_token).read(`${kv2}/data/open`)).data.data.word, 'open to the reader')
     await assert.rejects(vault.tokenRevoke({ token: auth.client_token }), refused(400))
   },
-  async 'tokens: a wrong one'() {
+  async 'tokens: an invalid token'() {
     await assert.rejects(connect('hvs.nobody').tokenLookupSelf(), refused(403, /permission denied/))
   },
   async 'approle: role, role_id, secret_id, login'() {
@@ -294,7 +294,7 @@ const cases = {
     assert.deepEqual(data[`${kv2}/data/open`], ['read'])
     assert.deepEqual(data[`${kv2}/data/plain`], ['deny'])
   },
-  async 'policies: a refusal'() {
+  async 'policies: permission denied'() {
     const { client_token } = await child()
     const words = '1 error occurred:\n\t* permission denied\n\n'
     await assert.rejects(connect(client_token).read(`${kv2}/data/plain`), refused(403, words))
@@ -320,7 +320,7 @@ const cases = {
     assert.equal(inside.auth.accessor, wrap_info.wrapped_accessor)
     assert.equal((await connect(inside.auth.client_token).tokenLookupSelf()).data.accessor, inside.auth.accessor)
   },
-  async 'wrapping: taken once'() {
+  async 'wrapping: single use'() {
     const { wrap_info } = await vault.write(
       'sys/wrapping/wrap',
       { word: 'once' },
@@ -330,7 +330,7 @@ const cases = {
     const words = 'wrapping token is not valid or does not exist'
     await assert.rejects(connect(wrap_info.token).unwrap({}), refused(400, words))
   },
-  async 'leases: look-up and list'() {
+  async 'leases: lookup and list'() {
     await newUser('leased', name('password'))
     await connect(undefined).userpassLogin({ mount_point: userpass, username: 'leased', password: name('password') })
     const prefix = `auth/${userpass}/login/leased`
@@ -437,10 +437,10 @@ const cases = {
 
 if (tls !== undefined) {
   const secure = (requestOptions) => vaultClient({ endpoint: tls.address, token: tls.token, requestOptions })
-  cases['tls: with its authority'] = async () => {
+  cases['tls: with the CA certificate'] = async () => {
     assert.equal((await secure({ ca: readFileSync(tls.authority) }).tokenLookupSelf()).data.policies[0], 'root')
   }
-  cases['tls: without its authority'] = async () => {
+  cases['tls: without the CA certificate'] = async () => {
     await assert.rejects(secure({}).tokenLookupSelf(), { code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' })
   }
 }

@@ -18,7 +18,7 @@ it(
       `--kills=${KILLS}`,
       ...(SEED === undefined ? [] : [`--seed=${SEED}`]),
     )
-    expect(report, progress).toContain('| lost, or there in part | 0 |')
+    expect(report, progress).toContain('| lost or partial writes | 0 |')
   },
   120_000 + KILLS * 10_000,
 )

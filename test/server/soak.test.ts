@@ -20,10 +20,10 @@ it('a full disk loses no data, and the server recovers once space is available',
   const { report, progress } = await soak('full', '--rounds=2')
   const why = /full: skipped, (.*)/.exec(progress)?.[1]
   if (why !== undefined) skip(why)
-  expect(report).toContain('| lost, or there in part | 0 |')
+  expect(report).toContain('| lost or partial writes | 0 |')
 })
 
 it('S28, S29: nothing outlives its TTL, however the clock jumps', { timeout }, async () => {
   const { report } = await soak('clock', '--jumps=120')
-  expect(report).toContain('| alive beyond its time, dead before it, negative times, failed requests | 0 |')
+  expect(report).toContain('| late expiries, early expiries, negative TTLs, failed requests | 0 |')
 })

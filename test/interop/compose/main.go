@@ -1,4 +1,4 @@
-// Prints as JSON the environment that docker compose gives each service, read by its own library: `services FOLDER`.
+// Prints each service's environment as JSON, using docker compose's own library. Usage: `services FOLDER`.
 package main
 
 import (
@@ -22,8 +22,8 @@ func main() {
 }
 
 func show() error {
-	// As `docker compose` does: the .env of this folder names the compose files, and the one beside the first of them adds
-	// to it.
+	// As in `docker compose`, this folder's .env selects the compose files, and the .env next to the first compose file
+	// adds more variables.
 	options, err := cli.NewProjectOptions(nil,
 		cli.WithName("hub"),
 		cli.WithEnvFiles(),

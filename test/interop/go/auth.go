@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// child makes a token with the reader's policy.
+// child creates a token with the reader policy.
 func child(request TokenCreateRequest) *Secret {
 	if request.Policies == nil {
 		request.Policies = []string{reader}
@@ -48,7 +48,7 @@ func addTokens() {
 		same(orphan.Auth.Policies, []string{reader})
 		isTrue(orphan.Auth.Orphan, "it is an orphan")
 	})
-	add("tokens: look-up by token, by accessor, of oneself", func() {
+	add("tokens: lookup by token, by accessor and of self", func() {
 		auth := child(TokenCreateRequest{}).Auth
 		own := must(lookupSelf(auth.ClientToken))
 		same(must(own.TokenID()), auth.ClientToken)
@@ -96,13 +96,13 @@ func addTokens() {
 	})
 	add("tokens: batch", func() {
 		auth := child(TokenCreateRequest{Type: "batch", TTL: "5m"}).Auth
-		isTrue(regexp.MustCompile(`^(hvb|b)\.`).MatchString(auth.ClientToken), "its text says what it is")
+		isTrue(regexp.MustCompile(`^(hvb|b)\.`).MatchString(auth.ClientToken), "it has the batch token prefix")
 		same(auth.Accessor, "")
 		same(must(lookupSelf(auth.ClientToken)).Data["type"], "batch")
 		readsOpen(auth.ClientToken)
 		thatRefused(tokens.RevokeTree(auth.ClientToken), 400)
 	})
-	add("tokens: a wrong one", func() {
+	add("tokens: an invalid token", func() {
 		_, err := lookupSelf("hvs.nobody")
 		thatRefused(err, 403)
 	})

@@ -13,7 +13,7 @@ type object = map[string]interface{}
 
 var mountKV1, mountKV2, mountAppRole, mountUserpass, reader string
 
-// prepare makes what the cases share; tidyUp removes it.
+// prepare creates the shared fixtures; tidyUp removes them.
 func prepare() {
 	mountKV1, mountKV2, mountAppRole, mountUserpass = name("kv1"), name("kv2"), name("approle"), name("userpass")
 	reader = name("reader")
@@ -22,7 +22,7 @@ func prepare() {
 	must0(root.Sys().EnableAuthWithOptions(mountAppRole, &EnableAuthOptions{Type: "approle"}))
 	must0(root.Sys().EnableAuthWithOptions(mountUserpass, &EnableAuthOptions{Type: "userpass"}))
 	must0(root.Sys().PutPolicy(reader, `path "`+mountKV2+`/data/open" { capabilities = ["read"] }`))
-	// Another server upgrades a new mount in the background, and refuses writes for a moment.
+	// Vault and OpenBao upgrade a new mount in the background, and reject writes until that is done.
 	if !given.Embedded {
 		time.Sleep(time.Second)
 	}
@@ -60,7 +60,7 @@ func addKV() {
 		_, err := one.Get(ctx, "team/one")
 		isNotFound(err)
 	})
-	add("kv 1: what is not there", func() {
+	add("kv 1: a missing secret", func() {
 		_, err := one.Get(ctx, "nowhere")
 		isNotFound(err)
 		same(list(mountKV1+"/nowhere"), nil)
@@ -73,7 +73,7 @@ func addKV() {
 		same(read.VersionMetadata.Version, 1)
 		isTrue(read.VersionMetadata.DeletionTime.IsZero() && !read.VersionMetadata.CreatedTime.IsZero(), "times")
 	})
-	add("kv 2: check-and-set, as it should be", func() {
+	add("kv 2: check-and-set, the current version", func() {
 		same(must(two.Put(ctx, "checked", object{"n": 1}, WithCheckAndSet(0))).VersionMetadata.Version, 1)
 		same(must(two.Put(ctx, "checked", object{"n": 2}, WithCheckAndSet(1))).VersionMetadata.Version, 2)
 	})
@@ -132,7 +132,7 @@ func addKV() {
 		must0(two.PatchMetadata(ctx, "described", KVMetadataPatchInput{CustomMetadata: object{"stage": nil, "seen": "yes"}}))
 		same(must(two.Get(ctx, "described")).CustomMetadata, object{"owner": "team", "seen": "yes"})
 	})
-	add("kv 2: list, and all of a key removed", func() {
+	add("kv 2: list, and delete all versions of a key", func() {
 		must(two.Put(ctx, "folder/a", object{"n": 1}))
 		must(two.Put(ctx, "folder/sub/b", object{"n": 1}))
 		same(list(mountKV2+"/metadata/folder"), []string{"a", "sub/"})
@@ -141,18 +141,18 @@ func addKV() {
 		_, err := two.GetMetadata(ctx, "folder/a")
 		isNotFound(err)
 	})
-	add("kv 2: what is not there", func() {
+	add("kv 2: a missing secret", func() {
 		_, err := two.Get(ctx, "nowhere")
 		isNotFound(err)
 		same(list(mountKV2+"/metadata/nowhere"), nil)
 	})
-	add("go: KVv2 takes a version back", func() {
+	add("go: KVv2 rolls back to an earlier version", func() {
 		must(two.Put(ctx, "back", object{"n": 1}))
 		must(two.Put(ctx, "back", object{"n": 2}))
 		same(must(two.Rollback(ctx, "back", 1)).VersionMetadata.Version, 3)
 		same(must(two.Get(ctx, "back")).Data, object{"n": 1})
 	})
-	add("go: numbers keep their text", func() {
+	add("go: numbers are preserved exactly", func() {
 		must0(one.Put(ctx, "numbers", object{"big": json.Number("12345678901234567890")}))
 		same(must(one.Get(ctx, "numbers")).Data["big"], json.Number("12345678901234567890"))
 	})

@@ -1,6 +1,6 @@
 // Runs the test cases with a Go client against a Vault: reads its settings from standard input, and reports each case
 // as a line of JSON. One source serves both clients, whose types have the same names (vault.go, openbao.go): users move
-// from one to the other by changing an import. The cases check what users of the clients see: typed answers, and the
+// from one to the other by changing an import. The cases check what users of the clients see: typed responses, and the
 // clients' own errors.
 package main
 
@@ -37,7 +37,7 @@ var (
 	cases []kase
 )
 
-// add registers a case. It fails by a panic, as the checks below do.
+// add registers a case. A case fails by panicking, as the assertions below do.
 func add(name string, perform func()) {
 	cases = append(cases, kase{name, perform})
 }
@@ -64,7 +64,7 @@ func main() {
 	tidyUp()
 }
 
-// perform returns what went wrong.
+// perform runs a case and returns its failure message, if any.
 func perform(act func()) (detail string) {
 	defer func() {
 		if problem := recover(); problem != nil {
@@ -75,7 +75,7 @@ func perform(act func()) (detail string) {
 	return ""
 }
 
-// name returns a name that nobody else uses.
+// name returns a name that is unique to this run.
 func name(what string) string {
 	return fmt.Sprintf("%s-%s-%s", clientName, what, given.Run)
 }
@@ -99,11 +99,11 @@ func must0(err error) {
 	}
 }
 
-// thatRefused checks the server's status and messages in an error; without messages any will do.
+// thatRefused checks the server's status and messages in an error. If no messages are given, any are accepted.
 func thatRefused(err error, status int, messages ...string) {
 	var response *ResponseError
 	if !errors.As(err, &response) {
-		panic(fmt.Sprintf("an answer with status %d was expected, not %v", status, err))
+		panic(fmt.Sprintf("a response with status %d was expected, not %v", status, err))
 	}
 	same(response.StatusCode, status)
 	if len(messages) > 0 {

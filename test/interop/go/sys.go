@@ -24,7 +24,7 @@ func addPolicies() {
 			same(must(root.Sys().Capabilities(token, mountKV2+path)), []string{expected})
 		}
 	})
-	add("policies: a refusal", func() {
+	add("policies: permission denied", func() {
 		client := connect(child(TokenCreateRequest{}).Auth.ClientToken)
 		words := "1 error occurred:\n\t* permission denied\n\n"
 		_, err := client.KVv2(mountKV2).Get(ctx, "plain")
@@ -34,7 +34,7 @@ func addPolicies() {
 	})
 }
 
-// wrapping returns a client like this one whose answers come wrapped.
+// wrapping returns a copy of the client that requests wrapped responses.
 func wrapping(client *Client, ttl string) *Client {
 	other := connect(client.Token())
 	other.SetWrappingLookupFunc(func(_, _ string) string { return ttl })
@@ -59,7 +59,7 @@ func addWrapping() {
 		same(inside.Auth.Accessor, answer.WrapInfo.WrappedAccessor)
 		readsOpen(inside.Auth.ClientToken)
 	})
-	add("wrapping: taken once", func() {
+	add("wrapping: single use", func() {
 		wrapped := must(wrapping(root, "60").Logical().Write("sys/wrapping/wrap", object{"word": "once"})).WrapInfo
 		same(must(connect(wrapped.Token).Logical().Unwrap("")).Data, object{"word": "once"})
 		_, err := connect(wrapped.Token).Logical().Unwrap("")
@@ -68,7 +68,7 @@ func addWrapping() {
 }
 
 func addSystem() {
-	add("leases: look-up and list", func() {
+	add("leases: lookup and list", func() {
 		newUser("leased")
 		must(logInUser("leased", name("password")))
 		prefix := "auth/" + mountUserpass + "/login/leased/"
@@ -141,25 +141,25 @@ func addSystem() {
 		client := connect(given.Token)
 		client.SetNamespace(name("team"))
 		_, err := client.Auth().Token().LookupSelf()
-		isTrue(err != nil, "a namespace that there is not is answered")
+		isTrue(err != nil, "a request to an unknown namespace succeeded")
 	})
 }
 
 func addTLS() {
-	secure := func(authority string) *Client {
+	secure := func(caCert string) *Client {
 		config := DefaultConfig()
 		config.Address = given.TLS.Address
 		config.MaxRetries = 0
-		must0(config.ConfigureTLS(&TLSConfig{CACert: authority}))
+		must0(config.ConfigureTLS(&TLSConfig{CACert: caCert}))
 		client := must(NewClient(config))
 		client.SetToken(given.TLS.Token)
 		return client
 	}
-	add("tls: with its authority", func() {
+	add("tls: with the CA certificate", func() {
 		own := must(secure(given.TLS.Authority).Auth().Token().LookupSelf())
 		same(must(own.TokenPolicies()), []string{"root"})
 	})
-	add("tls: without its authority", func() {
+	add("tls: without the CA certificate", func() {
 		_, err := secure("").Auth().Token().LookupSelf()
 		isTrue(err != nil && strings.Contains(err.Error(), "certificate signed by unknown authority"), "it was trusted")
 	})

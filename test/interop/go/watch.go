@@ -2,27 +2,27 @@ package main
 
 import "time"
 
-// addWatchers tests how a service keeps its token: the clients' own watcher renews it while it can be renewed.
+// addWatchers tests how a service keeps its token alive: the client's watcher renews it for as long as possible.
 func addWatchers() {
 	add("go: LifetimeWatcher renews a token", func() {
 		made := child(TokenCreateRequest{TTL: "5s"})
 		watcher := must(connect(made.Auth.ClientToken).NewLifetimeWatcher(&LifetimeWatcherInput{Secret: made}))
 		go watcher.Start()
 		defer watcher.Stop()
-		// The first renewal is at once, the second when two thirds of the time are over.
+		// The first renewal is immediate, and the second comes after two thirds of the TTL.
 		for n := 0; n < 2; n++ {
 			select {
 			case renewal := <-watcher.RenewCh():
 				same(renewal.Secret.Auth.LeaseDuration, 5)
 			case err := <-watcher.DoneCh():
-				isTrue(false, "the watcher ended: "+text(err))
+				isTrue(false, "the watcher stopped: "+text(err))
 			case <-time.After(20 * time.Second):
 				isTrue(false, "nothing was renewed")
 			}
 		}
 		must(lookupSelf(made.Auth.ClientToken))
 	})
-	add("go: LifetimeWatcher ends with the longest lifetime", func() {
+	add("go: LifetimeWatcher stops at the max TTL", func() {
 		made := child(TokenCreateRequest{TTL: "3s", ExplicitMaxTTL: "3s"})
 		watcher := must(connect(made.Auth.ClientToken).NewLifetimeWatcher(&LifetimeWatcherInput{Secret: made}))
 		go watcher.Start()
@@ -33,7 +33,7 @@ func addWatchers() {
 			case <-watcher.DoneCh():
 				return
 			case <-time.After(20 * time.Second):
-				isTrue(false, "the watcher does not end")
+				isTrue(false, "the watcher did not stop")
 			}
 		}
 	})

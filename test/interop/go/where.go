@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// where names the lines of this program that led to a panic.
+// where returns the lines of this program that led to a panic.
 func where() string {
 	counters := make([]uintptr, 30)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(3, counters)])
