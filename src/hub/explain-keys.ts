@@ -74,7 +74,7 @@ function unknownKeyHint(key: string, kind: MappingKind, known: readonly string[]
   const section = suggestSection(kind === 'hub' ? key : kind === 'project' ? String(path[1]) : '')
   if (section !== undefined) return `move ${section} under a project: projects: { my-project: { ${section}: … } }`
   if (kind === 'environment' && (key === 'airflow_auth' || key === 'team_auth'))
-    return 'move this key under vault: { address: …, airflow_auth: … }, or remove it if you use the embedded server, which supports only AppRole'
+    return `move this key under vault: { address: …, ${key}: … }, or remove it if you use the embedded server, which supports only AppRole`
   return `valid keys: ${known.join(', ')}`
 }
 

@@ -209,7 +209,7 @@ function Message({ tone, of: { text, hint } }: { tone: 'warn' | 'bad'; of: Warni
   )
 }
 
-/** Capitalizes a message, unless it starts with a user name, as in "ada is revoked". */
+/** Capitalizes a message, unless it starts with a user name followed by "is". */
 function capitalized(text: string): string {
   return /^\S+ is /.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
 }

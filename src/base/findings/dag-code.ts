@@ -16,7 +16,7 @@ export const DAG_CODE = {
   },
   'dag-replaces-connection-in-environment': {
     happened:
-      'a DAG file writes a connection, variable or secret to `os.environ`. Vault takes precedence over environment variables, so Airflow ignores this value once the same id exists in Vault',
+      'a DAG file writes a connection, variable or secret to `os.environ`. All tasks in the file, and their subprocesses, can read the value. If it is a connection or variable, Airflow ignores it once the same id exists in Vault',
     fix: 'specify the connection in `default_args` instead',
   },
   'dag-reads-variable-at-parse-time': {

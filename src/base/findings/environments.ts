@@ -7,7 +7,7 @@ export const ENVIRONMENTS = {
   },
   'promotion-held': {
     happened:
-      '`plenum promote` skipped some entries. Either they would overwrite a value in the target environment, or they refer to something that is missing from that environment',
+      '`plenum promote` skipped some entries. For example, they would overwrite a value in the target environment, or they refer to something that is missing from that environment',
     fix: 'pass `--overwrite`, override the field in the target environment, or provide what the plan reports as missing',
   },
   'promotion-unfinished': {

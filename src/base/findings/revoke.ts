@@ -15,7 +15,7 @@ export const REVOKING = {
     fix: 'log in as another administrator (see [backups.md](backups.md#revoke-the-operator-role))',
   },
   'revocation-denied': {
-    happened: 'your token is not allowed to change Vault policies, so it cannot revoke access. Nothing was changed',
+    happened: 'your token lacks a permission that the revocation needs. If the token cannot write policies, nothing was changed. If it cannot revoke some credentials or tokens, the revocation is incomplete',
     fix: 'run the command with the `operator` role',
   },
   'revocation-in-force': {

@@ -109,7 +109,7 @@ export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Su
     if (all.length < 2) return []
     const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
     const text =
-      'stored once for each spelling in use, because IDs are case-sensitive in Vault, unlike in environment variables'
+      'stored once for each spelling that may be looked up, because IDs are case-sensitive in Vault, unlike in environment variables'
     return { where: spellings.join(' and '), text }
   })
 }

@@ -42,7 +42,7 @@ export function auditLogGap(
 ): string | undefined {
   if (uses.since === undefined) return 'no audit log is available to show who has used the old secret ID'
   if (!uses.isWhole || uses.since > old.createdAt)
-    return 'the available audit logs start after the old secret ID was issued'
+    return 'the available audit logs do not cover the whole time since the old secret ID was issued'
   const [before, after] = [uses.of(role, old.metadata), uses.of(role, current.metadata)]
   const far = [...(before?.addresses ?? [])].find((address) => !here.includes(address))
   if (far !== undefined)

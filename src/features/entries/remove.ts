@@ -71,7 +71,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       notes: [
         ...(stored === undefined
           ? [
-              `this entry is not stored in Vault, so there will be no value to restore; its declaration is backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
+              `this entry is not stored in Vault, so there will be no value to restore; its declaration will be backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
             ]
           : []),
         ...(await oldRowNotes(session, entry)),

@@ -205,7 +205,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
     const reason =
-      present === undefined ? `deleted in ${to.environment}` : `the value was set directly in ${to.environment}`
+      present === undefined ? `deleted in ${to.environment}` : `the value in ${to.environment} was not promoted from ${from.environment}`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)

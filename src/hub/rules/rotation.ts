@@ -37,7 +37,7 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
   )
   if (borrowed !== undefined)
     return [
-      `in a project file, a connection with a rotate rule cannot use an env, file or vault reference for its ${borrowed} field`,
+      `in a project file, a connection with a database rotation rule cannot use an env, file or vault reference for its ${borrowed} field`,
       'use a literal value',
     ]
   if (admin === undefined && command.length === 0) return undefined

@@ -31,7 +31,7 @@ const INSTRUCTIONS: Readonly<Record<SourceKind, string>> = {
   'airflow-db': 'delete the row in Airflow',
   'airflow-export': 'delete the file and any copies of it: it contains all values in plaintext',
   'env-file': 'remove the variable from the file',
-  compose: 'remove the value from the compose file, and delete any secret file that the value was read from',
+  compose: 'remove the value from this file, and delete any secret file that the value was read from',
   'airflow-settings': 'remove the values from the file, and check the git history too: this file is often committed',
   helm: 'remove the secrets from the values file and upgrade the Helm release (the release history still contains the old values, in Kubernetes Secrets)',
   vault: 'once nothing reads the old secret, delete all of its versions with `vault kv metadata delete`',

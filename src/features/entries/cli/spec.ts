@@ -145,7 +145,7 @@ export const DECLARE_COMMAND = defineCommand({
   name: 'declare',
   summary: 'Add entries that exist only in Vault to plenum.yaml',
   description:
-    'Adds entries to plenum.yaml with `external: true`, as `plenum add` does. Their values stay only in Vault, and are not read or changed. Without an id, declares all entries that were created in the web UI.',
+    'Declares entries in their projects with `external: true`, as `plenum add` does. Their values stay only in Vault, and are not read or changed. Without an id, declares all entries that were created in the web UI.',
   arguments: { '[id...]': ID['<id>'] },
   options: DECLARE_OPTIONS,
   examples: ['plenum declare -e prod', 'plenum declare warehouse --project analytics'],
@@ -167,7 +167,7 @@ export const RESTORE_COMMAND = defineCommand({
   name: 'restore',
   summary: 'Restore an older version or a removed entry',
   description:
-    "Saves a copy of an older version as the newest version, and updates the files that define the entry's fields. If the entry was removed, undeletes it in Vault and declares it in plenum.yaml again.",
+    "Saves a copy of an older version as the newest version, and updates the files that define the entry's fields. If the entry was removed, undeletes it in Vault and restores its declaration.",
   arguments: { ...ID, '<version>': { help: 'a version number from `plenum history`', parse: checkVersion } },
   options: CHANGE_OPTIONS,
   examples: ['plenum restore warehouse 3'],
