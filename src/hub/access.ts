@@ -286,7 +286,7 @@ function contentOf(hub: Hub, purpose: RolePurpose, mounts: readonly string[]): [
     case 'shared':
       return ["Airflow's API server and scheduler: what is shared with all", airflowRules(hub, [SHARED])]
     case 'page':
-      return ['the page inside Airflow: ids and metadata, no values', pageRules(hub)]
+      return ['the Airflow plugin: reads ids and metadata, but no values', pageRules(hub)]
     case 'team': {
       const rules = airflowRules(hub, [vaultNameOf(hub, purpose.project), SHARED])
       return [`tasks of project ${purpose.project}: its own and the shared objects`, rules]

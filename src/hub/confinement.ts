@@ -39,7 +39,7 @@ export function ownPaths(hub: Hub, roles: readonly VaultRole[]): string[] {
 }
 
 export function pendingRevocationsRule(hub: Hub): PolicyRule {
-  return mayRead(`${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`, 'whether a revocation is pending')
+  return mayRead(`${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`, 'check whether a revocation is pending')
 }
 
 const COMPARE = 'compare it'
@@ -88,17 +88,17 @@ export function secretIdRules(hub: Hub, own: readonly string[]): PolicyRule[] {
     .flatMap((role): PolicyRule[] => {
       const issues = !notIssued.includes(role)
       return [
-        ...(issues ? [mayRead(`${role}/role-id`, 'its role ID')] : []),
+        ...(issues ? [mayRead(`${role}/role-id`, 'read the role ID')] : []),
         {
           path: { exact: `${role}/secret-id` },
           capabilities: issues ? ['update', 'list'] : ['list'],
-          why: issues ? 'issue and list its secret IDs' : 'list its secret IDs',
+          why: issues ? 'issue and list secret IDs' : 'list secret IDs',
         },
         ...['secret-id/lookup', 'secret-id-accessor/lookup', 'secret-id-accessor/destroy'].map(
           (below): PolicyRule => ({
             path: { exact: `${role}/${below}` },
             capabilities: ['update'],
-            why: 'look one up, or destroy it',
+            why: 'look up or destroy a secret ID',
           }),
         ),
       ]

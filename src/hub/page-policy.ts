@@ -22,18 +22,22 @@ export function pageRules({ name: hub, vault, projects }: Hub): PolicyRule[] {
       [connections, variables],
       [
         { api: 'metadata', capabilities: ['read', 'list'], why: 'list entries and see their last change' },
-        { api: 'detailed-metadata', capabilities: ['list'], why: 'the same in one request' },
+        { api: 'detailed-metadata', capabilities: ['list'], why: 'list entries with their metadata in one request' },
       ],
     ),
     {
       path: { exact: `${mount}/metadata/${catalogFolder(hub)}` },
       capabilities: ['list'],
-      why: 'names of the projects',
+      why: 'list the projects',
     },
     ...names.flatMap((name): PolicyRule[] => [
-      mayRead(`${mount}/data/${indexPath(hub, name)}`, 'the index'),
-      { path: { below: `${mount}/data/${indexPath(hub, name)}` }, capabilities: ['read'], why: 'its further parts' },
-      mayRead(`${mount}/data/${changeListPath(hub, name)}`, 'the change list'),
+      mayRead(`${mount}/data/${indexPath(hub, name)}`, 'read the entry index'),
+      {
+        path: { below: `${mount}/data/${indexPath(hub, name)}` },
+        capabilities: ['read'],
+        why: 'read the remaining parts of a large index',
+      },
+      mayRead(`${mount}/data/${changeListPath(hub, name)}`, 'read the list of recent changes'),
     ]),
   ]
 }

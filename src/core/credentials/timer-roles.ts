@@ -112,7 +112,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     {
       path: { below: `${mount}/metadata/${ownFolder(hub)}/rotation/records` },
       capabilities: ['list'],
-      why: 'rotations whose rule is gone',
+      why: 'find rotations whose rule was removed',
     },
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     ...platformRoleRules(hub, [...methods], 'read'),
@@ -155,24 +155,39 @@ export function rotateRole(hub: Hub): TimerRole {
             path: { exact: `${mount}/${api}/${path}` },
             capabilities: ['create', 'read', 'update'],
             parameters,
-            why: 'a rotated entry',
+            why: 'rotate this entry',
           }),
         ),
       ),
     ...read.flatMap(({ path }) =>
       ['data', 'metadata'].map((api) =>
-        mayRead(`${mount}/${api}/${path}`, 'an admin, or perhaps the same database user'),
+        mayRead(
+          `${mount}/${api}/${path}`,
+          'read an admin connection, or check whether this entry uses a rotated database user',
+        ),
       ),
     ),
     {
       path: { below: `${mount}/data/${own}` },
       capabilities: ['create', 'read', 'update'],
-      why: 'the state of rotations',
+      why: 'store rotation records',
     },
-    { path: { below: `${mount}/metadata/${own}` }, capabilities: ['read'], why: 'its versions' },
-    { path: { below: `${mount}/data/${catalogFolder(hub.name)}` }, capabilities: ['read'], why: 'the applied rules' },
-    { path: { below: `${mount}/metadata/${catalogFolder(hub.name)}` }, capabilities: ['list'], why: 'new projects' },
-    ...layoutPolicies(hub).map((policy) => mayRead(`${POLICIES}/${policy}`, 'whether entries are being moved')),
+    {
+      path: { below: `${mount}/metadata/${own}` },
+      capabilities: ['read'],
+      why: 'see the versions of rotation records',
+    },
+    {
+      path: { below: `${mount}/data/${catalogFolder(hub.name)}` },
+      capabilities: ['read'],
+      why: 'read the applied rotation rules',
+    },
+    {
+      path: { below: `${mount}/metadata/${catalogFolder(hub.name)}` },
+      capabilities: ['list'],
+      why: 'detect new projects',
+    },
+    ...layoutPolicies(hub).map((policy) => mayRead(`${POLICIES}/${policy}`, 'check whether entries are being moved')),
     ...[...new Set(rotated.map(({ project }) => project))].flatMap((project) => indexRules(hub, project)),
   ]
   const policy = policyText([`Rotates the entries of the hub ${hub.name}.`], rules)
