@@ -1,4 +1,4 @@
-# How the hub was started. Made up, all of it.
+# The setup before Plenum. All values are fake.
 x-airflow-common: &airflow-common
   image: apache/airflow:3.3.0
   env_file: .env
@@ -42,7 +42,7 @@ services:
     command: api-server
     ports: ["127.0.0.1:8080:8080"]
 
-  # Trading's own service beside Airflow
+  # A service of the trading team that runs outside Airflow
   order-gateway:
     image: example/order-gateway:2
     environment:

@@ -3,11 +3,11 @@
 #   plenum up                              # in one terminal
 #   AIRFLOW_UID=$(id -u) docker compose up # in another
 #
-# Each container gets only the credentials of its own role, read-only: code that runs in it can log in as no other
-# role. The role's folder is mounted and not its files, because a renewed secret_id is a new file, which the mount of a
-# single file would never show. Only you can read these files (mode 0600), so the containers run as you: AIRFLOW_UID.
+# Each container gets only its own role's credentials, read-only. The whole credential folder is mounted, because a
+# renewal replaces the secret_id file, and a single-file mount would keep showing the old one. Only you can read the
+# files (mode 0600), so AIRFLOW_UID makes the containers run as your user.
 #
-# `plenum airflow config compose` prints the same with the folder where it is on this machine. `network_mode: host`
+# `plenum airflow config compose` prints these settings with the paths for your machine. `network_mode: host`
 # lets the containers reach 127.0.0.1:8200; it needs Linux.
 x-container: &container
   image: apache/airflow:3.3.2
@@ -31,7 +31,7 @@ services:
         # This folder does not exist before the first `plenum up`, and Docker would create it as root.
         bind: { create_host_path: false }
 
-  # Code of the project `trading`, as that project: it prints the names of the fields of its secret `exchange`.
+  # Logs in as the project `trading` and prints the field names of the secret `exchange`.
   project-trading:
     <<: *container
     command: [python, /opt/airflow/dags/project_secret.py, trading, exchange]

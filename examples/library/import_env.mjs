@@ -1,5 +1,5 @@
 /**
- * Imports the secrets of an `.env` file into a hub's Vault, and proves that Airflow can read them.
+ * Imports the secrets of an `.env` file into a hub's Vault, and verifies that Airflow can read them.
  * Usage: node import_env.mjs my-hub my-hub/.env
  */
 import { bringUpHere, importSource, openHub } from 'plenum'

@@ -1,9 +1,9 @@
-"""A project's own secret, read as the project and not as Airflow.
+"""Reads a service secret with the project's role instead of Airflow's.
 
-Airflow's role reads connections and variables. What is under ``projects/<name>/`` in Vault is for the project's own
-code: it logs in with the project's AppRole, whose policy opens that folder and no other.
+Airflow's role can read connections and variables. Service secrets are stored under ``projects/<name>/`` in Vault.
+To read them, this code logs in with the project's AppRole, which has access only to that folder.
 
-    python project_secret.py trading exchange    # the names of its fields, with VAULT_ADDR set
+    python project_secret.py trading exchange    # prints the field names; needs VAULT_ADDR
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ CREDENTIALS = Path(__file__).resolve().parents[1] / ".plenum" / "credentials"
 
 
 def read_project_secret(project: str, name: str) -> dict[str, str]:
-    """The fields of ``projects/<project>/<name>``. Call it inside a task, never at a DAG file's top level."""
+    """Returns the fields of ``projects/<project>/<name>``. Call this inside a task, never at the top level."""
     folder = CREDENTIALS / os.environ.get("PLENUM_ENVIRONMENT", "dev") / f"project-{project}"
     if not folder.is_dir():
-        _skip(f"{folder} is not here: this runs where the project {project} has its credentials")
+        _skip(f"{folder} does not exist: this task needs the credentials of project {project}")
 
     import hvac
 
@@ -29,14 +29,14 @@ def read_project_secret(project: str, name: str) -> dict[str, str]:
         role_id=(folder / "role_id").read_text().strip(),
         secret_id=(folder / "secret_id").read_text().strip(),
     )
-    answer = client.secrets.kv.v2.read_secret_version(
+    response = client.secrets.kv.v2.read_secret_version(
         mount_point="secret", path=f"projects/{project}/{name}", raise_on_deleted_version=True
     )
-    return answer["data"]["data"]
+    return response["data"]["data"]
 
 
 def _skip(reason: str) -> None:
-    """Skips the task: a container of Airflow only has Airflow's credentials, and cannot read a project's secrets."""
+    """Skips the task. An Airflow container has only Airflow's credentials, so it cannot read service secrets."""
     try:  # Airflow 3
         from airflow.sdk.exceptions import AirflowSkipException
     except ImportError:  # Airflow 2
@@ -45,7 +45,7 @@ def _skip(reason: str) -> None:
 
 
 def _vault_address() -> str:
-    """Where Airflow's own backend finds Vault, unless VAULT_ADDR says otherwise."""
+    """Returns VAULT_ADDR if it is set, or else the address that Airflow's secrets backend uses."""
     if address := os.environ.get("VAULT_ADDR"):
         return address
     from airflow.configuration import conf

@@ -1,4 +1,4 @@
-"""Trading: a connection, a variable in code and in Jinja, and a secret of the project's own.
+"""Trading: a connection, a variable in code and in Jinja, and a service secret.
 
 Nothing is looked up while the file is parsed: every lookup happens inside a task.
 """

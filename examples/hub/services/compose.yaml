@@ -1,4 +1,4 @@
-# The service in a container, which needs neither credentials nor a way to Vault. In the hub's folder:
+# Runs the service in a container that needs no access to Vault. Run these commands in the hub's folder:
 #
 #   plenum env --project trading --format compose --out .plenum/trading.env
 #   docker compose -f services/compose.yaml up

@@ -1,4 +1,4 @@
-/** A service of the project `trading`. It knows nothing of Vault: its secret `exchange` arrives as variables. */
+/** A service of the project `trading`. It reads the secret `exchange` from environment variables. */
 import { createHmac } from 'node:crypto'
 
 const { EXCHANGE_KEY, EXCHANGE_PASSPHRASE } = process.env

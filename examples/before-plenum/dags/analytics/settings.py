@@ -1,4 +1,4 @@
-"""What all of analytics shares."""
+"""Settings shared by the analytics DAGs."""
 
 from airflow.models import Variable
 

@@ -1,4 +1,4 @@
-"""Research: makes an Airflow DAG of the YAML file beside this one."""
+"""Research: builds an Airflow DAG from watchlist.yaml."""
 
 from pathlib import Path
 

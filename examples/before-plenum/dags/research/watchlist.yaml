@@ -1,4 +1,4 @@
-# Research: a DAG in the form of dag-factory.
+# Research: a dag-factory DAG.
 research_watchlist:
   schedule: null
   tasks:
