@@ -36,8 +36,16 @@ describe('versionWarnings', () => {
       '4.7.1',
       /makes 4 Vault requests for the first secret that a process reads and 2 for each additional secret/,
     ],
-    ['3.3.1', '4.8.4', /logs in to Vault again for every secret that a task reads \(2 requests/],
-    ['3.3.1', '4.8.0', /logs in to Vault again for every secret that a task reads \(4 requests/],
+    [
+      '3.3.1',
+      '4.8.4',
+      /logs in to Vault again for every secret that a task reads\. With provider 4\.8\.4, that takes 2 requests/,
+    ],
+    [
+      '3.3.1',
+      '4.8.0',
+      /logs in to Vault again for every secret that a task reads\. With provider 4\.8\.0, that takes 4 requests/,
+    ],
     ['3.0', '4.8', /logs in to Vault again/],
     ['2.10', '4.8', /requires Airflow 2.11/],
     ['2.9', '4.3', /requires Airflow 2.10/, /makes 4 Vault requests/, /older than the versions/],

@@ -60,16 +60,20 @@ describe('readDsn', () => {
   })
 
   it.each([
-    ['postgres, nothing asked', 'postgresql://h/d', 'prefer'],
-    ['postgres, a CA makes require check', 'postgresql://h/d?sslmode=require&sslrootcert=/ca', 'verify-ca'],
-    ['postgres, the CAs of the system', 'postgresql://h/d?sslrootcert=system', 'verify-full'],
-    ['postgres, everything', 'postgresql://h/d?sslmode=verify-full&sslrootcert=/ca', 'verify-full'],
+    ['postgres, no TLS options', 'postgresql://h/d', 'prefer'],
+    [
+      'postgres, require with a CA verifies the certificate',
+      'postgresql://h/d?sslmode=require&sslrootcert=/ca',
+      'verify-ca',
+    ],
+    ['postgres, system CAs', 'postgresql://h/d?sslrootcert=system', 'verify-full'],
+    ['postgres, verify-full with a CA', 'postgresql://h/d?sslmode=verify-full&sslrootcert=/ca', 'verify-full'],
     ['postgres, allow', 'postgresql://h/d?sslmode=allow', 'prefer'],
-    ['mysql, nothing asked', 'mysql://h/d', 'prefer'],
-    ['mysql, by mode', 'mysql://h/d?ssl_mode=VERIFY_IDENTITY&ssl_ca=/ca', 'verify-full'],
+    ['mysql, no TLS options', 'mysql://h/d', 'prefer'],
+    ['mysql, ssl_mode', 'mysql://h/d?ssl_mode=VERIFY_IDENTITY&ssl_ca=/ca', 'verify-full'],
     ['mysql, pymysql', 'mysql+pymysql://h/d?ssl_ca=/ca&ssl_verify_identity=true', 'verify-full'],
-    ['mysql, switched off', 'mysql+pymysql://h/d?ssl_disabled=true', 'disable'],
-    ['mysql, asked for', 'mysql://h/d?ssl=true', 'require'],
+    ['mysql, TLS disabled', 'mysql+pymysql://h/d?ssl_disabled=true', 'disable'],
+    ['mysql, TLS enabled', 'mysql://h/d?ssl=true', 'require'],
   ])('detects the TLS mode: %s', (_, text, mode) => {
     expect(read(text)).toMatchObject({ tls: { mode } })
   })

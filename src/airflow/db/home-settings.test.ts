@@ -32,10 +32,14 @@ describe('the database', () => {
   const cfg = `[core]\nsql_alchemy_conn = ${url('old-cfg')}\n[database]\nsql_alchemy_conn = ${url('cfg')}\nsql_alchemy_conn_cmd = c\n`
 
   it.each<[string, Hub, string]>([
-    ['env before all', { env: { [ENV]: url('env'), [`${ENV}_CMD`]: 'x', [OLD_ENV]: url('old') }, cfg }, url('env')],
-    ['env _CMD before the file', { env: { [`${ENV}_CMD`]: 'x' }, cfg }, 'postgresql://u:x@cmd/airflow'],
-    ['the old name in env before the file', { env: { [OLD_ENV]: url('old') }, cfg }, url('old')],
-    ['the file, new section first', { cfg }, url('cfg')],
+    [
+      'the environment variable has the highest precedence',
+      { env: { [ENV]: url('env'), [`${ENV}_CMD`]: 'x', [OLD_ENV]: url('old') }, cfg },
+      url('env'),
+    ],
+    ['the _CMD variable overrides the file', { env: { [`${ENV}_CMD`]: 'x' }, cfg }, 'postgresql://u:x@cmd/airflow'],
+    ['the deprecated variable overrides the file', { env: { [OLD_ENV]: url('old') }, cfg }, url('old')],
+    ['the new section of the file overrides the old one', { cfg }, url('cfg')],
     ['the old section', { cfg: `[core]\nsql_alchemy_conn = ${url('old-cfg')}\n` }, url('old-cfg')],
     [
       'a command in the file',
@@ -50,7 +54,7 @@ describe('the database', () => {
       url('cfg'),
     ],
     [
-      'names of other variables',
+      'references to other variables',
       { env: { [ENV]: 'postgresql://u:${PW}@h/airflow', PW: '$INNER', INNER: 'in' } },
       'postgresql://u:in@h/airflow',
     ],
@@ -81,7 +85,7 @@ describe('the database', () => {
     })
     await expect(settings({ cfg: '[database]\nsql_alchemy_conn_secret = conn\n' })).rejects.toMatchObject({
       message:
-        "/hub/airflow.cfg [database] sql_alchemy_conn_secret points to Airflow's secrets backend",
+        "cannot read the database URL: /hub/airflow.cfg [database] sql_alchemy_conn_secret points to Airflow's secrets backend",
     })
   })
 
@@ -98,11 +102,11 @@ describe('the Fernet keys', () => {
   it.each<[string, Hub, string | undefined]>([
     ['the file', { cfg: `[core]\nfernet_key = ${KEY},${KEY}\n` }, `${KEY},${KEY}`],
     ['env first', { env: { AIRFLOW__CORE__FERNET_KEY: KEY }, cfg: '[core]\nfernet_key = x\n' }, KEY],
-    ['set to nothing: none', { cfg: '[core]\nfernet_key =\n' }, ''],
-    ['set to nothing in env', { env: { AIRFLOW__CORE__FERNET_KEY: '' }, cfg: `[core]\nfernet_key=${KEY}` }, ''],
-    ['not set: not known', { cfg: '[core]\ndags_folder = /x\n' }, undefined],
-    ['a template that nobody has filled in', { cfg: '[core]\nfernet_key = {FERNET_KEY}\n' }, undefined],
-    ['in a secrets backend: not known', { env: { AIRFLOW__CORE__FERNET_KEY_SECRET: 'x' } }, undefined],
+    ['empty in the file: no key', { cfg: '[core]\nfernet_key =\n' }, ''],
+    ['empty in the environment', { env: { AIRFLOW__CORE__FERNET_KEY: '' }, cfg: `[core]\nfernet_key=${KEY}` }, ''],
+    ['not set: unknown', { cfg: '[core]\ndags_folder = /x\n' }, undefined],
+    ['an unexpanded template placeholder', { cfg: '[core]\nfernet_key = {FERNET_KEY}\n' }, undefined],
+    ['in a secrets backend: unknown', { env: { AIRFLOW__CORE__FERNET_KEY_SECRET: 'x' } }, undefined],
   ])('%s', async (_, hub, expected) => {
     expect(await keysOf(hub)).toBe(expected)
   })
@@ -118,7 +122,7 @@ describe('airflow.cfg', () => {
   it.each([
     ['a lone %', 'postgresql://u:planted%40@h/d'],
     ['an unknown name', '%(planted)s'],
-    ['itself', '%(sql_alchemy_conn)s'],
+    ['a self-reference', '%(sql_alchemy_conn)s'],
   ])("rejects %s, showing the option's name but not its value", async (_, value) => {
     const error: unknown = await settings({ cfg: `[database]\nsql_alchemy_conn = ${value}\n` }).catch((e: unknown) => e)
     expect(error).toMatchObject({

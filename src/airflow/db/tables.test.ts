@@ -47,7 +47,12 @@ describe('shapeOf', () => {
     ],
     ['a known revision', catalogue(['team_name'], { revision: 'd2f4e1b3c5a7' }), 'Airflow 3.3', ['3.3']],
     ['a revision older than its columns suggest', catalogue([], { revision: 'ccde3e26fe78' }), 'Airflow 2.1', ['2.1']],
-    ['a revision of two lines', catalogue([], { revision: '5f2621c13b39' }), 'Airflow 2.10 or 2.11', ['2.10', '2.11']],
+    [
+      'a revision shared by two release lines',
+      catalogue([], { revision: '5f2621c13b39' }),
+      'Airflow 2.10 or 2.11',
+      ['2.10', '2.11'],
+    ],
     ['an unknown revision', catalogue(['team_name'], { revision: 'x' }), 'Airflow 3.2 or newer', ['3.2', '3.3']],
   ])('identifies %s', (_, from, text, lines) => {
     expect(shapeOf(from, ATTEMPT).airflow).toMatchObject({ text, lines })

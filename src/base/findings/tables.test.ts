@@ -18,13 +18,15 @@ describe('the tables of docs/reference/errors.md', () => {
     const noted = page
       .replace('## Vault\n', '## Verify\n\nNo codes.\n\n## Vault\n\nOf any Vault.\n')
       .replace('| `vault-timeout` |', '| `vault-tiemout` |')
-    const mended = withTables(noted)
-    expect(mended).toContain('\n\n## Verify\n\nNo codes.\n\n## Vault\n\nOf any Vault.\n\n| code |')
-    expect(mended).not.toContain('tiemout')
-    expect(withTables(mended)).toBe(mended)
+    const fixed = withTables(noted)
+    expect(fixed).toContain('\n\n## Verify\n\nNo codes.\n\n## Vault\n\nOf any Vault.\n\n| code |')
+    expect(fixed).not.toContain('tiemout')
+    expect(withTables(fixed)).toBe(fixed)
   })
 
   it('need a heading for each group', () => {
-    expect(() => withTables(EMPTY.replace('## Vault\n', ''))).toThrow('the page is missing these headings: Vault')
+    expect(() => withTables(EMPTY.replace('## Vault\n', ''))).toThrow(
+      'docs/reference/errors.md is missing these headings: Vault',
+    )
   })
 })

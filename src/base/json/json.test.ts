@@ -217,14 +217,14 @@ describe('S55: keys that are special in JavaScript are ordinary data', () => {
 describe('S9: documents that exceed the limits are rejected during parsing', () => {
   it.each([
     ['a million keys', `{${Array.from({ length: 1_000_000 }, (_, i) => `"k${i}":0`).join(',')}}`, 'objectEntries'],
-    ['a hundred thousand levels', '['.repeat(100_000), 'depth'],
-    ['a hundred thousand levels of objects', '{"a":'.repeat(100_000), 'depth'],
+    ['a hundred thousand nested arrays', '['.repeat(100_000), 'depth'],
+    ['a hundred thousand nested objects', '{"a":'.repeat(100_000), 'depth'],
     ['a million short strings', `[${'"a",'.repeat(1_000_000)}"a"]`, 'arrayElements'],
     ['many values in small lists', `[${'[0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0],'.repeat(9_000)}0]`, 'values'],
     ['a number of a million digits', '9'.repeat(1_000_000), 'numberLength'],
     ['a string of two million bytes', `"${'é'.repeat(1_000_000)}"`, 'stringBytes'],
     ['a key of two million bytes', `{"${'a'.repeat(2_000_000)}":1}`, 'stringBytes'],
-    ['the same key again and again', `{${'"a":0,'.repeat(20_000)}"a":0}`, 'objectEntries'],
+    ['many duplicates of one key', `{${'"a":0,'.repeat(20_000)}"a":0}`, 'objectEntries'],
   ] as const)('%s', (_, text, limit) => expect(limitOf(text)).toBe(limit))
 
   it('accepts a document that is exactly at a limit', () => {

@@ -7,15 +7,15 @@ describe('file bytes', () => {
   it.each([
     ['UTF-8', Buffer.from('a=ü\r\nb=€')],
     ['UTF-8 with a byte order mark', Buffer.from('\uFEFFa=ü\r\nb=€')],
-    ['UTF-16 of Windows PowerShell', Buffer.from('\uFEFFa=ü\r\nb=€', 'utf16le')],
+    ['UTF-16 from Windows PowerShell', Buffer.from('\uFEFFa=ü\r\nb=€', 'utf16le')],
     ['big-endian UTF-16', utf16be('\uFEFFa=ü\r\nb=€')],
   ])('are decoded: %s', (_, bytes) => {
     expect(decodeText({ bytes })).toEqual({ text: 'a=ü\r\nb=€', badLines: [] })
   })
 
   it.each([
-    ['windows-1252 without its name', Buffer.from('a=1\nb=\xfc\nc=3', 'latin1')],
-    ['half of a surrogate pair in UTF-16', Buffer.from('\uFEFFa=1\nb=\uD800\nc=3', 'utf16le')],
+    ['undeclared windows-1252', Buffer.from('a=1\nb=\xfc\nc=3', 'latin1')],
+    ['a lone surrogate in UTF-16', Buffer.from('\uFEFFa=1\nb=\uD800\nc=3', 'utf16le')],
   ])('produce an empty line for each line that cannot be decoded: %s', (_, bytes) => {
     expect(decodeText({ bytes })).toEqual({ text: 'a=1\n\nc=3', badLines: [2] })
   })

@@ -23,7 +23,7 @@ it('accepts consecutive logs, and a node that was never active', () => {
 it('reports a node without a log if the period includes a failover, however short the gap', () => {
   const logs = { a: [[0, 199]], b: [[200, 300]] }
   expect(gaps(logs, { missing: 1 })).toEqual([
-    expect.stringMatching(/^missing the logs of 1 of the 3 nodes.* before 03:20/),
+    expect.stringMatching(/^the audit logs of 1 of the 3 nodes are missing.* before 03:20/),
   ])
   expect(gaps(logs, { missing: 1 }, 201)).toEqual([])
   expect(gaps(logs, { missing: 1, activeSince: undefined }, 201)).toHaveLength(1)

@@ -18,9 +18,9 @@ it('orders by sequence number, then backups from older releases by time, with a 
 it.each([
   ['none', [4, 3, 2], []],
   ['one in the future', [4, 900, 2], [900]],
-  ['one whose future has passed', [5, 4, 50, 2], [50]],
+  ['one that was dated in the future when it was taken', [5, 4, 50, 2], [50]],
   ['one in the past', [1, 12, 11, 10], [1]],
-  ['both of two that contradict only each other', [1, 10], [1, 10]],
+  ['both, if two backups contradict only each other', [1, 10], [1, 10]],
 ])('finds misdated backups: %s', (_, days, wrong) => {
   const backups = days.map((day) => ({ takenAt: day * DAY }))
   expect([...misdated(backups, 100 * DAY)].map(({ takenAt }) => takenAt / DAY)).toEqual(wrong)

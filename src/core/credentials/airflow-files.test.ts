@@ -61,7 +61,7 @@ it('warns if Airflow looks for an option in its secrets backend that plenum.yaml
   ]
   expect(lostOptionWarnings(names, new Map())).toEqual([
     expect.stringMatching(
-      /^AIRFLOW__CORE__FERNET_KEY_SECRET is set.* core\.fernet_key and its secret under airflow\.options/,
+      /^AIRFLOW__CORE__FERNET_KEY_SECRET is set.* core\.fernet_key to a secret under airflow\.options/,
     ),
   ])
   expect(lostOptionWarnings(names, new Map([['core.fernet_key', 'platform/fernet_key']]))).toEqual([])

@@ -240,14 +240,16 @@ it('gives different advice for the chart and for plain manifests', async () => {
   )
   expect(await findings(schedulerWith({}, { initContainers, ...OF_CHART }))).toContain('waitForMigrations.env')
   expect(await findings(schedulerWith({}, { initContainers: [bare('own', SCRIPT)] }))).toMatch(
-    /^warning .* might be running Airflow/,
+    /^warning .* \(a problem only if this container runs Airflow\)/,
   )
 })
 
 it("compares a value that overrides an option with Vault's value, and shows neither", async () => {
   const key = (value, pod = {}) => schedulerWith({ env: [{ name: 'AIRFLOW__CORE__FERNET_KEY', value }] }, pod)
   expect(await findings(key('planted'))).toMatch(/^error .* \(the values are equal\) \(remove that setting\)$/)
-  expect(await findings(key('planted-old'))).toMatch(/^error .* \(the values differ\) \(store the cluster's value/)
+  expect(await findings(key('planted-old'))).toMatch(
+    /^error .* \(the values differ\) \(store the container's current value/,
+  )
   expect(await findings(key('planted'), DIRECT, async () => undefined)).toContain('could not be compared')
   expect(await findings(key('planted', OF_CHART))).toContain(
     '(set enableBuiltInSecretEnvVars.AIRFLOW__CORE__FERNET_KEY',

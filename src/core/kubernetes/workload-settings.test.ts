@@ -85,7 +85,9 @@ it('lists outdated keyword arguments', async () => {
 it('lets a variable override airflow.cfg, even if it comes from envFrom', async () => {
   const old = { old: { BACKEND_KWARGS: JSON.stringify({ ...KWARGS, kubernetes_role: 'other' }) } }
   const pod = podWith({ envFrom: [{ prefix: 'AIRFLOW__SECRETS__', secretRef: { name: 'old' } }] })
-  expect(await problems(old, pod)).toBe('error: the container is configured for role other, expected central')
+  expect(await problems(old, pod)).toBe(
+    'error: the container is configured for role other, but should use role central',
+  )
   const env = [{ name: 'AIRFLOW__WORKERS__SECRETS_BACKEND', value: 'other.Backend' }]
   expect(await problems({}, podWith({ env }))).toContain(
     'error: the Airflow option `[workers] secrets_backend` makes tasks use a backend other than Vault',
@@ -153,18 +155,18 @@ it.each([
     {},
     'but no agent in the pod listens on that port',
   ],
-  ['has another port', withAgent({ port: 8101 }), {}, 'but no agent in the pod listens on that port'],
-  ['is no sidecar', withAgent({}, { restartPolicy: undefined }), {}, 'does not have `restartPolicy: Always`'],
-  ['has a damaged file', withAgent({ format: 2 }), {}, 'has an invalid --config'],
-  ['has another address', withAgent({ addresses: ['https://old'] }), {}, 'outdated settings: addresses'],
-  ['has another role', withAgent({ role: 'other' }), {}, 'role other, expected central'],
+  ['uses the wrong port', withAgent({ port: 8101 }), {}, 'but no agent in the pod listens on that port'],
+  ['is not a sidecar', withAgent({}, { restartPolicy: undefined }), {}, 'does not have `restartPolicy: Always`'],
+  ['has an invalid configuration', withAgent({ format: 2 }), {}, 'has an invalid --config'],
+  ['uses the wrong address', withAgent({ addresses: ['https://old'] }), {}, 'outdated settings: addresses'],
+  ['uses the wrong role', withAgent({ role: 'other' }), {}, 'role other, but should use role central'],
   [
-    'logs in elsewhere',
+    'has outdated login settings',
     withAgent({ namespace: 'a', mount: 'a', platform: undefined, authority: undefined }),
     {},
     'outdated settings: namespace, mount, platform, authority',
   ],
-  ['has another audience', withAgent({}, {}, 'other'), {}, 'is not a token for the audience vault'],
+  ['uses the wrong audience', withAgent({}, {}, 'other'), {}, 'is not a token for the audience vault'],
   ['mounts nothing', withAgent({}, { volumeMounts: [] }), {}, 'file /var/run/plenum/token not found'],
   ['has no CA', withAgent(), { files: {} }, 'file /var/run/plenum/ca.pem not found'],
   ['has an old CA', withAgent(), { files: { 'ca.pem': pem('old') } }, "does not contain Vault's CA"],

@@ -20,7 +20,7 @@ const method = (type: string, configured: boolean): Actual => {
 it.each<[string, readonly Actual[], string]>([
   ['not enabled', [], 'vault auth enable -path=cluster kubernetes'],
   ['not configured', [method('kubernetes', false)], 'vault write auth/cluster/config'],
-  ['of another type', [method('jwt', true)], 'specify the mount of an auth method with the right type'],
+  ['of the wrong type', [method('jwt', true)], 'specify the mount of an auth method with the right type'],
 ])('an auth method that is %s blocks only its own roles', (_, actual, hint) => {
   const { blocked, changes } = makePlan([METHOD, NEW, OTHER], actual, OPTIONS)
   expect(blocked.map((one) => one.hint)).toEqual([expect.stringContaining(hint)])

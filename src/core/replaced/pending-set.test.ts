@@ -13,7 +13,7 @@ it('tracks the fields of two checkouts separately', () => {
 
 it.each([
   ['too many names', Array.from({ length: 60 }, (_, index) => `extra.key${index}`)],
-  ['a name that Vault would refuse', ['extra.a\u00A0b']],
+  ['a name that Vault would reject', ['extra.a\u00A0b']],
 ])('treats every field as pending with %s', (_, fields) => {
   const marks = withPendingSet({}, fields, 'aaaa')
   expect([marks, pendingFields(marks, 'bbbb')('host')]).toEqual([{ [PENDING_SET]: '{"*":"aaaa"}' }, true])

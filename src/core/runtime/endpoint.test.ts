@@ -15,8 +15,12 @@ describe("an environment's addresses", () => {
   } as const
 
   it.each([
-    ['as plenum.yaml says', undefined, { address: 'https://v1', otherAddresses: ['https://v2'] }],
-    ['VAULT_ADDR says where to begin', 'https://v2/', { address: 'https://v2', otherAddresses: ['https://v1'] }],
+    ['uses the order in plenum.yaml', undefined, { address: 'https://v1', otherAddresses: ['https://v2'] }],
+    [
+      'VAULT_ADDR selects the first address to try',
+      'https://v2/',
+      { address: 'https://v2', otherAddresses: ['https://v1'] },
+    ],
     [
       'VAULT_ADDR may also be the address for Airflow',
       'https://vault',

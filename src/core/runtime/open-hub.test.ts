@@ -57,7 +57,7 @@ describe('plenum.yaml', () => {
 
   it.each([
     [
-      'another code page',
+      'a legacy code page',
       Buffer.from('hub: x\ncity: K\xf6ln', 'latin1'),
       'hub-not-text',
       /plenum\.yaml:2:1: this line is not/,

@@ -131,7 +131,7 @@ describe('the causes', () => {
     ],
     [
       { differing: ['role_id', 'url'] },
-      'AIRFLOW__SECRETS__BACKEND_KWARGS_CMD differ from the ones that Plenum generated: role_id, url',
+      'these backend kwargs in AIRFLOW__SECRETS__BACKEND_KWARGS_CMD differ from the ones that Plenum generated: role_id, url',
     ],
     [{ proxy: 'https_proxy' }, "https_proxy routes Airflow's requests for vault.example.com through a proxy"],
     [

@@ -22,7 +22,7 @@ it.each([
   ['destroyed', WRONG, facts({ secret_id_ttl: 0, secret_id_num_uses: 0 }), /^the secret ID was destroyed$/],
   ['another role_id', WRONG, facts({}, { isItsRoleId: false }), /has a new role ID/],
   ['no role', WRONG, facts(undefined), /the role does not exist/],
-  ['nothing may be read', WRONG, undefined, /expired, has no uses left or was destroyed/],
+  ['no permission to read the role', WRONG, undefined, /expired, has no uses left or was destroyed/],
   [
     'locked',
     DENIED,
@@ -30,10 +30,10 @@ it.each([
     /^the role is locked out after too many failed logins, so all/,
   ],
   [
-    'locked or elsewhere',
+    'locked out, or a disallowed IP address',
     DENIED,
     facts({ token_bound_cidrs: ['10.0.0.0/8'] }),
-    /or is not allowed to log in from this address/,
+    /or is not allowed to log in from this machine's IP address/,
   ],
 ])('%s', (_, error, found, text) => {
   expect(explainRefusedLogin(error, { role: found, unlock: 'unlock it' })?.text).toMatch(text)

@@ -82,7 +82,7 @@ describe("a cluster's folder", () => {
     const saved = read('seal.key')
     rmSync(join(dir, 'seal.key'))
     const { hint } = await configure({ newSealKey: true }).catch((error) => error)
-    expect(hint).toMatch(/to that path$/)
+    expect(hint).toMatch(/from your copy of the key$/)
     writeFileSync(join(dir, 'seal.key'), saved)
     await configure({ newSealKey: true })
     for (const name of ['seal.key', 'ca.key']) rmSync(join(dir, name))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { auditLogGap, processGap } from './evidence.ts'
 
-function doubt({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, isNewUsed = true }) {
+function gap({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, isNewUsed = true }) {
   const uses = new Map([['old', { last: oldUsed, addresses: new Set([from]) }]])
   if (isNewUsed) uses.set('new', { last: 30, addresses: new Set([from]) })
   return auditLogGap(
@@ -12,17 +12,17 @@ function doubt({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, is
 }
 
 it('finds no gap if a complete log shows only this machine, and the new secret ID was used last', () => {
-  expect(doubt({})).toBeUndefined()
+  expect(gap({})).toBeUndefined()
 })
 
 it.each([
-  [{ since: 11 }, 'whole time since it was issued'],
-  [{ isWhole: false }, 'whole time since it was issued'],
-  [{ from: '192.0.2.7' }, 'used from 192.0.2.7'],
+  [{ since: 11 }, 'whole time since the old secret ID was issued'],
+  [{ isWhole: false }, 'whole time since the old secret ID was issued'],
+  [{ from: '192.0.2.7' }, 'a client at 192.0.2.7 used the old secret ID'],
   [{ isNewUsed: false }, 'has not been used yet'],
   [{ oldUsed: 31 }, 'used more recently'],
 ])('keeps the old secret ID for %j', (facts, why) => {
-  expect(doubt(facts)).toContain(why)
+  expect(gap(facts)).toContain(why)
 })
 
 it('does not count a restart as evidence if Airflow reads a copy of the folder', () => {

@@ -15,9 +15,9 @@ describe('dotenv', () => {
   it('writes one line for ids that differ only in case, or none if their values differ', () => {
     expect(dotenv({ a: '1', A: '1' })).toEqual(["AIRFLOW_VAR_A='1'"])
     expect(dotenv({ ab: '1', AB: '1', Ab: '2' })).toEqual([
-      'ab: Ab also maps to AIRFLOW_VAR_AB but has a different value',
-      'AB: Ab also maps to AIRFLOW_VAR_AB but has a different value',
-      'Ab: ab also maps to AIRFLOW_VAR_AB but has a different value',
+      'ab: the entry Ab would also be exported as AIRFLOW_VAR_AB, but has a different value',
+      'AB: the entry Ab would also be exported as AIRFLOW_VAR_AB, but has a different value',
+      'Ab: the entry ab would also be exported as AIRFLOW_VAR_AB, but has a different value',
     ])
   })
 
@@ -31,7 +31,7 @@ describe('dotenv', () => {
 
   it('requires a dialect for a value that dotenv parsers would read differently', () => {
     expect(dotenv({ a: "it's $5" })).toEqual([
-      expect.stringMatching(/^a: its value cannot be quoted .* python-dotenv, Docker Compose and shells/),
+      expect.stringMatching(/^a: python-dotenv, Docker Compose and shells need different quoting for its value/),
     ])
     expect(dotenv({ a: "it's $5" }, 'shell')).toEqual([String.raw`export AIRFLOW_VAR_A='it'\''s $5'`])
   })

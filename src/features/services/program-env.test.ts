@@ -45,7 +45,7 @@ it.each([
 it('lets the user choose whether to keep or replace a variable that is already set', () => {
   const given = (existing?: 'keep' | 'replace') =>
     prepareProgramEnv([one('a', 'b')], { A_B: 'mine' }, { existing }).env['A_B']
-  expect(given).toThrow(/a different value in the environment: A_B$/)
+  expect(given).toThrow(/environment variables already set to a different value: A_B$/)
   expect([given('keep'), given('replace')]).toEqual(['mine', 'canary'])
 })
 
@@ -58,7 +58,9 @@ it.each([
   expect([A_B, readFileSync(A_B_FILE, 'utf8'), statSync(A_B_FILE).mode & 0o777]).toEqual([undefined, value, 0o400])
   given.removeFiles()
   expect(readdirSync(filesIn)).toEqual([])
-  expect(() => envText(variablesOf([one('a', 'b', value)]), 'shell')).toThrow('a.b is larger than')
+  expect(() => envText(variablesOf([one('a', 'b', value)]), 'shell')).toThrow(
+    'a.b cannot be written in the shell format: the value is larger than',
+  )
 })
 
 it('leaves no file behind after a full disk or invalid base64', () => {

@@ -11,11 +11,11 @@ const indented = (text) => text.replaceAll(/^(?=.)/gm, '  ')
 
 it.each([
   ['an empty file', '', `volumes:\n${indented(BLOCK)}`],
-  ['comments alone', '# ours\n', `# ours\nvolumes:\n${indented(BLOCK)}`],
+  ['a file with only comments', '# ours\n', `# ours\nvolumes:\n${indented(BLOCK)}`],
   ['an empty list', '# a\nvolumes: []\n\n# b\nb: yes\n', `# a\nvolumes:\n${indented(BLOCK)}\n# b\nb: yes\n`],
-  ['no last line end', 'a: 0755', `a: 0755\nvolumes:\n${indented(BLOCK)}`],
-  ['CRLF', 'a: 1\r\n', `a: 1\nvolumes:\n${indented(BLOCK)}`.replaceAll('\n', '\r\n')],
-  ['a repeated key', 'volumes: 1\nvolumes:\n', `volumes: 1\nvolumes:\n${indented(BLOCK)}`],
+  ['a file without a trailing newline', 'a: 0755', `a: 0755\nvolumes:\n${indented(BLOCK)}`],
+  ['a file with CRLF line endings', 'a: 1\r\n', `a: 1\nvolumes:\n${indented(BLOCK)}`.replaceAll('\n', '\r\n')],
+  ['a file with a duplicate key', 'volumes: 1\nvolumes:\n', `volumes: 1\nvolumes:\n${indented(BLOCK)}`],
 ])('adds a list to %s', (_, before, after) => {
   expect(set(before, ['volumes'], [VOLUME])).toBe(after)
 })

@@ -60,7 +60,7 @@ it.each([
   [['complete only up to'], 1, {}],
   [['may be incomplete'], null, { stored: { state: 'ok', events: [], syncedAt: 9e12 } }],
   [['only the copies in Vault'], 5, { stored: { state: 'damaged', events: [] }, replacedAt: 5 }],
-  [['had no revocation log'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
+  [['did not log revocations'], 5, { backup: { markedAt: 1 }, replacedAt: 5 }],
   [['Vault has no record'], 5, { backup: { sequence: 1 }, replacedAt: 5 }],
 ] as const)('reports up to when revocations are known: %j', (gaps, knownUntil, change) => {
   const stored = { state: 'ok', events: [], syncedAt: 1 } as const
@@ -90,6 +90,8 @@ it('reports the running store as ambiguous if it may have replaced a lost one', 
   expect(ambiguityReason('new', [of('raft', 'new', 4), of('raft', 'old', 0)])).toContain('is missing declared entries')
   expect(ambiguityReason('new', [of('raft', 'new', 0), of('raft', 'old', 0)])).toBeUndefined()
   expect(ambiguityReason('new', [of('raft', 'new'), of('raft', 'old')])).toBeUndefined()
-  expect(ambiguityReason('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain('not the oldest')
+  expect(ambiguityReason('new', [of('plenum', 'new'), of('plenum', 'old')])).toContain(
+    'the oldest backup is from a different store',
+  )
   expect(ambiguityReason('old', [of('plenum', 'new', 4), of('plenum', 'old', 0)])).toBeUndefined()
 })

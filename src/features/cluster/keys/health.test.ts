@@ -24,11 +24,15 @@ it.each<[RegExp, SeenNode[], ClusterDetails]>([
   [/^error .* each claim to be the leader/, [A, { ...B, state: 'active', leader: B.address }], {}],
   [/^error a is not keeping up.*900 log entries/, [A], { members: [{ ...member, isHealthy: false, lag: 900 }] }],
   [/^error a is not a voter/, [A], { members: [{ ...member, isVoter: false }] }],
-  [/^error the restore test of n failed/, [A], { backup: { last: taken(0), proven: taken(3), failed: taken(0) } }],
+  [
+    /^error the restore test of backup n failed/,
+    [A],
+    { backup: { last: taken(0), proven: taken(3), failed: taken(0) } },
+  ],
   [/^warning .* expires in 12 days/, [{ ...A, certificateEnds: 12 * DAY }], {}],
   [/^warning .* one audit device/, [A], { audit: ['x'] }],
   [/^warning a root token/, [A], { rootTokens: 1 }],
-  [/^warning n is dated in the future/, [A], { backup: { last: taken(-400), proven: taken(-400) } }],
+  [/^warning backup n is dated in the future/, [A], { backup: { last: taken(-400), proven: taken(-400) } }],
   [
     /^warning n is missing.*no backup has passed a restore test$/,
     [A],

@@ -82,7 +82,9 @@ it.each(Object.entries({ initCluster, unsealCluster, signIn, firstRootToken, new
 it('rejects the folder of another cluster', async () => {
   const dir = join(home, 'other')
   writeClusterFiles(await planClusterFiles({ environment: 'prod', dir, node: ['other.test'] }))
-  await expect(initCluster(hub, { ...how, dir })).rejects.toThrow('does not describe the cluster at')
+  await expect(initCluster(hub, { ...how, dir })).rejects.toThrow(
+    'does not contain the configuration of the cluster at',
+  )
   expect(requests).toBe(0)
 })
 

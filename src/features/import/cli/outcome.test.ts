@@ -14,7 +14,7 @@ const proof = (count: number, translates: boolean): ArrivalFinding[] =>
 
 it('warns instead of failing when Airflow changes a connection type that it reads from Vault', () => {
   expect(translationWarning(proof(3, false))).toBeUndefined()
-  expect(translationWarning(proof(1, true))).toContain(' of c0 when ')
-  expect(translationWarning(proof(7, true))).toContain(' of c0, c1, c2, c3, c4, 2 more when ')
+  expect(translationWarning(proof(1, true))).toContain(' of c0: ')
+  expect(translationWarning(proof(7, true))).toContain(' of c0, c1, c2, c3, c4, 2 more: ')
   expect(isReadBackEqual(proof(7, true))).toBe(true)
 })

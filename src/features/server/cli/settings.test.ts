@@ -12,7 +12,7 @@ const CONFIG = 'log_level = "warn"\nstorage "file" {\n  path = "/srv/köln"\n}\n
 it.each([
   ['UTF-8', Buffer.from(CONFIG)],
   ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${CONFIG}`)],
-  ['UTF-16 of Windows PowerShell', Buffer.from(`\uFEFF${CONFIG}`, 'utf16le')],
+  ['UTF-16 from Windows PowerShell', Buffer.from(`\uFEFF${CONFIG}`, 'utf16le')],
 ])('reads a configuration file: %s', (_, bytes) => {
   writeFileSync(file, bytes)
   expect(resolveServerSettings({ config: [file] })).toMatchObject({
@@ -22,7 +22,11 @@ it.each([
 })
 
 it.each([
-  ['another code page, which would name another folder', Buffer.from(CONFIG, 'latin1'), `${file}:3: invalid UTF-8`],
+  [
+    'a legacy code page, which would corrupt the folder name',
+    Buffer.from(CONFIG, 'latin1'),
+    `${file}:3: invalid UTF-8`,
+  ],
   ['a file that is too large', Buffer.alloc(1024 * 1024 + 1, '#'), `${file} is larger than 1 MB`],
 ])('rejects a configuration file: %s', (_, bytes, message) => {
   writeFileSync(file, bytes)

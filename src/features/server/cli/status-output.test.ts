@@ -68,11 +68,11 @@ describe('the status of a server', () => {
   key          term 2 since 1970-01-01T00:00:01Z, 65,536 encryptions
   tokens       1,234 (1,000 with an expiry)
   audit file/  file /var/log/a.log
-               failing since 1970-01-01T00:01:00Z; 20 entries stored, 3 refused
+               failing since 1970-01-01T00:01:00Z; 20 log entries stored, 3 refused
                last failure 1970-01-01T00:01:01Z: ENOSPC\\u{1b}[31m
                1.5 MiB free on disk, 256.0 KiB of 64.0 MiB reserved
   audit out/   socket tcp localhost:9000
-               1 entries stored, 0 refused`)
+               1 log entries stored, 0 refused`)
   })
 
   it.for<[Details['kind'], Partial<typeof SEAL>, RegExp]>([

@@ -81,14 +81,16 @@ describe('healthText', () => {
   const well = { status: 'ok', lagSeconds: 1.25, lastSuccess: '', conflicts: 0, problems: 0, trouble: null } as const
 
   it('is one line when there are no problems', () => {
-    expect(healthText(well)).toBe('ok: the last pass began 1.3 s ago')
-    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe('starting: no sync cycle has completed yet')
+    expect(healthText(well)).toBe('ok: the last sync cycle began 1.3 s ago')
+    expect(healthText({ ...well, status: 'starting', lagSeconds: null })).toBe(
+      'starting: no sync cycle has completed yet',
+    )
   })
 
   it('counts the entries that need attention, and shows an error with its hint', () => {
     const trouble = { side: 'database', code: 'x', text: 'rows are gone', hint: 'one\ntwo' } as const
     expect(healthText({ ...well, status: 'failing', conflicts: 1, problems: 3, trouble })).toBe(
-      'failing: the last pass began 1.3 s ago; 3 needing attention (1 in conflict)\n  rows are gone\n  one\n  two',
+      'failing: the last sync cycle began 1.3 s ago; 3 needing attention (1 in conflict)\n  rows are gone\n  one\n  two',
     )
     expect(healthText({ ...well, trouble: { ...trouble, hint: undefined } })).toMatch(/\n {2}rows are gone$/)
   })

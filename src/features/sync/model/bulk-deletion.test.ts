@@ -123,12 +123,14 @@ describe('the bulk deletion error', () => {
     const { set } = judgement
     const error = new RowsGoneError('PostgreSQL db/airflow', judgement, { set: 'deadbeef', meant: 'delete' })
     expect(error.message).toBe(
-      'PostgreSQL db/airflow: the rows of 4 of 5 synced entries have disappeared from the database; no values in Vault were changed',
+      'PostgreSQL db/airflow: 4 of 5 synced entries have disappeared from the database; no values in Vault were changed',
     )
-    expect(error.hint).toContain('deadbeef does not match the current set')
+    expect(error.hint).toContain('deadbeef does not match the rows that are missing now')
     expect(error.hint).toContain(`--once --keep-gone ${set}`)
     expect(error.hint).toContain(`--once --delete-gone ${set}`)
     expect(error.hint).not.toContain(digestOf('a', sensitive({ value: 'one' }), KEY).slice(0, 8))
-    expect(new RowsGoneError('x', judgement, undefined).hint).not.toContain('does not match the current set')
+    expect(new RowsGoneError('x', judgement, undefined).hint).not.toContain(
+      'does not match the rows that are missing now',
+    )
   })
 })

@@ -71,8 +71,13 @@ describe('without a conflict', () => {
 
   it.each<Case & { readonly gives: Decision }>([
     // Vault has no data yet.
-    { name: 'a row that Vault does not have', row: row(A), object: ABSENT, gives: { kind: 'create' } },
-    { name: 'metadata of ours without data', row: row(A), object: object({ version: 0 }), gives: { kind: 'create' } },
+    { name: 'a row that is not in Vault', row: row(A), object: ABSENT, gives: { kind: 'create' } },
+    {
+      name: "this hub's metadata without data",
+      row: row(A),
+      object: object({ version: 0 }),
+      gives: { kind: 'create' },
+    },
     {
       name: 'metadata without data or marks',
       row: row(A),
@@ -82,53 +87,53 @@ describe('without a conflict', () => {
     { name: 'nothing on either side', row: NO_ROW, object: ABSENT, gives: NOTHING },
     { name: 'metadata without data and no row', row: NO_ROW, object: object({ version: 0 }), gives: NOTHING },
     {
-      name: 'a creation that was cut off after its claim',
+      name: 'a creation that was interrupted after its claim',
       row: row(B),
       object: object({ version: 0, claims: [[1, A]] }),
       gives: { kind: 'create' },
     },
 
     // Sync tracks the entry, and only Airflow changes it.
-    { name: 'in step', row: row(A), object: inSync, gives: NOTHING },
+    { name: 'in sync', row: row(A), object: inSync, gives: NOTHING },
     {
-      name: 'in step, with the claim that led there: not looked at again',
+      name: 'in sync, with a leftover claim: the value is not read again',
       row: row(A),
       object: object({ synced: [3, A], claims: [[3, A]] }),
       gives: NOTHING,
     },
-    { name: 'a new row over the version that was synced', row: row(B), object: inSync, gives: write(3) },
+    { name: 'a changed row overwrites the synced version', row: row(B), object: inSync, gives: write(3) },
     {
-      name: 'back to an older value of the row',
+      name: 'a row that reverted to an older value',
       row: row(A),
       object: object({ version: 4, synced: [4, B], claims: [[3, A]] }),
       gives: write(4),
     },
     {
-      name: 'a row that is gone',
+      name: 'a deleted row',
       row: NO_ROW,
       object: inSync,
       gives: { kind: 'delete', version: 3, conflict: undefined },
     },
     {
-      name: 'a row that came back after our deletion, with the same value',
+      name: 'a row recreated with the same value after sync deleted the entry',
       row: row(A),
       object: object({ isDeleted: true, synced: [3, GONE], claims: [[3, GONE]] }),
       gives: write(3),
     },
     {
-      name: 'a row that came back after our deletion, whose settling was cut off',
+      name: 'a row recreated after a deletion that sync did not finish recording',
       row: row(A),
       object: object({ isDeleted: true, synced: [3, A], claims: [[3, GONE]] }),
       gives: write(3),
     },
     {
-      name: 'gone, deleted and settled',
+      name: 'deleted on both sides, and the deletion is recorded',
       row: NO_ROW,
       object: object({ isDeleted: true, synced: [3, GONE] }),
       gives: NOTHING,
     },
     {
-      name: 'gone, deleted, and since then written and deleted by somebody in Vault',
+      name: 'deleted on both sides, then written and deleted again in Vault',
       row: NO_ROW,
       object: object({ version: 4, isDeleted: true, synced: [3, GONE] }),
       gives: record(4, GONE),
@@ -136,33 +141,33 @@ describe('without a conflict', () => {
 
     // Sync was killed between writing the claim, the data and the record.
     {
-      name: 'a claim of a version that was never written',
+      name: 'a claim for a version that was never written',
       row: row(B),
       object: object({ synced: [3, A], claims: [[4, B]] }),
       gives: write(3),
     },
     {
-      name: 'the newest version is claimed: its value has to tell whose it is',
+      name: 'the newest version is claimed: its value is read to identify the writer',
       row: row(B),
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       gives: look(4),
     },
     {
-      name: 'a claimed version with the claimed value is ours',
+      name: 'a claimed version with the claimed value is attributed to sync',
       row: row(B),
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       looked: [[4, B]],
       gives: record(4, B),
     },
     {
-      name: 'a claimed version of ours, and the row is newer still',
+      name: 'sync wrote the claimed version, and the row has changed again',
       row: row(C),
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       looked: [[4, B]],
       gives: write(4),
     },
     {
-      name: 'two claims of one version, and its value matches one of them',
+      name: 'two claims for one version, whose value matches one of them',
       row: row(D),
       object: object({
         version: 4,
@@ -176,33 +181,33 @@ describe('without a conflict', () => {
       gives: write(4),
     },
     {
-      name: 'the first version, claimed and written, never settled',
+      name: 'the first version was claimed and written, but never recorded',
       row: row(A),
       object: object({ version: 1, claims: [[1, A]] }),
       looked: [[1, A]],
       gives: record(1, A),
     },
     {
-      name: 'a claimed version of ours, and the row is gone',
+      name: 'sync wrote the claimed version, and the row is deleted',
       row: NO_ROW,
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       looked: [[4, B]],
       gives: { kind: 'delete', version: 4, conflict: undefined },
     },
     {
-      name: 'a deletion that was claimed and not made',
+      name: 'a deletion that was claimed but not executed',
       row: NO_ROW,
       object: object({ synced: [3, A], claims: [[3, GONE]] }),
       gives: { kind: 'delete', version: 3, conflict: undefined },
     },
     {
-      name: 'a deletion that was claimed and not made, and the row is back',
+      name: 'a deletion that was claimed but not executed, and the row is recreated',
       row: row(B),
       object: object({ synced: [3, A], claims: [[3, GONE]] }),
       gives: write(3),
     },
     {
-      name: 'a deletion that was made and not settled',
+      name: 'a deletion that was executed but not recorded',
       row: NO_ROW,
       object: object({ isDeleted: true, synced: [3, A], claims: [[3, GONE]] }),
       gives: record(3, GONE),
@@ -210,27 +215,27 @@ describe('without a conflict', () => {
 
     // The entry changes only in Vault.
     {
-      name: 'a version of unknown origin is looked at',
+      name: 'a version of unknown origin is read',
       row: row(A),
       object: object({ version: 4, synced: [3, A] }),
       gives: look(4),
     },
     {
-      name: 'changed in Vault alone',
+      name: 'changed only in Vault',
       row: row(A),
       object: object({ version: 4, synced: [3, A] }),
       looked: [[4, B]],
       gives: { kind: 'leave', why: 'vault-ahead' },
     },
     {
-      name: 'changed in Vault alone, to what cannot be read any more',
+      name: 'changed only in Vault, and that version is no longer readable',
       row: row(A),
       object: object({ version: 4, synced: [3, A] }),
       looked: [[4, undefined]],
       gives: { kind: 'leave', why: 'vault-ahead' },
     },
     {
-      name: 'written again in Vault with the value of the row',
+      name: "rewritten in Vault with the row's value",
       row: row(A),
       object: object({ version: 4, synced: [3, A] }),
       looked: [[4, A]],
@@ -244,7 +249,7 @@ describe('without a conflict', () => {
       gives: record(4, B),
     },
     {
-      name: 'deleted in Vault alone',
+      name: 'deleted only in Vault',
       row: row(A),
       object: object({ isDeleted: true, synced: [3, A] }),
       gives: { kind: 'leave', why: 'deleted-in-vault' },
@@ -256,39 +261,39 @@ describe('without a conflict', () => {
       gives: record(3, GONE),
     },
     {
-      name: 'brought back in Vault after our deletion',
+      name: 'restored in Vault after sync deleted it',
       row: NO_ROW,
       object: object({ synced: [3, GONE] }),
       gives: { kind: 'leave', why: 'vault-ahead' },
     },
     {
-      name: 'brought back in Vault after our deletion, as a new version',
+      name: 'restored in Vault as a new version after sync deleted it',
       row: NO_ROW,
       object: object({ version: 4, synced: [3, GONE] }),
       gives: { kind: 'leave', why: 'vault-ahead' },
     },
     {
-      name: 'brought back in Vault after our deletion, and the row is back too: its value has to tell whether it is the same',
+      name: 'restored on both sides after sync deleted it: the value is read for comparison',
       row: row(A),
       object: object({ synced: [3, GONE] }),
       gives: look(3),
     },
     {
-      name: 'brought back, and the row says the same',
+      name: 'restored in Vault, and the row matches',
       row: row(A),
       object: object({ synced: [3, GONE] }),
       looked: [[3, A]],
       gives: record(3, A),
     },
     {
-      name: 'brought back, and the row says something else',
+      name: 'restored in Vault, and the row differs',
       row: row(B),
       object: object({ synced: [3, GONE] }),
       looked: [[3, A]],
       gives: write(3),
     },
     {
-      name: 'held in a stop, and the row is back as it was: the stop is taken off the record',
+      name: 'a row is restored unchanged after a bulk deletion stop: the stop is cleared',
       row: row(A),
       object: object({ synced: [3, A], held: 3 }),
       gives: record(3, A),
@@ -296,13 +301,13 @@ describe('without a conflict', () => {
 
     // The entry was in Vault before sync first ran.
     {
-      name: 'an imported version is looked at: it is what both sides were',
+      name: 'an imported version is read, because it is the common ancestor',
       row: row(B),
       object: object({ custom: { ...IMPORTS, [WRITTEN_VERSION]: '3' } }),
       gives: look(3),
     },
     {
-      name: 'imported, and nothing happened since',
+      name: 'imported, and unchanged since',
       row: row(A),
       object: object({ custom: { ...IMPORTS, [WRITTEN_VERSION]: '3' } }),
       looked: [[3, A]],
@@ -316,7 +321,7 @@ describe('without a conflict', () => {
       gives: write(3),
     },
     {
-      name: 'imported, and changed in Vault alone since',
+      name: 'imported, then changed only in Vault',
       row: row(A),
       object: object({ version: 4, custom: { ...IMPORTS, [WRITTEN_VERSION]: '3' } }),
       looked: [
@@ -326,41 +331,41 @@ describe('without a conflict', () => {
       gives: { kind: 'leave', why: 'vault-ahead' },
     },
     {
-      name: 'imported, never followed, and no row',
+      name: 'imported, never tracked, and no row',
       row: NO_ROW,
       object: object({ custom: { ...IMPORTS, [WRITTEN_VERSION]: '3' } }),
       gives: NOTHING,
     },
     {
-      name: 'imported, followed, and the row is gone',
+      name: 'imported, tracked, and the row is deleted',
       row: NO_ROW,
       object: object({ custom: IMPORTS, synced: [3, A] }),
       gives: { kind: 'leave', why: 'kept' },
     },
     {
-      name: 'a claim alone shows that sync followed the object',
+      name: 'a claim is enough to show that sync tracked the entry',
       row: NO_ROW,
       object: object({ custom: IMPORTS, claims: [[3, A]] }),
       gives: { kind: 'leave', why: 'kept' },
     },
     {
-      name: 'not from an import or sync, followed, and the row is gone',
+      name: 'not from an import or sync, tracked, and the row is deleted',
       row: NO_ROW,
       object: object({ custom: {}, synced: [3, A] }),
       gives: { kind: 'leave', why: 'kept' },
     },
     {
-      name: 'without any mark, and the same as the row',
+      name: 'unmarked, and equal to the row',
       row: row(A),
       object: object({ custom: {} }),
       looked: [[3, A]],
       gives: record(3, A),
     },
-    { name: 'without any mark: looked at first', row: row(A), object: object({ custom: {} }), gives: look(3) },
+    { name: 'unmarked: the value is read first', row: row(A), object: object({ custom: {} }), gives: look(3) },
 
     // Sync must leave these entries unchanged.
     { name: 'an unusable row', row: UNUSABLE, object: object({ synced: [3, A] }), gives: NOTHING },
-    { name: 'an unusable row that Vault does not have', row: UNUSABLE, object: ABSENT, gives: NOTHING },
+    { name: 'an unusable row that is not in Vault', row: UNUSABLE, object: ABSENT, gives: NOTHING },
     { name: 'an unusable row that is declared', row: UNUSABLE, object: ABSENT, declared: true, gives: NOTHING },
     {
       name: 'declared in plenum.yaml',
@@ -376,9 +381,9 @@ describe('without a conflict', () => {
       declared: true,
       gives: { kind: 'leave', why: 'declared' },
     },
-    { name: 'declared, and the row is gone', row: NO_ROW, object: inSync, declared: true, gives: NOTHING },
+    { name: 'declared, and the row is deleted', row: NO_ROW, object: inSync, declared: true, gives: NOTHING },
     {
-      name: "another hub's, even when it looks like ours otherwise",
+      name: "another hub's entry, even if it otherwise looks like this hub's",
       row: row(B),
       object: object({ custom: OTHERS, synced: [3, A] }),
       gives: { kind: 'leave', why: 'other-hub' },
@@ -390,7 +395,7 @@ describe('without a conflict', () => {
       gives: { kind: 'leave', why: 'other-hub' },
     },
     {
-      name: "another hub's, and the row is gone",
+      name: "another hub's entry, and the row is deleted",
       row: NO_ROW,
       object: object({ custom: OTHERS, synced: [3, A] }),
       gives: NOTHING,
@@ -398,19 +403,19 @@ describe('without a conflict', () => {
 
     // Changes to the description and team.
     {
-      name: 'another description',
+      name: 'a changed description',
       row: row(A, { description: 'new' }),
       object: object({ custom: { ...SYNCS, description: 'old' }, synced: [3, A] }),
       gives: { kind: 'describe' },
     },
     {
-      name: 'no description any more',
+      name: 'a removed description',
       row: row(A),
       object: object({ custom: { ...SYNCS, description: 'old' }, synced: [3, A] }),
       gives: { kind: 'describe' },
     },
     {
-      name: 'another team',
+      name: 'a changed team',
       row: row(A, { team: 'trading' }),
       object: object({ synced: [3, A] }),
       gives: { kind: 'describe' },
@@ -422,7 +427,7 @@ describe('without a conflict', () => {
       gives: NOTHING,
     },
     {
-      name: 'an object without marks is not described',
+      name: 'an unmarked entry gets no description',
       row: row(A, { description: 'd' }),
       object: object({ custom: {}, synced: [3, A] }),
       gives: NOTHING,
@@ -456,21 +461,21 @@ describe('a conflict', () => {
       gives: withRow('both-changed', 4, B),
     },
     {
-      name: 'both changed, and what Vault has cannot be read',
+      name: 'both changed, and the value in Vault is unreadable',
       row: row(B),
       object: object({ version: 4, synced: [3, A] }),
       looked: [[4, undefined]],
       gives: withRow('both-changed', 4, B),
     },
     {
-      name: 'a claimed version holds what somebody else wrote',
+      name: 'another client wrote the claimed version',
       row: row(B),
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       looked: [[4, C]],
       gives: withRow('both-changed', 4, B),
     },
     {
-      name: 'the row came back and Vault was brought back, with two values',
+      name: 'restored on both sides with different values',
       row: row(B),
       object: object({ version: 4, synced: [3, GONE] }),
       looked: [[4, C]],
@@ -487,14 +492,14 @@ describe('a conflict', () => {
       gives: withRow('both-changed', 4, B),
     },
     {
-      name: 'never in step: no record and no mark',
+      name: 'never in sync: no record and no mark',
       row: row(A),
       object: object({ custom: {} }),
       looked: [[3, B]],
       gives: withRow('never-in-step', 3, A),
     },
     {
-      name: 'never in step: the imported version cannot be read any more',
+      name: 'never in sync: the imported version is no longer readable',
       row: row(A),
       object: object({ version: 4, custom: { ...IMPORTS, [WRITTEN_VERSION]: '3' } }),
       looked: [
@@ -504,14 +509,14 @@ describe('a conflict', () => {
       gives: withRow('never-in-step', 4, A),
     },
     {
-      name: 'never in step: a version that another hub wrote before is no base',
+      name: 'never in sync: a version from another hub is not a common ancestor',
       row: row(A),
       object: object({ custom: { [HUB]: 'other', [WRITTEN_VERSION]: '3' } }),
       looked: [[3, B]],
       gives: withRow('never-in-step', 3, A),
     },
     {
-      name: 'never in step: the first version is claimed and is not what was claimed',
+      name: 'never in sync: the first version does not match its claim',
       row: row(A),
       object: object({ version: 1, claims: [[1, A]] }),
       looked: [[1, B]],
@@ -524,25 +529,25 @@ describe('a conflict', () => {
       gives: withRow('deleted-in-vault', 3, B),
     },
     {
-      name: 'a row, and in Vault only what was deleted before sync',
+      name: 'a row whose Vault entry was deleted before the first sync',
       row: row(A),
       object: object({ isDeleted: true, custom: {} }),
       gives: withRow('deleted-in-vault', 3, A),
     },
     {
-      name: 'our deletion, then written and deleted again by somebody in Vault',
+      name: 'deleted by sync, then written and deleted again in Vault',
       row: row(A),
       object: object({ version: 4, isDeleted: true, synced: [3, GONE] }),
       gives: withRow('deleted-in-vault', 4, A),
     },
     {
-      name: 'a version of ours that was never settled, deleted in Vault: not looked at, it cannot be read',
+      name: 'a version that sync wrote but never recorded is deleted in Vault, so it is not read',
       row: row(B),
       object: object({ version: 4, isDeleted: true, synced: [3, A], claims: [[4, B]] }),
       gives: withRow('deleted-in-vault', 4, B),
     },
     {
-      name: 'a deletion that a rule decided, claimed and not made',
+      name: 'a deletion chosen by a conflict rule was claimed but not executed',
       row: NO_ROW,
       object: object({ version: 4, synced: [3, A], claims: [[4, GONE]] }),
       gives: withoutRow(4),
@@ -554,14 +559,14 @@ describe('a conflict', () => {
       gives: withoutRow(4),
     },
     {
-      name: 'a claimed version holds what somebody else wrote, and the row is gone',
+      name: 'another client wrote the claimed version, and the row is deleted',
       row: NO_ROW,
       object: object({ version: 4, synced: [3, A], claims: [[4, B]] }),
       looked: [[4, C]],
       gives: withoutRow(4),
     },
     {
-      name: 'only a claim, whose version somebody else wrote, and the row is gone',
+      name: 'only a claim exists, another client wrote that version, and the row is deleted',
       row: NO_ROW,
       object: object({ version: 1, claims: [[1, A]] }),
       looked: [[1, B]],

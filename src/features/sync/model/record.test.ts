@@ -46,13 +46,13 @@ describe('a record', () => {
 
   it.each([
     ['nothing', {}],
-    ['a digest alone', { 'sync-digest': A }],
-    ['a version alone', { 'sync-version': '3' }],
+    ['only a digest', { 'sync-digest': A }],
+    ['only a version', { 'sync-version': '3' }],
     ['a short digest', { 'sync-digest': A.slice(1), 'sync-version': '3' }],
-    ['a digest in capitals', { 'sync-digest': A.toUpperCase(), 'sync-version': '3' }],
+    ['an uppercase digest', { 'sync-digest': A.toUpperCase(), 'sync-version': '3' }],
     ['a longer digest', { 'sync-digest': `${A}a`, 'sync-version': '3' }],
-    ['no number', { 'sync-digest': A, 'sync-version': 'three' }],
-    ['a number like no version', { 'sync-digest': A, 'sync-version': '03' }],
+    ['a non-numeric version', { 'sync-digest': A, 'sync-version': 'three' }],
+    ['a version with a leading zero', { 'sync-digest': A, 'sync-version': '03' }],
     ['a number that is too large', { 'sync-digest': A, 'sync-version': '9'.repeat(16) }],
     ['a negative number', { 'sync-digest': A, 'sync-version': '-1' }],
   ])('is ignored if it is malformed: %s', (_, custom) => {

@@ -135,7 +135,7 @@ describe('runSync', () => {
   })
 
   it.each([
-    ['the reason of the stop', new Error('interrupted')],
+    ['the abort reason', new Error('interrupted')],
     ['an outage', vaultError('vault-timeout')],
   ])('exits quietly when it is stopped during a pass that then fails with %s', async (_, error) => {
     const clock = new Clock()

@@ -84,7 +84,7 @@ describe('health', () => {
 
   it.each([
     ['a minute', 2000, 60_000],
-    ['three intervals, where they are longer', 60_000, 180_000],
+    ['three intervals (if longer than a minute)', 60_000, 180_000],
   ])('fails when no pass has succeeded for %s plus the time that a pass takes', (_, intervalMs, tooOld) => {
     const watched = new Watched(intervalMs)
     watched.pass({}, 4000)

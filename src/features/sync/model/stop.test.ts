@@ -22,7 +22,7 @@ const writes = (asked: readonly string[]): string[] => asked.filter((one) => /^(
 
 /** Each test runs twice: with a pass of the running process, and with a pass of a new process. */
 const PROCESSES: readonly [string, (stage: Stage) => Promise<unknown>][] = [
-  ['the process that runs', ({ passes }) => passes.changes(false)],
+  ['the running process', ({ passes }) => passes.changes(false)],
   ['a new process', (stage) => stage.process({}).full()],
 ]
 
@@ -33,7 +33,7 @@ describe.each(PROCESSES)('in %s', (_, pass) => {
     // The new database has a default entry of its own, and one existing id with a different value.
     stage.rows.set('airflow_db', 'default').set('a', 'other')
     const stop = await stopOf(pass(stage))
-    expect(stop.message).toContain('a database: the rows of 7 of 8 synced entries are missing')
+    expect(stop.message).toContain('a database: 7 of 8 synced entries have disappeared')
     expect(values(stage)).toEqual(asBefore())
     expect(writes(stage.since().asked)).toEqual([])
     expect(stage.vault.secrets.has('airflow_db')).toBe(false)

@@ -83,7 +83,7 @@ describe('row digests', () => {
     ['a column', variable(1, 'x', '2')],
     ['an empty column', variable(1, 'x', null)],
     ['the team', variable(1, 'x', '1', { team: 'a' })],
-    ['what cannot be read', variable(1, 'x', '1', { unreadable: ['val'] })],
+    ['an unreadable column', variable(1, 'x', '1', { unreadable: ['val'] })],
   ])('change with %s', async (_, row) => {
     const before = await digestsOf([variable(1, 'x', '1')])
     expect((await digestsOf([row])).get('variable:x')).not.toBe(before.get('variable:x'))
@@ -143,8 +143,8 @@ describe('content', () => {
       })(),
       undefined,
     ],
-    ['under a lost key', variable(1, 'x', under(LOST, 'one')), 'import-row-key-lost'],
-    ['of bytes that are no text', variable(1, 'x', '1', { unreadable: ['val'] }), 'import-row-bytes'],
+    ['encrypted with a lost key', variable(1, 'x', under(LOST, 'one')), 'import-row-key-lost'],
+    ['with binary data', variable(1, 'x', '1', { unreadable: ['val'] }), 'import-row-bytes'],
     ['without a value', variable(1, 'x', null), 'import-row-empty'],
     ['too large for Vault', variable(1, 'x', 'x'.repeat(2 * 1024 * 1024)), 'import-too-large'],
   ])('of a row %s is unusable, and the other rows are still read', async (_, row, code) => {

@@ -69,10 +69,10 @@ describe('passes', () => {
   })
 
   it.each([
-    ['a mass, though somebody deleted by hand since', [400, 2, 1], 400],
-    ['the last one of two', [7, 400, 1, 8], 8],
-    ['the last several of a small hub', [1, 3, 1], 3],
-    ['a single one, where there is nothing else', [1, 1], 1],
+    ['the large deletion, despite later manual deletions', [400, 2, 1], 400],
+    ['the later of two', [7, 400, 1, 8], 8],
+    ['the last deletion of several entries in a small hub', [1, 3, 1], 3],
+    ['a single deletion, if there is no larger one', [1, 1], 1],
   ])('the last bulk deletion is %s', (_, sizes, expected) => {
     const passes = groupByPass(sizes.flatMap((size, index) => deletedAt(index * 100, size)))
     const mass = lastBulkDeletion(passes)
