@@ -110,17 +110,17 @@ describe('declareEntries', () => {
       'trading: { variables: { v: x }, connections: { c: { external: true } } }\n',
     ],
     [
-      'braces on a line that would get too long',
+      'a flow mapping whose line would get too long',
       `trading: { variables: { ${'v'.repeat(80)}: x } }\n`,
       `trading: { variables: { ${'v'.repeat(80)}: x },\n    connections: { c: { external: true } } }\n`,
     ],
     [
-      'braces over several lines',
+      'a multi-line flow mapping',
       'trading:\n    connections: {\n      a: { external: true }, # one\n      b: { external: true }  # two, {not} the last\n    }\n',
       'trading:\n    connections: {\n      a: { external: true }, # one\n      b: { external: true },  # two, {not} the last\n      c: { external: true }\n    }\n',
     ],
     [
-      'a comma at the end',
+      'a flow mapping with a trailing comma',
       'trading:\n    connections: {\n      a: { external: true },  # one, two\n    }\n',
       'trading:\n    connections: {\n      a: { external: true },  # one, two\n      c: { external: true },\n    }\n',
     ],
@@ -130,17 +130,17 @@ describe('declareEntries', () => {
       'trading:\n    connections:  # none yet\n      c: { external: true }\n',
     ],
     [
-      'empty braces in braces',
+      'an empty nested flow mapping',
       'trading: { connections: {} }\n',
       'trading: { connections: { c: { external: true } } }\n',
     ],
     [
-      'a block text at the end',
+      'a mapping that ends with a block scalar',
       'trading:\n    variables:\n      v: |+\n        text\n\n\n',
       'trading:\n    variables:\n      v: |+\n        text\n\n\n    connections:\n      c: { external: true }\n',
     ],
     [
-      'no line break at the end',
+      'a file without a trailing newline',
       'trading:\n    variables: { v: x } # v',
       'trading:\n    variables: { v: x } # v\n    connections:\n      c: { external: true }',
     ],
@@ -281,9 +281,9 @@ describe('declareEntries', () => {
   it.each([
     ['an alias', hub('  a:\n    variables: &v { x: y }\n  trading:\n    connections: *v\n')],
     ['a list', hub('  - trading\n')],
-    ['no YAML', 'projects: {'],
-    ['a key that stands twice', hub('  trading: { variables: { v: x } }\n  trading: {}\n')],
-    ['no mapping', 'just text'],
+    ['invalid YAML', 'projects: {'],
+    ['a duplicate key', hub('  trading: { variables: { v: x } }\n  trading: {}\n')],
+    ['a document that is not a mapping', 'just text'],
   ])('rejects %s', (_, text) => {
     expect(() => declared(text, connection('c'))).toThrow(HubEditError)
   })

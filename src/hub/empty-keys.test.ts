@@ -14,7 +14,7 @@ it.each([
   ['a quoted version', SOME.replace('version: 1', 'version: "1"')],
   ['empty projects', `${HEAD}projects:\n`],
   ['an empty project', `${HEAD}projects:\n  trading:\n`],
-  ['empty keys of the hub', `${SOME}vault:\nenv_files:\nenvironments:\n`],
+  ['empty top-level keys', `${SOME}vault:\nenv_files:\nenvironments:\n`],
   ['empty options', SOME.replace('"4.8"', '"4.8", options: null')],
 ])('Plenum and editors accept %s', (_, text) => {
   expect([...loaded(text).environments.keys()]).toEqual(['dev'])

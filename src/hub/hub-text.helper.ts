@@ -102,7 +102,7 @@ projects:
         password: { env: IBKR_API_KEY }
         extra: { client_id: 0, read_only: true }
     variables:
-      project_trading_symbols: "AAPL,MSFT"          # not secret: may stand in clear
+      project_trading_symbols: "AAPL,MSFT"          # not secret: may be in plaintext
       project_trading_api_key: { env: TRADING_API_KEY }
     secrets:                                         # for the project's own services: projects/trading/api_keys
       api_keys: { binance: { env: BINANCE_API_KEY } }

@@ -114,14 +114,14 @@ describe('values', () => {
   })
 
   it.each([
-    ['a single key that is a kind of reference', '{ env: PROD }', { 'extra.x': { kind: 'env', name: 'PROD' } }],
+    ['a single reference key as a reference', '{ env: PROD }', { 'extra.x': { kind: 'env', name: 'PROD' } }],
     [
-      'the same key inside of { literal } as a value',
+      'a reference key inside { literal } as a value',
       '{ literal: { env: PROD } }',
       { 'extra.x.env': { kind: 'literal', value: 'PROD' } },
     ],
     [
-      'such a key among others as a value',
+      'a reference key among other keys as a value',
       '{ env: PROD, region: eu }',
       { 'extra.x.env': { kind: 'literal', value: 'PROD' }, 'extra.x.region': { kind: 'literal', value: 'eu' } },
     ],

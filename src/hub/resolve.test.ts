@@ -80,28 +80,28 @@ describe('a `file` reference', () => {
   const latin = Buffer.from('gr\xfc\xdfe\n', 'latin1')
 
   it.each([
-    ['a PEM text with the newline that OpenSSH asks for', '{ file: f }', Buffer.from(key), key],
+    ['a PEM file with the trailing newline that OpenSSH requires', '{ file: f }', Buffer.from(key), key],
+    ['a PEM file with Windows line endings', '{ file: f }', key.replaceAll('\n', '\r\n'), key.replaceAll('\n', '\r\n')],
+    ['a PEM file without its trailing newline', '{ file: f, newline: drop }', key, key.slice(0, -1)],
+    ['any text with its trailing newline', '{ file: f, newline: keep }', 'x\r\n', 'x\r\n'],
     [
-      'a PEM text with the line breaks of Windows',
-      '{ file: f }',
-      key.replaceAll('\n', '\r\n'),
-      key.replaceAll('\n', '\r\n'),
-    ],
-    ['a PEM text without its last newline', '{ file: f, newline: drop }', key, key.slice(0, -1)],
-    ['any text with its last newline', '{ file: f, newline: keep }', 'x\r\n', 'x\r\n'],
-    [
-      'a text that only begins like PEM, without its last newline',
+      'text that only begins like PEM, without its trailing newline',
       '{ file: f }',
       '-----BEGIN X-----\nx\n',
       '-----BEGIN X-----\nx',
     ],
     ['UTF-8, and drops the byte order mark', '{ file: f }', Buffer.from('\uFEFFä\r\n'), 'ä'],
-    ['a text, and drops the byte order mark', '{ file: f }', '\uFEFFä\n', 'ä'],
+    ['a string, and drops the byte order mark', '{ file: f }', '\uFEFFä\n', 'ä'],
     ['UTF-16, and drops the byte order mark', '{ file: f }', Buffer.from('\uFEFFä\r\n', 'utf16le'), 'ä'],
-    ['a code page that is named', '{ file: f, encoding: windows-1252 }', latin, 'grüße'],
+    ['a declared code page', '{ file: f, encoding: windows-1252 }', latin, 'grüße'],
     ['bytes as base64', '{ file: f, encoding: base64 }', Buffer.from([5, 2, 0xff, 0x0a]), 'BQL/Cg=='],
-    ['bytes as base64, without the last newline', '{ file: f, encoding: base64, newline: drop }', latin, 'Z3L832U='],
-    ['a text as base64', '{ file: { path: f, encoding: base64 } }', 'ä', 'w6Q='],
+    [
+      'bytes as base64, without the trailing newline',
+      '{ file: f, encoding: base64, newline: drop }',
+      latin,
+      'Z3L832U=',
+    ],
+    ['text as base64', '{ file: { path: f, encoding: base64 } }', 'ä', 'w6Q='],
   ])('reads %s', (_, reference, content, value) => {
     expect(resolved(secret(reference), { files: { '/hub/f': content } })).toEqual({ k: value })
   })
@@ -120,7 +120,7 @@ describe('a `file` reference', () => {
   })
 
   it.each([
-    ['a code page that is not named', '{ file: f }', latin, '/hub/f:1 is not valid UTF-8 text'],
+    ['an undeclared code page', '{ file: f }', latin, '/hub/f:1 is not valid UTF-8 text'],
     [
       'UTF-16 without a byte order mark',
       '{ file: f }',
@@ -134,7 +134,7 @@ describe('a `file` reference', () => {
       '/hub/f is encoded as UTF-8, not latin1',
     ],
     [
-      'a byte for which the code page has no character',
+      'a byte that is undefined in the code page',
       '{ file: f, encoding: latin1 }',
       Buffer.from([0x0a, 0x81]),
       '/hub/f:2 is not valid latin1 text',

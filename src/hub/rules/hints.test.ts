@@ -11,21 +11,21 @@ describe('hints', () => {
     ['conn_host', connection('conn_hots: x'), 'did you mean host?'],
     ['an environment', prod('{ address: https://v, ca_certt: x }'), 'did you mean ca_cert?'],
     ['a project', project('conections: {}'), 'did you mean connections?'],
-    ['the top', hub(`${HEAD}enviroments: {}`), 'did you mean environments?'],
+    ['a top-level key', hub(`${HEAD}enviroments: {}`), 'did you mean environments?'],
     ['a kind', connection('password: { evn: X }'), 'did you mean env?'],
     [
-      'connections at the top',
+      'connections at the top level',
       hub(`${HEAD}connections: {}`),
       'move connections under a project: projects: { my-project: { connections: … } }',
     ],
     [
-      'a URI that is none',
+      'an invalid URI',
       project('connections:\n  a: { uri: x }'),
       'use the format type://login:password@host:port/schema?key=value and percent-encode each part',
     ],
     ['${NAME}', connection('host: "${DB_HOST}"'), 'use { env: DB_HOST } instead'],
     [
-      '${NAME} in a text',
+      '${NAME} in a string',
       connection('host: "${DB_HOST}.x"'),
       'put the whole string in an environment variable and use { env: … }',
     ],
@@ -36,14 +36,14 @@ describe('hints', () => {
       'merge keys are not supported: repeat the keys, or use an alias for a whole value',
     ],
     ['a no-break space', `${HEAD}projects:\u00A0{}`, 'replace it with a regular space'],
-    ['a login that is true', connection('login: true'), 'put the value in quotes'],
+    ['a boolean login', connection('login: true'), 'put the value in quotes'],
     ['data/ in a path', withVault('{ connections: data/airflow/connections }'), 'use airflow/connections instead'],
     [
       'mount and data/ in a reference',
       secret('{ k: { vault: { path: secret/data/a/b, field: f } } }'),
       'did you mean a/b?',
     ],
-    ['a slash at the ends', withVault('{ mount: /secret/ }'), 'use secret instead'],
+    ['leading and trailing slashes', withVault('{ mount: /secret/ }'), 'use secret instead'],
     ['upper case', `${HEAD}projects: { Trading: { variables: { a: b } } }`, 'use trading instead'],
   ])('for %s', (_, text, hint) => {
     expect(hintOf(text)).toBe(hint)

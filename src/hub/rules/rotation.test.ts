@@ -24,8 +24,8 @@ it.each([
   ['cannot rotate', variable('a', `{ external: true, ${HAND} }`)],
   ['cannot rotate', connection(`external: true, ${HAND}`)],
   ['external entry', secret(`{ external: true, ${HAND} }`)],
-  ['restore the old password', connection(`password: { env: A }, ${HAND}`)],
-  ['restore the old login', connection(`login: a, ${KEPT}, ${TURNS}`)],
+  ['restore the old value of the password field', connection(`password: { env: A }, ${HAND}`)],
+  ['restore the old value of the login field', connection(`login: a, ${KEPT}, ${TURNS}`)],
   ['another declared connection', connection(`login: { prompt: a }, ${KEPT}, ${TURNS}`)],
   ['`admin` and `users` must be used together', connection(`${KEPT}, rotate: { by: postgres, admin: dba }`)],
   ['`by: command` and the `command` key must be used together', connection(`${KEPT}, rotate: { by: command }`)],
@@ -47,7 +47,7 @@ it("does not treat an override of a uri as the operator's consent to a command",
   const overrides =
     'environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: { uri: "http://b" } } } } } }'
   expect(shownMessages(load(text + overrides, world)).join()).toContain(
-    'a project file cannot specify a rotation command',
+    'rotate.command and rotate.admin are not allowed in a project file',
   )
 })
 
@@ -62,7 +62,7 @@ it.each([
   const [text, world] = team(keys)
   for (const hub of [text, text + overrides('port: 1')])
     expect(shownMessages(load(hub, world)).join()).toMatch(
-      /a project file(?: cannot specify a rotation command or admin|, the login of a rotated connection cannot be)/,
+      /rotate\.command and rotate\.admin are not allowed in a project file|a project file, .* database rotation rule cannot use .* its login field/,
     )
   expect(load(text + overrides(keys), { ...team('')[1], references: 'unchecked' }).kind).toBe('hub')
 })

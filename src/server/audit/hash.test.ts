@@ -101,8 +101,8 @@ describe('large data', () => {
   it.each<[string, JsonObject]>([
     ['nothing', {}],
     ['a few values', { a: 'x', b: { c: ['y', 1, null] }, d: new RawJson('{"e":"f"}', parseJson) }],
-    ['a long text, which is one value', { a: 'x'.repeat(100_000) }],
-    ['nearly as many', { keys: names.slice(0, 400) }],
+    ['a single long string', { a: 'x'.repeat(100_000) }],
+    ['a list just below the threshold', { keys: names.slice(0, 400) }],
   ])('is the only data hashed in advance, which excludes: %s', (_, data) => {
     expect(createHasher(salt).prepare(data)).toBeUndefined()
   })

@@ -38,9 +38,9 @@ describe('the syslog device', () => {
   })
 
   it.each([
-    ['ends badly', 'exit 3', 'cannot write to the system log (tag hub): logger exited with status 3'],
+    ['exits with a non-zero status', 'exit 3', 'cannot write to the system log (tag hub): logger exited with status 3'],
     [
-      'says that a line did not arrive, and ends well',
+      'reports an undelivered line but exits with status 0',
       'echo "logger: send message failed: Message too long" >&2',
       'cannot write to the system log (tag hub): logger: send message failed: Message too long',
     ],

@@ -86,7 +86,7 @@ class Sides {
   }
 }
 
-function carry(raw: RawRow, data: JsonObject, sides: Sides, isDryRun = false): ReturnType<typeof writeBack> {
+function runWriteBack(raw: RawRow, data: JsonObject, sides: Sides, isDryRun = false): ReturnType<typeof writeBack> {
   const address = `${raw.table}:${raw.key}`
   const digest = digestOf(address, sensitive(data), KEY)
   const row: AirflowRow = {
@@ -105,7 +105,7 @@ function carry(raw: RawRow, data: JsonObject, sides: Sides, isDryRun = false): R
 describe('writing a change in Vault back to Airflow', () => {
   it('updates the differing columns of the row as it was read, then the sync record', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com', port: 5433, schema: '' })
-    expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides)).toEqual({
       kind: 'carried-back',
       version: 4,
       fields: ['host', 'schema', 'port'],
@@ -127,7 +127,10 @@ describe('writing a change in Vault back to Airflow', () => {
 
   it('encrypts `extra` as Airflow does, and leaves its secret values unchanged', async () => {
     const sides = new Sides({ ...IN_ROW, extra: { sslmode: 'disable', api_key: 'k-1' } })
-    expect(await carry(CONNECTION, IN_ROW, sides)).toMatchObject({ kind: 'carried-back', fields: ['extra.sslmode'] })
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides)).toMatchObject({
+      kind: 'carried-back',
+      fields: ['extra.sslmode'],
+    })
     const { extra, is_extra_encrypted: flag } = sides.changes[0]?.after ?? {}
     expect(flag).toBe(true)
     expect(JSON.parse(FERNET.decrypt(String(extra)).reveal())).toEqual({ sslmode: 'disable', api_key: 'k-1' })
@@ -136,38 +139,46 @@ describe('writing a change in Vault back to Airflow', () => {
   it.each([
     ['a password', { ...IN_ROW, password: 'secret two' }],
     ['a key in extra', { ...IN_ROW, extra: { sslmode: 'require', api_key: 'k-2' } }],
-    ['a secret beside others', { ...IN_ROW, host: 'x', password: 'secret two' }],
-    ['an extra that is one text', { ...IN_ROW, extra: '{"sslmode":"require"}' }],
+    ['a secret that changed along with other fields', { ...IN_ROW, host: 'x', password: 'secret two' }],
+    ['an extra that is a string', { ...IN_ROW, extra: '{"sslmode":"require"}' }],
   ])('leaves %s in Vault only', async (_, value) => {
     const sides = new Sides(value)
-    expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'secret-in-vault' })
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'secret-in-vault' })
     expect([sides.changes, sides.patches]).toEqual([[], []])
   })
 
   it('writes back a variable, unless its name marks it as a secret', async () => {
     const sides = new Sides({ value: '8' })
-    expect(await carry(VARIABLE, { value: '5' }, sides)).toMatchObject({ kind: 'carried-back', fields: ['value'] })
+    expect(await runWriteBack(VARIABLE, { value: '5' }, sides)).toMatchObject({
+      kind: 'carried-back',
+      fields: ['value'],
+    })
     expect(FERNET.decrypt(String(sides.changes[0]?.after?.['val'])).reveal()).toBe('8')
     const secret = new Sides({ value: '8' })
-    expect(await carry({ ...VARIABLE, key: 'token_variable' }, { value: '5' }, secret)).toMatchObject({ kind: 'left' })
+    expect(await runWriteBack({ ...VARIABLE, key: 'token_variable' }, { value: '5' }, secret)).toMatchObject({
+      kind: 'left',
+    })
   })
 
   it('only reports the change in a dry run', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com' })
-    expect(await carry(CONNECTION, IN_ROW, sides, true)).toMatchObject({ kind: 'carried-back', fields: ['host'] })
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides, true)).toMatchObject({
+      kind: 'carried-back',
+      fields: ['host'],
+    })
     expect([sides.changes, sides.patches]).toEqual([[], []])
   })
 
   it('changes and records nothing if the row was saved in the meantime', async () => {
     const sides = new Sides({ ...IN_ROW, host: 'new.example.com' })
     sides.isRowChanged = true
-    expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'raced' })
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'raced' })
     expect(sides.patches).toEqual([])
   })
 
   it('skips a value that Airflow could not read', async () => {
     const sides = new Sides({ ...IN_ROW, port: 'http' })
-    expect(await carry(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'vault-ahead' })
-    expect(await carry(CONNECTION, IN_ROW, new Sides(undefined))).toEqual({ kind: 'left', why: 'vault-ahead' })
+    expect(await runWriteBack(CONNECTION, IN_ROW, sides)).toEqual({ kind: 'left', why: 'vault-ahead' })
+    expect(await runWriteBack(CONNECTION, IN_ROW, new Sides(undefined))).toEqual({ kind: 'left', why: 'vault-ahead' })
   })
 })
