@@ -145,6 +145,6 @@ function requireVariablesPassed(open: OpenHub, project: string | undefined): voi
   const lacking = variablesOf(hub, project).filter((name) => !words.has(name))
   if (text === '' || lacking.length === 0) return
   throw new CommandError('pipeline-variable', `${file} does not pass ${lacking.join(', ')} to the apply job`, {
-    hint: 'regenerate the workflow with the command on its first line, or add each variable to `env` in the last step of the apply job',
+    hint: 'to regenerate the workflow, run the command shown in the first line of the file; or add each variable to `env` in the last step of the apply job',
   })
 }

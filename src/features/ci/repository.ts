@@ -6,8 +6,8 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { git, type GitCommand } from '../../base/system/git.ts'
 
 /**
- * Runs git and returns its output, or undefined if the command fails. Remote access is allowed, because a pipeline
- * trusts its own checkout and needs to query `origin`.
+ * Runs git and returns its output, or undefined if the command fails. Git may contact remotes here: the pipeline needs
+ * to query `origin`, and can trust its own checkout.
  */
 function run({ hub, env }: OpenHub, command: GitCommand, args: readonly string[]): Buffer | undefined {
   const { stdout, error } = git(command, args, { cwd: hub.folder, env: env.all(), allowRemotes: true })
@@ -56,8 +56,8 @@ export function filesAt(open: OpenHub, revision: string): HubFiles {
     run(open, 'cat-file', ['--filters', `${commit}:./${relative(folder, real).replaceAll(sep, '/')}`])
   const files: HubFiles = {
     read: (path) => blob(realPath(path, files)),
-    // Git stores a symlink as a blob that contains the link's target. If the link has been changed or removed in the
-    // checkout, it is treated as a regular file.
+    // Git stores a symlink as a blob that contains the link's target. Treat the blob as a symlink only if the checkout
+    // still has the same link, and as a regular file otherwise.
     readLink(path) {
       const target = open.files.readLink?.(path)
       return target === undefined || !isWithinFolder(path, root) || blob(path)?.toString() === target

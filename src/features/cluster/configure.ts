@@ -188,8 +188,8 @@ function describe(
 }
 
 /**
- * Returns the seal with a new key. A node can hold only two keys, so adding a third drops the oldest. That is refused,
- * because the data may need the oldest key until every node has restarted.
+ * Returns the seal with a new key. Fails if the seal already has two keys, the most that a node can hold. Dropping the
+ * older key would be unsafe, because the data may need it until every node has restarted.
  */
 function nextSeal(seal: ClusterDescription['seal'] | undefined): ClusterDescription['seal'] {
   if (seal?.kind !== 'static') throw invalidConfigError('--new-seal-key needs an existing cluster with the static seal')

@@ -83,12 +83,12 @@ function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey 
   // With --new-seal-key, the current key has just become "previous". The data still needs that key, so do not suggest
   // removing it.
   if (name === seal.keyFile || newSealKey === true) return putBack
-  return `the missing file is the previous seal key: restore it from your copy. Alternatively, remove "previous" from cluster.json, but only if all nodes are lost or all have restarted with key ${seal.keyId}. Without the previous key, you cannot decrypt backups that are older than key ${seal.keyId}`
+  return `the missing file is the previous seal key: restore it from your copy. You need it to decrypt backups that are older than key ${seal.keyId}. To continue without it, remove "previous" from cluster.json. Do that only if every node has restarted with key ${seal.keyId}, or if all nodes are lost`
 }
 
 /**
- * Checks that a seal key is text, such as hex. The server also accepts a binary key, but such a key would be corrupted
- * when Plenum copies it to the nodes' folders.
+ * Checks that a seal key is text, such as hex. Plenum copies the key to the nodes' folders as text, which would corrupt
+ * a binary key. The server itself accepts both forms.
  */
 function sealKey(text: string, file: string): string {
   const key = text.trim()

@@ -46,8 +46,8 @@ export function certificateFault({ certificate, key, ca }: NodeTls, names: reado
 }
 
 /**
- * Finds the CA in the `ca` bundle that signed `certificate`, and checks whether it also signed `other`. Returns true if
- * the bundle has no such CA.
+ * Checks whether the same CA signed `certificate` and `other`. If the CA of `certificate` is not in the `ca` bundle, no
+ * comparison is possible and the CAs are assumed to be the same.
  */
 export function hasSameCa(other: X509Certificate, { certificate, ca }: Omit<NodeTls, 'key'>): boolean {
   const issuer = allIn(ca).find((one) => leadsTo(allIn(certificate), [one]))

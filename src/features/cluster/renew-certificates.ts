@@ -121,8 +121,8 @@ async function renewNode(
 }
 
 /**
- * Returns the certificate stored in the node's folder, and the certificate that the node should serve. The two are the
- * same unless a renewal is due, in which case a new certificate is issued.
+ * Returns the certificate in the node's folder (`stored`) and the one that the node should serve (`certificate`). If
+ * renewal is due and Plenum manages the CA, `certificate` is newly issued. Otherwise it equals `stored`.
  */
 async function currentCertificate(
   folder: ClusterFolder,

@@ -37,7 +37,10 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
   })
 }
 
-/** Lists all PIDs. Returns an empty list if PID 1 is hidden, because other users' processes are then hidden too. */
+/**
+ * Lists all PIDs, or none if the list would be incomplete. If PID 1 is not visible, /proc is hiding other users'
+ * processes.
+ */
 function allPids(): number[] {
   return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
 }

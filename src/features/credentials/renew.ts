@@ -121,8 +121,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           preview(`update Airflow's settings in ${shown(folder)}`)
         else if (isPage && fresh)
           preview(`copy the new secret ID of role ${role} to the credential folder of Airflow's API server`)
-        // If this run writes the new secret ID into the settings, no client has loaded it yet. The old secret ID must
-        // then stay valid until a later run.
+        // An old secret ID can be revoked only if its replacement was in the settings before this run. Otherwise no
+        // client has loaded the replacement yet.
         if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running clients still use the old secret ID' })
@@ -136,8 +136,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
 }
 
 /**
- * Returns the endpoint to write into Airflow's settings. VAULT_ADDR may be a temporary address, such as a port-forward,
- * so it is used only if plenum.yaml also lists it.
+ * Returns the endpoint to write into Airflow's settings. Ignores VAULT_ADDR unless plenum.yaml lists the same address,
+ * because VAULT_ADDR may point to something temporary, such as a port-forward.
  */
 async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })

@@ -27,8 +27,8 @@ export interface SecretIdChoice {
   readonly roles?: readonly string[] | undefined
   readonly accessors?: readonly string[] | undefined
   /**
-   * The issuer as reported by `listCredentials`. The prefix up to the first colon may be omitted. Pass `unknown` to
-   * match secret IDs that have no recorded issuer.
+   * The issuer as reported by `listCredentials`. For an issuer of the form `TYPE:NAME`, `NAME` alone also matches. Pass
+   * `unknown` to match secret IDs that have no recorded issuer.
    */
   readonly issuer?: string | undefined
   readonly machine?: string | undefined
@@ -124,8 +124,8 @@ export async function retireSecretIds(
 }
 
 /**
- * Tells the user how Vault's administrator can revoke the remaining tokens. Batch tokens are skipped, because no one
- * can revoke them.
+ * Tells the user how Vault's administrator can revoke the tokens issued with the `chosen` secret IDs. The instructions
+ * cover only service tokens, because batch tokens cannot be revoked.
  * @throws {CommandError} if service tokens may remain
  */
 function leaveTokensToAdministrator(hub: OpenHub, chosen: readonly HubSecretId[]): void {

@@ -48,8 +48,8 @@ export interface Retirement {
 }
 
 /**
- * Destroys each old secret ID if the running processes and the audit logs show that it is no longer used. For every
- * role in `holdings`, the current secret ID must work and must have been issued before this run.
+ * Destroys each old secret ID if the running processes and the audit logs show that it is no longer used. In
+ * `holdings`, pass only roles whose current secret ID works and was issued before this run.
  */
 export async function retireOnEvidence(
   hub: OpenHub,
@@ -96,8 +96,8 @@ export async function retireOnEvidence(
 }
 
 /**
- * Checks whether programs other than Plenum use the credential. Returns false for the `operator` role and the renewal
- * job. The old secret IDs of those two expire automatically, so the user needs no reminder to revoke them.
+ * Checks whether programs other than Plenum use the credential. Only Plenum uses the `operator` role and the renewal
+ * job's role. Their old secret IDs expire automatically, so the user needs no reminder to revoke them.
  */
 export function hasOtherReaders({ declared, credential }: Holding): boolean {
   return declared?.purpose.kind !== 'operator' && credential.role !== TIMER.renew

@@ -1,7 +1,7 @@
 /**
- * Adds a connection, variable or service secret. The values are stored only in Vault, and the entry is declared in
- * plenum.yaml with `external: true`. Each environment can therefore have different values, and the web UI can edit
- * them. Imported entries are stored in the same way.
+ * Adds a connection, variable or service secret, and declares it in plenum.yaml with `external: true`. The values are
+ * stored only in Vault, so they can differ between environments and can be edited in the web UI. Imported entries are
+ * stored in the same way.
  */
 import {
   assembleData,
@@ -52,7 +52,7 @@ export interface NewEntry {
   readonly project?: string | undefined
   /**
    * The value: a string for a variable, a URI or JSON for a connection, or a JSON object for a service secret. If you
-   * pass a function, Plenum checks that the id is available before calling it.
+   * pass a function, it is called only after Plenum has checked that the id is available.
    */
   readonly value: Sensitive<string> | (() => Promise<Sensitive<string>>)
 }

@@ -68,8 +68,8 @@ export function declareEntries(
 }
 
 /**
- * Fails if another project has an entry with the same id in Vault. That entry cannot be declared as well, because ids
- * must be unique across all projects.
+ * Fails if `entry` is already declared and another project has a second entry with the same id in Vault. The second
+ * entry cannot be declared, because ids must be unique across all projects.
  */
 async function requireNoDuplicateId({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
   const { kind, id, declared } = entry

@@ -43,7 +43,7 @@ export function draftEntry(hub: OpenHub, name: string, options: EntryOptions): P
     ])
     const lines = [
       `// ${titleOf(entry)} in ${hub.environment}, version ${versionOf(entry)}`,
-      `// "${KEPT}" stands for a hidden value. Leave it to keep the value, or replace it with a new one. Delete a key to remove the field.`,
+      `// "${KEPT}" stands for a hidden value. To keep the value, leave the placeholder. To change it, type the new value instead. Delete a key to remove the field.`,
       JSON.stringify(JSON.parse(exactJsonText(assembleData(entry.kind, new Map(masked)).reveal())), undefined, 2),
     ]
     return { name: `${entry.kind}:${entry.id}`, version: versionOf(entry), text: `${lines.join('\n')}\n` }

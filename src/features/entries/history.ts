@@ -143,8 +143,9 @@ function deletionOf(stored: SecretVersions, one: SecretVersion): StoredChange | 
   if (at === undefined || stateOf({ ...one, destroyed: false }) !== 'deleted') return undefined
   if (stored.versions.some((next) => next.version > version && next.createdAt < at)) return undefined
   const trace = traceOfDeletion(stored, one, at)
-  // Matching timestamps do not prove that `delete_version_after` deleted the version, so require further evidence.
-  // Plenum's embedded server records only milliseconds, so a manual deletion could match by coincidence.
+  // `isScheduled` may be a guess: a version deleted a whole number of seconds after its creation was probably deleted
+  // by `delete_version_after`. The embedded server records only milliseconds, so a manual deletion could fit by chance.
+  // Require further evidence.
   const hasTimer = stored.settings?.deleteVersionAfter !== undefined || (at - one.createdAt) % 60_000 === 0
   const isExpired = one.isScheduled === true && (hasTimer || one.isDeletedByRequest === false)
   return { action: isExpired && trace.record === undefined ? 'expired' : 'deleted', version, at, trace }

@@ -17,8 +17,8 @@ export async function oldRowNotes(session: Session, entry: Entry): Promise<strin
   const { kind, id, stored } = entry
   if (kind === 'secret' || stored?.customMetadata[SOURCE] !== 'import') return []
   const isCleanedUp = await unlessDenied(() => isRowCleanedUp(session, entry)).catch((error: unknown) => {
-    // If the undo data of `plenum import finish` is damaged, assume that the database row still exists. Throwing here
-    // would stop the user from removing a credential.
+    // If the undo record of `plenum import finish` is damaged, assume that the database row still exists. This check
+    // only produces a warning, so its failure must not stop the user from removing the entry.
     if (error instanceof FinishError) return false
     throw error
   })

@@ -134,7 +134,9 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
     hub.projects.find(({ name }) => savedDeclarationsOf(session, { ...entry, project: name }).length > 0)?.name
   if (project === undefined)
     return needsDeclaration(hub, entry)
-      ? ["the entry's project no longer exists: declare the entry, or the next `plenum apply` will delete it again"]
+      ? [
+          "the entry's project no longer exists: declare the restored entry in another project, or the next `plenum apply` will delete it again",
+        ]
       : []
   const kept = savedDeclarationsOf(session, { ...entry, project })
   for (const [file, before] of new Map(kept.map((one) => [one.file, one.before]))) {
@@ -177,9 +179,8 @@ function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefin
 }
 
 /**
- * Returns the backup path for a file that declared a removed entry. `place` selects the file, and defaults to the
- * declaration in the entry's project. The backup's name is a hash, because an id may contain slashes or be too long for
- * a file name.
+ * Returns the path at which a removed entry's declaration is backed up. If `place` is an environment's override, the
+ * file name includes the environment. The name uses a hash of the id, because an id may contain slashes or be too long.
  */
 function savedDeclarationPath(
   hub: OpenHub,

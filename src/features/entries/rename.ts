@@ -115,7 +115,7 @@ export function renameEntry(
             session,
             edits,
             (other) =>
-              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\`, which does not move values to the new id`,
+              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\`; applying alone does not move values to the new id`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
@@ -215,23 +215,22 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   const known = await requireFree(session, kind, id)
   if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
   const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // Always copy the entry's current value, even if the new path has it in an older version. The newest version at the
-  // new path is deleted, so clients would otherwise find nothing.
+  // The new path may have old versions, but no current value that clients can read. So always copy the entry's current
+  // value, even if one of those old versions already contains it.
   return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
 }
 
 /**
- * Checks whether an earlier run started to rename another entry to this id. Two steps of a rename can be detected: it
- * declares the new id, and it sets `HISTORY_OPEN` in the custom metadata. Both happen before the older versions are
- * copied.
+ * Checks whether an earlier run started to rename another entry to this id. Before a rename copies any older versions,
+ * it declares the new id and sets `HISTORY_OPEN` in the custom metadata. Either change counts as evidence.
  */
 function isBegunByRename({ declared, stored }: Entry): boolean {
   return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
 }
 
 /**
- * Returns the numbers of the versions that were already copied to `target`. For example, if `history` has the values A,
- * B, C and the readable versions of `target` end with A, B, returns the numbers of those two versions.
+ * Returns the versions of `target` that an earlier run already copied. For example, suppose that the values to copy are
+ * A, B, C. If `target` ends with A as version 4 and B as version 5, the result is [4, 5].
  */
 async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
   const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)

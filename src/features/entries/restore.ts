@@ -78,17 +78,15 @@ async function restoreVersion(
 }
 
 /**
- * Asks for confirmation and undeletes a version. This must happen before the restore itself: Plenum has to read the
- * version to show what would change.
+ * Undeletes a version after confirmation. This is the first step of restoring a deleted version: Plenum must be able to
+ * read the version to show what the restore would change.
  */
 function makeReadable(session: Session, entry: Entry, version: number, options: ChangeOptions): Promise<EntryChanged> {
   const save = async (): Promise<number> => {
     await withStore(session, entry, (kv, seen) => undeleteStored(kv, seen, version))
     return versionOf(entry)
   }
-  const notes = [
-    `version ${version} is deleted and must be undeleted before it can be restored; this step only undeletes it`,
-  ]
+  const notes = [`version ${version} is deleted: this step only undeletes it, so that it can then be restored`]
   return propose(
     session,
     { action: 'restore', entry, edits: new FileEdits(session), fields: [], notes, undo: null, save, finish: () => [] },

@@ -70,7 +70,7 @@ export interface CleanedUp {
   readonly isApproved: boolean
 }
 
-/** Checks whether the clean-up removed everything that it should. Values that were kept on purpose do not count. */
+/** Checks whether the clean-up removed every value, apart from those that it kept on purpose. */
 export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp): boolean {
   if (!isApproved || plan === undefined) return false
   if (plan.left.some(({ reason }) => reason === 'not-proven' || reason === 'changed')) return false
@@ -78,8 +78,8 @@ export function isCleanedUp({ plan, continued, outcome, isApproved }: CleanedUp)
 }
 
 /**
- * Resumes any interrupted clean-ups, then plans and runs a new one. `first` contains the sources as the caller has
- * already read them.
+ * Resumes any interrupted clean-ups, then plans and runs a new one. `first` contains the sources that the caller has
+ * already read.
  * @throws {CommandError | FinishError | VaultError}
  */
 export async function cleanUp(hub: OpenHub, first: OpenedImport, asked: CleanUpOptions): Promise<CleanedUp> {
@@ -151,8 +151,8 @@ async function cleanUpNow(
   const { entries } = opened.selection
   const { hub } = opened.hub.declaring(entries)
   const kubectl = await requestedKubectl(hub, options, signal)
-  // Verify the values with Airflow's role, not with the user's token. Once the sources are cleaned up, Airflow depends
-  // on that role being able to read them from Vault.
+  // Verify the values with Airflow's role, not with the user's token. After the clean-up, Airflow can get these values
+  // only from Vault, using that role.
   const proof = await verifyImport(hub, entries, { endpoint, kubectl, requiresReaders: true, observer, signal })
   const equal = new Set(proof.flatMap(({ kind, id, outcome }) => (outcome.kind === 'equal' ? [`${kind}:${id}`] : [])))
   const database = await openRows(opened, options)

@@ -51,8 +51,9 @@ function databaseRequest(folder: string, target: DatabaseTarget, env: NodeJS.Pro
 }
 
 /**
- * Returns the user's environment variables whose values appear in the URL. Matching on values works no matter which
- * syntax a project file used to insert them. Short values are ignored, because they could match by chance.
+ * Returns the user's environment variables whose values appear in the URL. Searches for the values because a project
+ * file can refer to a variable with many different syntaxes. Short values are ignored, because they could match by
+ * chance.
  */
 function variablesWithin(url: string, env: NodeJS.ProcessEnv): [name: string, value: string][] {
   return Object.entries(env)

@@ -1,8 +1,8 @@
 /**
  * Finds files to skip because they belong to another environment, such as `.env.dev` in an import with `-e prod`. Pure.
  *
- * Invariant: a file with no environment in its name, such as `.env.local`, is never skipped. Without `-e`, a file such
- * as `.env.prod` is skipped only if the folder also has files for a different environment.
+ * Invariant: a file is skipped only if its name includes an environment (`local` does not count as one). Without `-e`,
+ * a file such as `.env.prod` is skipped only if the folder also has files for a different environment.
  */
 
 /** Maps common environment names to a canonical name, such as `develop` to `dev`. */

@@ -1,6 +1,6 @@
 /**
- * Finds the connections and variables for which Airflow would get a different result after `plenum import finish`. That
- * command keeps such values in their source.
+ * Finds the connections and variables that `plenum import finish` must leave in their source, because removing them
+ * would change the result of Airflow's lookups.
  */
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -89,7 +89,7 @@ function textOf(path: string, instead: ReadonlyMap<string, TextFile> = new Map()
 
 const KWARGS = 'AIRFLOW__SECRETS__BACKEND_KWARGS'
 const ELSEWHERE =
-  'either its backend_kwargs do not point to this entry in Vault, or Plenum cannot read that setting from this machine'
+  "either Airflow's backend_kwargs setting does not point to this entry in Vault, or Plenum cannot read that setting from this machine"
 
 type Environment = ReadonlyMap<string, Sensitive<string>>
 
@@ -118,10 +118,11 @@ function reachInConfig(text: string): Reach | undefined {
 }
 
 /**
- * Returns the kwargs of the service's Vault backend, or undefined if the service does not use the same Vault as Plenum.
+ * Returns the kwargs of the service's Vault backend. Returns undefined if the service has no Vault backend, or if the
+ * backend points to a dev server.
  *
- * Containers and Plenum reach Vault at different addresses, so the addresses cannot be compared. Instead, the service
- * is assumed to use the same Vault unless it points to a dev server.
+ * Any other Vault is assumed to be the hub's Vault. Comparing addresses would not work, because containers and Plenum
+ * reach the same Vault at different addresses.
  */
 function reachOfService(service: Container, all: readonly Container[], files: readonly string[]): Reach | undefined {
   const { environment, mounts, envFiles } = service
@@ -168,8 +169,8 @@ function releaseProcesses(
 }
 
 /**
- * Describes an Airflow process that runs outside compose. Plenum assumes that the user's shell configures the secrets
- * backend. In an Astro CLI project, Plenum looks for that configuration in the project's files instead.
+ * Describes an Airflow process that runs outside compose. In an Astro CLI project, Plenum checks whether the project's
+ * files configure the secrets backend. In other projects, Plenum assumes that the user's shell configures it.
  */
 function plainProcess(
   { hub }: OpenHub,

@@ -52,8 +52,8 @@ export async function importHistory(
 /**
  * Completes the import of older versions. Call it after the newest versions have been written.
  *
- * Sets `delete_version_after` on the entries that were written without it. Also warns if an entry's history is
- * incomplete, for example because an earlier import skipped the older versions.
+ * If an entry's newest version must not expire, its `delete_version_after` setting is applied only now. Also warns if
+ * an entry's history is incomplete, for example because an earlier import skipped the older versions.
  */
 export async function finishHistory(
   hub: Hub,
@@ -75,8 +75,8 @@ export async function finishHistory(
 }
 
 /**
- * Returns the entries whose older versions were being written when an earlier import was interrupted. This import may
- * continue them, although they do not have Plenum's `managed-by` metadata yet.
+ * Returns the entries whose older versions were being written when an earlier import was interrupted. This import is
+ * allowed to finish writing these entries, even though they lack Plenum's `managed-by` metadata.
  */
 export async function begunHistory(
   hub: Hub,

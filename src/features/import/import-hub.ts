@@ -31,8 +31,8 @@ export interface ImportHub {
   /** Warnings about versions that had to be guessed for a new plenum.yaml. */
   readonly warnings: ChosenVersions['warnings']
   /**
-   * Adds declarations for `additions` in memory, and returns the changed files and the resulting hub. Pass `trial` to
-   * suppress warnings. Each project in `projects` is declared even if it has no entries.
+   * Adds declarations for `additions` in memory, and returns the changed files and the resulting hub. Set `how` to
+   * `'trial'` to suppress warnings. Each project in `projects` is declared even if it has no entries.
    */
   declaring(additions: readonly DeclaredAddition[], how?: 'trial', projects?: readonly string[]): Declared
 }
@@ -73,8 +73,8 @@ export function openImportHub(
       file === undefined ? [] : [[name, { file, text: readHubFile(file) }] as const],
     ),
   )
-  // Skip the entries that already have an override for this environment. Adding them to a project would declare them
-  // for all environments.
+  // Do not declare an entry again if plenum.yaml already lists it in this environment's overrides. A new declaration
+  // under `projects` would add the entry to all environments.
   const overridden = new Set(
     current?.hub.entries.flatMap(({ kind, id, override }) => (override === undefined ? [] : `${kind}:${id}`)),
   )

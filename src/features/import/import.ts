@@ -105,8 +105,7 @@ export async function checkImport(
   { port, kubectl, observer, signal }: Pick<ImportRunOptions, 'port' | 'kubectl' | 'observer' | 'signal'>,
 ): Promise<ImportOutcome> {
   requireImported(into)
-  // Declare all entries in memory only. This lets the check compare their values in Vault even if plenum.yaml does not
-  // list them.
+  // Declare the entries in memory, without changing plenum.yaml, so that undeclared entries can be verified too.
   const { hub } = into.declaring(entries)
   const proof = await withVault({
     hub,

@@ -74,8 +74,8 @@ export function findPodFiles(
 }
 
 /**
- * Finds the compose projects that use these files, and returns a function that lists their services. The function's
- * `instead` argument maps absolute paths to contents that replace the files on disk.
+ * Finds the compose projects that use these files, and returns a function that lists the projects' services. To preview
+ * edits, pass that function the new file contents, keyed by absolute path.
  */
 export function containersAround(
   files: readonly string[],
@@ -137,9 +137,9 @@ function opened(paths: readonly string[]): TextFile[] {
 }
 
 /**
- * Returns the folders to search for compose files. A compose file in a nearby folder can refer to a file in `folders`,
- * with a path such as `env/db.env` or `../.env`. The result covers every folder from `folders` up to the working
- * directory, plus their direct subfolders.
+ * Returns the nearby folders to search for compose files. Such a compose file can refer to a file in `folders`, with a
+ * path such as `env/db.env` or `../.env`. Walks up from each of `folders` to the working directory, and includes the
+ * direct subfolders at each level.
  */
 function foldersNear(folders: readonly string[]): string[] {
   const upwards = (folder: string): string[] =>

@@ -106,9 +106,9 @@ function selectFrom(
 const isAfterImport = ({ check, finish }: ImportOptions): boolean => check === true || finish !== undefined
 
 /**
- * Fails if this run assigns a service secret to a project that is missing from plenum.yaml. An import always declares
- * the project, because only the project's role can read the secret. A missing project therefore means that the secret
- * was imported into another project, or not at all.
+ * When checking or finishing an import, fails if a service secret's project is missing from plenum.yaml. The import
+ * would have declared that project, because only the project's role can read the secret. So the secret was imported
+ * into another project, or not at all.
  */
 function requireKnownProjects({ current }: ImportHub, { entries }: Selection): void {
   const names = current?.hub.projects.map(({ name }) => name)
@@ -122,10 +122,10 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 
 /**
  * Returns the project for entries that belong to no team. `plenum adopt` stores such entries in the project `shared`,
- * or in a project named after the hub.
+ * or in a project named after the hub. Plenum recognizes the right project by its `ENV_SECRET` service secret.
  *
- * If neither applies, `import check` and `import finish` guess: they pick the only project that has the `ENV_SECRET`
- * service secret. A wrong guess is harmless, because values are compared before anything is removed.
+ * If neither project has that secret but exactly one other project does, `import check` and `import finish` pick that
+ * project. A wrong guess is harmless, because values are compared before anything is removed.
  */
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
@@ -171,8 +171,8 @@ export function selectWith(
 export type ProjectOptions = Pick<ImportOptions, 'project' | 'projectMap' | 'dags' | 'holding'>
 
 /**
- * Builds the rules that assign entries to projects. `projects` lists the declared projects, `ids` the ids to search for
- * in DAGs, and `files` the DAG files in the `dags` folder.
+ * Builds the rules that assign entries to the declared `projects`. If `dags` is set, also searches the DAG `files` for
+ * the entries' `ids`.
  */
 export function projectRules(
   { project = [], projectMap, dags, holding }: ProjectOptions,
@@ -185,8 +185,8 @@ export function projectRules(
   const rest = given.flatMap((one) => (one.pattern === undefined ? [{ ...one, pattern: '*' }] : []))
   const map = projectMap === undefined ? [] : parseProjectMap(openText(projectMap))
   return {
-    // `--project NAME` without a pattern matches every entry. The project map file takes precedence over this option.
-    // The option takes precedence over guesses from entry names or DAGs, because the user passed it explicitly.
+    // `--project NAME` without a pattern matches every entry. The order of precedence is then: `--project` with a
+    // pattern, the project map file, `--project NAME`, and finally guesses from entry names or DAGs.
     rules: rest.length === 0 ? rules : [...rules, ...map, ...rest],
     map: rest.length === 0 ? map : [],
     projects,

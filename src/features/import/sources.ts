@@ -204,8 +204,8 @@ export async function findDatabase(
   }
   const home = resolve(airflowHome ?? defaultAirflowHome(options))
   const own = processEnvOf(options)
-  // Settings need no consent if they come from the user's own environment variables, or from the user's own Airflow
-  // home.
+  // Plenum trusts the settings in the user's own environment variables and default Airflow home, and uses them without
+  // asking for consent.
   const isUsers = (where: string): boolean => airflowHome === undefined || own[where] !== undefined
   const run = async (command: string, where: string): Promise<Sensitive<string>> => {
     const isAllowed =

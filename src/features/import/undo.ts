@@ -55,7 +55,8 @@ async function undo(hub: OpenHub, client: VaultClient, asked: UndoOptions): Prom
   const listed = await listUndo(storeOf(hub, client), signal)
   const wanted = options.undo ?? 'last'
   const { index: newest } = chosen(listed, wanted)
-  // A dry run needs the database only if the undo record says which database the rows came from.
+  // A dry run opens the database only to check that the rows came from it. Skip this if the undo record does not
+  // identify a database.
   const needsDatabase = newest.rows > 0 && (options.dryRun !== true || newest.database !== undefined)
   const database = needsDatabase
     ? await openForWriting(options, await databaseOfSource(source, paths, options))

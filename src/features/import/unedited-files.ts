@@ -58,7 +58,7 @@ function piped(path: string, { input }: ImportOptions): UneditedFile {
       hint: 'check whether the command that produces the piped input failed',
     })
   const instruction =
-    'once Airflow reads Vault, remove the value manually: first from the pods, then from the Secret or file that you piped in'
+    "once Airflow reads Vault, remove the value manually: first from the pods' configuration, then from the Secret or file that you piped in"
   return { shown, path: resolve(path), bytes, instruction }
 }
 

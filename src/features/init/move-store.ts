@@ -20,7 +20,8 @@ const SERVER_FILES =
 const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|restoring-(.+))$/
 
 /**
- * Moves the stores to the folder `to`. `name` is the value of `store` in plenum.yaml.
+ * Moves the embedded server's data for all environments to the folder `to`. `name` is the value of the `store` key in
+ * plenum.yaml.
  * @throws {CommandError}
  */
 export async function moveStores(hub: OpenHub, name: string, to: string, dryRun = false): Promise<void> {

@@ -68,7 +68,7 @@ export interface AirflowConfig {
   /** For the Kubernetes formats: the roles that the pods log in with. */
   readonly roles?: readonly HubRole[]
   /**
-   * For the Kubernetes formats: the folders with the files to create Kubernetes Secrets from. A dry run lists the
+   * For the Kubernetes formats: the folders whose files the user must load into Kubernetes Secrets. A dry run lists the
    * folders without writing them.
    */
   readonly folders?: readonly string[]
@@ -87,8 +87,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   if (service?.sharesNetwork === true && !hasAgent && hub.target.kind === 'embedded')
     warn(observer, LOOPBACK_ONLY, LISTEN_HINT)
   if (format === 'pod' && hub.target.kind === 'embedded') warn(observer, NO_POD, OTHER_VAULT)
-  // For the Kubernetes formats, ignore the `agent` setting (Plenum's caching proxy). Pods run the agent as a sidecar,
-  // so the user does not need to start one.
+  // In Kubernetes, the agent (Plenum's caching proxy) runs as a sidecar. Omit `agent` here, so that the user is not
+  // told to start one manually.
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)

@@ -94,8 +94,9 @@ export async function runWithAirflow(
 }
 
 /**
- * Detects `airflow standalone`, which stops its components with SIGTERM. If the components also receive the terminal's
- * SIGINT, the triggerer or the scheduler hangs (seen in Airflow 2.11 and 3.3).
+ * Detects `airflow standalone`, which must run in its own session so that Ctrl-C does not reach its components
+ * directly. It stops them itself with SIGTERM. If they also receive SIGINT, the triggerer or the scheduler hangs (seen
+ * in Airflow 2.11 and 3.3).
  */
 function isStandalone(command: readonly string[]): boolean {
   return command.at(-1) === 'standalone' && basename(command.at(-2) ?? '') === 'airflow'

@@ -1,6 +1,6 @@
 /**
- * Implements `plenum up`: starts the embedded server in this process if the environment uses it, and prepares the hub
- * in its Vault.
+ * Implements `plenum up`. If the environment uses the embedded server, starts that server in this process. Then
+ * prepares the hub in Vault.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
@@ -66,12 +66,12 @@ export async function placeToBringUp(
     warn(
       observer,
       `the server also listens on ${listen} for your containers, but anyone else who can reach that address can connect too`,
-      'configure your firewall to block this port for other machines, even though the server uses TLS and requires credentials',
+      'the server uses TLS and requires credentials, but you should still configure your firewall to block this port for other machines',
     )
   else if (listen !== undefined && hub.target.listen === undefined && process.platform === 'linux')
     warn(
       observer,
-      `Docker's bridge network was not found, so the server listens on ${listen}. Containers can reach that address only under Docker Desktop`,
+      `Docker's bridge network was not found, so the server listens on ${listen}. Containers cannot reach that address unless you use Docker Desktop`,
       'start Docker and restart the server, or set `listen` in plenum.yaml to an address that containers can reach',
     )
   return { kind: 'here', port: settled }
@@ -142,9 +142,9 @@ export async function bringUpHere(
   // The port for containers is derived from the server's port, so the server's port must be determined first.
   const own = hub.target.containers === true ? await portFor(hub, port) : port
   const listen = await containerAddress(hub.target, own)
-  // Check for a missing store now, because `inTurn` would create empty folders at the store's path.
+  // If the store is missing, fail before `inTurn` creates empty folders in its place.
   if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
-  // `plenum ui` may have the store open. It releases the store when another command is waiting for it.
+  // `plenum ui` may have the store open, but closes the store when another command is waiting.
   const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))
   try {
     const { endpoint } = embedded

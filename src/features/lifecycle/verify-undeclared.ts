@@ -1,6 +1,7 @@
 /**
  * Verifies entries that were created in the web UI and are not yet declared in plenum.yaml. Problems with these entries
- * are only warnings. Otherwise, a web UI user could break the CI pipeline of a repository that they cannot access.
+ * are only warnings. If they were errors, a web UI user could break the hub's CI pipeline without having access to the
+ * repository.
  */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
@@ -70,8 +71,8 @@ async function problemsWhenDeclared(
   const access = accessOf(open.hub, open.target)
   const hub = { ...open, hub: { ...open.hub, entries } }
   const report = await verifyWithCredentials(hub, { ...options, access, observer: silent })
-  // Keep only the findings where a read or a login should have succeeded. The rest of team isolation was already
-  // checked when the declared entries were verified.
+  // Report only the reads and logins that should have succeeded. Requests that Vault should deny were already tested
+  // along with the declared entries.
   const isolation = report.isolation.filter(({ expected }) => expected === 'found' || expected === 'login')
   return problemsOf({ ...report, isolation }).map(({ kind, name, text }) => `${kind} ${name}: ${text}`)
 }

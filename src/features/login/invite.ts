@@ -22,8 +22,8 @@ export function parseInvite(hub: OpenHub, link: Sensitive<string>): Sensitive<st
   const [, environment, token] = /\/ui\/([^/\s]+)\/welcome#wrap=([\w.-]+)$/.exec(link.reveal().trim()) ?? []
   if (environment === undefined || token === undefined)
     throw usageError('not a valid invite link', 'paste the whole link, which ends with /welcome#wrap=…')
-  // The link names a different environment. Reject it only if that environment uses a remote Vault. A link to another
-  // user's embedded server is allowed, because this plenum.yaml may use a different name for that environment.
+  // Reject a link for a different environment, but only if that environment uses a remote Vault. For another user's
+  // embedded server, the environment's name in the link may differ from its name in this plenum.yaml.
   if (environment !== hub.environment && hub.hub.environments.get(environment)?.kind === 'remote')
     throw usageError(
       `this invite is for environment ${environment}, not ${hub.environment}`,

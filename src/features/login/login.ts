@@ -157,7 +157,8 @@ async function tryRevoke(at: LoginTarget, { token }: SavedSession): Promise<stri
 /** Checks that Vault is reachable before the user is prompted for a password. */
 async function requireReachable({ endpoint, signal }: LoginTarget): Promise<void> {
   await withClient(openClient(endpoint, noToken), (client) => sealStatus(client, signal)).catch((error: unknown) => {
-    // A proxy or a namespace may hide this path, so any HTTP response counts as reachable.
+    // Even an HTTP error counts as reachable, because the seal status endpoint may be unavailable behind a proxy or in
+    // a namespace.
     if (!(error instanceof VaultError) || ['vault-unreachable', 'vault-timeout', 'vault-tls'].includes(error.code))
       throw error
   })

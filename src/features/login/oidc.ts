@@ -17,7 +17,7 @@ import { noToken, VaultError } from '../../vault/index.ts'
 import { CLI_CALLBACK, finishOidcLogin, startOidcLogin } from '../../vault/oidc.ts'
 import { withClient } from '../../vault/with-client.ts'
 
-/** How long to wait for the browser. Vault itself discards a pending login after ten minutes. */
+/** How long to wait for the browser. Keep this under ten minutes, after which Vault discards a pending login. */
 const TIMEOUT_MINUTES = 5
 
 const CALLBACK = new URL(CLI_CALLBACK)
@@ -97,8 +97,8 @@ async function receiveRedirect(
       signal.throwIfAborted()
       signal.addEventListener('abort', () => reject(signal.reason))
     })
-    // If the user is already signed in, the redirect can arrive before `open` returns. Wait for both, so that the
-    // output of `open` appears before the result.
+    // If the user is already signed in, the redirect can arrive before `open` returns. Wait for `open` too, so that its
+    // output appears before the result of the login.
     const [answer] = await Promise.all([redirect, signal.aborted || open()])
     return answer
   } finally {

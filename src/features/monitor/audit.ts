@@ -48,8 +48,8 @@ export function auditCheck({
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
     const classify = createLookupClassifier(hub.hub, accessOf(hub.hub, hub.target))
-    // Count the new records in a separate tally. If reading the logs fails partway, the same records are read again and
-    // must not be counted twice.
+    // Count the new records separately, and add them to the total only after all logs have been read. Otherwise, a
+    // retry after a failed read would count some records twice.
     const pass = new Tally(windowMs)
     const count = (record: AuditRecord): void => {
       for (const one of classify(record)) pass.add(one, record.time)
@@ -75,8 +75,8 @@ export function auditCheck({
     tally.absorb(pass)
     from = Object.fromEntries(readings.flatMap(({ position }) => Object.entries(position)))
     newest = last ?? newest
-    // Ignore old log files that are missing after log rotation. Their dates are unknown, but they most likely predate
-    // the monitor's time window.
+    // Report unreadable lines, but not missing rotated files. A missing file's date is unknown, and is most likely
+    // before the monitor's time window.
     if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
     const gaps = damage.at >= since ? [...damage.gaps] : []
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))

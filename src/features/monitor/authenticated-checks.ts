@@ -53,8 +53,8 @@ export async function checkCredentials(session: Session): Promise<CheckedCredent
   }
   const ofRoles = named('secret-id').map(({ name, own }) => {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
-    // Count replaced secret IDs too, because a pipeline may still use one. The scheduled renewal job and the `operator`
-    // role are exceptions: they switch to a new secret ID immediately.
+    // A pipeline may still use a secret ID that has been replaced, so its expiry matters too. The scheduled renewal job
+    // and the `operator` role are exceptions: they switch to a new secret ID immediately.
     const here = own.filter(
       ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
     )

@@ -33,8 +33,8 @@ export async function readEntryStates({ hub, client, mount, signal }: Session): 
     return copy === undefined ? [] : [copy]
   })
   const entries = read.flat()
-  // Check only the entries that Plenum writes. For an `external` entry, Plenum writes only the copies that are shared
-  // with other teams.
+  // Check only the paths that Plenum writes. This excludes an `external` entry's own path, but includes the copies that
+  // share the entry with other teams.
   const own = entries.filter(
     ({ path, declared, stored }) => (declared?.external === false || declared?.path !== path) && isLive(stored),
   )

@@ -78,8 +78,8 @@ export class Monitor {
   }
 
   /**
-   * Runs the checks until the signal aborts. As soon as every check has a first result, `onRound` is called after each
-   * round.
+   * Runs the checks until the signal aborts. Calls `onRound` after each round, but not before every check has run at
+   * least once.
    */
   async run(onRound: (firing: Firing[]) => void): Promise<void> {
     const { interval, fullEvery, signal } = this.#options

@@ -28,9 +28,9 @@ const OVERWRITE = 'run `plenum plan` to see the change, or `plenum apply --overw
 const NONE_DECLARED = note('none declared')
 
 /**
- * Returns the `entries` status section when the embedded server has no data on this machine, so every declared entry is
- * missing. plenum.yaml has no values for `external` entries. Those values can exist only in another Vault or in a
- * backup.
+ * Returns the `entries` status section for an embedded server that has no data on this machine. Every declared entry is
+ * reported as missing. `plenum up` cannot recreate `external` entries, so the hint suggests other ways to get their
+ * values.
  */
 export function entriesWithoutStore({ hub, environment }: OpenHub): StatusSection {
   if (hub.entries.length === 0) return section('entries', null, [NONE_DECLARED])

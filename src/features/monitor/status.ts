@@ -83,9 +83,8 @@ export async function readStatus(
     const server = serverSection(hub, nodes, problems)
     done.set('server', server)
     if (!isStopped && !isServing) return finish(AFTER_FAILURE.server)
-    // If connecting fails below, the error normally goes in the `login` section. The CLI reads a stopped embedded
-    // server without logging in, so in that case the error goes in the `server` section. The web UI always logs in,
-    // with `onlyToken`.
+    // Choose the section that will show a connection error: `login` if Plenum has to log in, and `server` otherwise.
+    // The CLI reads a stopped embedded server without logging in. The web UI, which sets `onlyToken`, always logs in.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
     if (hasLogin) step = 'login'
     await withVault({
@@ -189,7 +188,7 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
     const found = problems.map(({ code, message, hint }) => {
       const text = message.replace(/^GET \S+: /, '')
       if (isEmbedded) return problem(text, 'run `plenum down`, then `plenum up`')
-      // Omit the cluster hint for a single unreachable node, because that error already includes its own advice.
+      // If the only node is unreachable, omit `hint`: the error message already says what to do.
       return problem(text, nodes.length === 1 && code === 'cluster-node-unreachable' ? undefined : hint)
     })
     return section('server', null, found)
@@ -202,7 +201,7 @@ function serverSection(hub: OpenHub, nodes: readonly NodeState[], problems: read
 function stoppedFinding(hub: OpenHub): StatusFinding {
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
-    'embedded, stopped; Airflow falls back to its environment variables and database unless you start it with `plenum run`',
+    'embedded, stopped; unless you start Airflow with `plenum run`, Airflow falls back to its environment variables and database',
     `run \`${commandLineFor('up --detach', hub)}\``,
   )
 }

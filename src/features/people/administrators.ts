@@ -1,5 +1,6 @@
 /**
- * Revokes the access of a cluster administrator. This needs the audit log, which the web UI cannot read.
+ * Revokes the access of a cluster administrator. The web UI cannot do this, because it cannot read the audit log to
+ * find the tokens that the administrator created.
  *
  * All administrators share one policy, so a deny rule in that policy would lock out all of them. Instead, the shared
  * policy is detached from the revoked user. A separate policy for that user records the revocation. Other users of the

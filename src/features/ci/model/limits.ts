@@ -17,7 +17,8 @@ type System = Pipeline['system']
 const MAX_GITHUB_SECRETS = 100
 const MAX_GITHUB_SECRET_BYTES = 48 * 1024
 /**
- * Matches the values that GitLab can mask. With variable expansion on, GitLab allows even fewer kinds of characters.
+ * Matches the values that GitLab can mask: at least 8 characters, with no whitespace. GitLab is stricter than this
+ * pattern if variable expansion is on.
  */
 const MASKABLE_ON_GITLAB = /^[^ \t\r\n\f\v]{8,}$/u
 

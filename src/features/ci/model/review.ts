@@ -59,8 +59,8 @@ export interface Review {
   readonly references: ReferenceChange[]
   readonly takeovers: Takeover[]
   /**
-   * The entries that this branch newly declares as `external`. Such a declaration claims the ID: a later import or sync
-   * gives any value with that ID to the declaring project.
+   * The entries that this branch newly declares as `external`. Such a declaration reserves the ID for the project. If a
+   * value with that ID is later imported or synced, the project will own it.
    */
   readonly claims: { readonly address: Address; readonly project: string }[]
   readonly moves: Move[]
@@ -138,7 +138,10 @@ function sharingOf(entry: DeclaredEntry | undefined): Sharing {
   return sharedWith === 'all' ? sharedWith : [...new Set(sharedWith)].sort()
 }
 
-/** Describes a reference. A symlink is shown with its target, because a pull request can change just the target. */
+/**
+ * Describes a reference. For a symlink, includes the target: a pull request could point the link at another file
+ * without changing the reference.
+ */
 function nameOf(revision: ResolveOptions, { reference }: ReferenceUse): string {
   const { hub, files } = revision
   const name = describeReference(reference, hub)

@@ -10,7 +10,7 @@ export const KEY_COMMANDS = [
     name: 'init',
     summary: 'Initialize the cluster and encrypt a key share for each holder',
     description:
-      'Initialises the cluster. Writes the encrypted root token, and an encrypted key share for each holder. Then waits until every node is unsealed and is a raft voter. If the cluster initialised itself, this command creates the recovery keys instead.',
+      'Initialises the cluster. Writes the encrypted root token, and an encrypted key share for each holder. Then waits until every node is unsealed and is a raft voter. Some clusters are configured to initialise themselves at startup. For those, this command creates the recovery keys instead.',
     options: INIT_OPTIONS,
     examples: ['plenum cluster init -e prod --holder platform.pub --holder security.asc --holder safe.pub'],
     run: async (options, screen) => (await commands()).init(options, screen),

@@ -40,8 +40,8 @@ export interface AdministratorOptions {
   /** The administrator's login name. Default: `admin`. */
   readonly admin?: string | undefined
   /**
-   * Returns the administrator's password. Called only when the password is needed. `isNew` means that the password may
-   * be saved as a new one, so the prompt should ask twice to catch typos.
+   * Returns the administrator's password. Called only when the password is needed. If `isNew` is true, the user may be
+   * choosing a new password, so prompt twice to catch typos.
    */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
@@ -142,7 +142,7 @@ async function replaceRootWithAdmin(
       'cluster-not-hardened',
       `${user.name} lacks the update or sudo capability on ${lacking}, so the root token was not revoked`,
       {
-        hint: `grant both capabilities in policy ${POLICY}, or delete that policy; then run this again`,
+        hint: `grant both capabilities in policy ${POLICY}, or delete that policy so that Plenum recreates it; then run this again`,
       },
     )
   await revokeToken(at, root)

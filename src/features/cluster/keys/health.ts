@@ -75,7 +75,7 @@ export function auditProblems(devices: number): Problem[] {
     devices === 0
       ? 'the cluster has no audit device'
       : 'the cluster has only one audit device, so it will reject all requests if that device fails',
-    'on OpenBao, add the same two audit blocks to every node and restart them; on HashiCorp Vault, run `vault audit enable`',
+    'on OpenBao, add the same two audit blocks to every node and restart the nodes; on HashiCorp Vault, run `vault audit enable`',
   )
 }
 
@@ -130,9 +130,10 @@ export function memberProblems(nodes: readonly NodeState[], members: readonly Ra
 }
 
 /**
- * Reports stalled standbys: nodes that were behind the leader in `before` and have made no progress in `after`. Other
- * checks miss a node with a full disk. The node keeps responding, and the leader considers it healthy while the lag is
- * small.
+ * Reports stalled standbys: nodes that were behind the leader in `before` and have made no progress in `after`.
+ *
+ * A full disk can stall a node without failing any other check. The node keeps responding, and the leader considers it
+ * healthy while the lag is small.
  */
 export function stalledProblems(before: readonly NodeState[], after: readonly NodeState[]): Problem[] {
   const wanted = before.find(({ state }) => state === 'active')?.logIndex ?? 0
@@ -159,7 +160,7 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
       'cluster-old-ca',
       `${address} still has a certificate signed by the old CA`,
       state === 'active'
-        ? "copy the node's folder to its machine, and restart this node last because it is the leader. Until then, `cluster status` does not authenticate and shows only the state of each node"
+        ? "copy the node's folder to its machine, and restart this node last because it is the leader. While any node uses the old CA, `cluster status` does not authenticate and shows only the state of each node"
         : "copy the node's folder to its machine and restart the node; restart only one node at a time",
     ),
     ...when(

@@ -38,9 +38,7 @@ export interface FoundCluster extends OperationOptions {
   readonly hub: OpenHub
   readonly endpoint: Endpoint
   readonly addresses: readonly string[]
-  /**
-   * True if the address of every node is known. False if the list may be incomplete, or may point to a load balancer.
-   */
+  /** True if `addresses` lists every node. False if `addresses` may be incomplete or may point to a load balancer. */
   readonly hasAllNodes: boolean
   /** Undefined for a cluster that Plenum did not configure. */
   readonly described: ClusterFolder | undefined
@@ -225,13 +223,13 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
     return {
       code: 'cluster-node-unreachable',
       message: `${address}: ${error.message}`,
-      hint: "check the node's log and free disk space",
+      hint: "check the node's log and whether its disk is full",
     }
   if (error !== undefined)
     return {
       code: 'cluster-node-unreachable',
       message: error.message,
-      hint: 'start the node; if it exits again, check its log and free disk space',
+      hint: 'start the node; if it exits again, check its log and whether its disk is full',
     }
   if (state === 'uninitialised' && isNew)
     return {

@@ -81,7 +81,8 @@ async function withRootGeneration<T>(
   const { threshold } = node.seal
   const given = await sharesFrom(cluster, options)(threshold)
   const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
-  // Vault may accept the key shares without a token, so an expired session must not cause a failure.
+  // If the user's session has expired, continue without a token. Vault may be configured to accept key shares without
+  // one.
   const current = currentTokens(cluster)
   const isExpired =
     loginSource(hub, cluster.endpoint) === 'session' && (await lookupClusterToken(cluster, current)) === undefined
@@ -114,8 +115,8 @@ async function withRootGeneration<T>(
 }
 
 /**
- * Describes the server setting that lets key holders generate a root token without logging in. The setting differs
- * between Vault and OpenBao, and using the wrong one has no effect.
+ * Describes the server setting that lets key holders generate a root token without logging in. Vault and OpenBao each
+ * have their own setting, and ignore the other's.
  */
 function generateRootSetting({ described }: FoundCluster): string {
   const settings = {

@@ -75,8 +75,8 @@ async function readClusterStatus(cluster: FoundCluster): Promise<ClusterStatus> 
     isLed && isTrusted ? await readDetailsWithAnyLogin(cluster, nodes) : {}
   const { errors = [], warnings = [], ...inside } = seen
   const verdict = checkClusterHealth(nodes, inside, Date.now())
-  // A restore often invalidates every token, so the backup status in Vault may be unreadable. In that case, use the
-  // local marker file to detect an unfinished restore.
+  // An unfinished restore normally shows in the backup status in Vault. But a restore often invalidates every token, so
+  // that status may be unreadable. Fall back to the local marker file.
   const isRestoreUnseen = inside.backup === undefined && hasUnfinishedRestore(cluster.hub)
   return {
     nodes: nodes.map(({ address, state, seal, leader, certificateEnds, hasOldCa }) => ({
@@ -142,7 +142,7 @@ async function readClusterDetails(
       if (error instanceof VaultError && error.code === 'vault-not-found') return undefined
       const isServer = error instanceof VaultError && error.code === 'vault-server'
       const hint =
-        "check the leader's log and free disk space: a leader with full disks rejects all requests. If you stop the leader, another node takes over"
+        "check the leader's log and whether its disks are full: a leader with full disks rejects all requests. If you stop the leader, another node takes over"
       errors.push(...describeFailure(error).problems.map((problem) => (isServer ? { ...problem, hint } : problem)))
       return undefined
     }

@@ -28,7 +28,7 @@ import { withClient } from '../../../vault/with-client.ts'
 type ShareProvider = (needed: number) => Promise<readonly Sensitive<string>[]>
 
 export interface ShareOptions extends NodesOptions {
-  /** A function that supplies the shares, or private keys that decrypt the shares in the key folder. */
+  /** Either the private keys that decrypt the shares in the key folder, or a function that supplies the shares. */
   readonly shares: ShareProvider | Identities
 }
 

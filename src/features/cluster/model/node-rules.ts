@@ -205,7 +205,7 @@ function* ofVault(root: Block): Generator<Fault> {
         block,
         key,
         'is a setting of OpenBao, which HashiCorp Vault ignores',
-        `remove this setting; Vault 2 requires a token unless the endpoint is listed in the top-level ${VAULT_UNAUTHENTICATED_SETTING}`,
+        `remove this setting; in Vault 2, the top-level ${VAULT_UNAUTHENTICATED_SETTING} setting controls whether this endpoint requires a token`,
       )
   if (flagOf(root, 'disable_mlock') === undefined)
     yield broken(

@@ -55,7 +55,10 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
   return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
-/** Runs `--fix` and returns the files to edit. Prints to stderr so that stdout contains only the report. */
+/**
+ * Runs `--fix` and returns the paths of the files in the proposed fix, whether or not it was applied. Prints to stderr
+ * so that stdout contains only the report.
+ */
 async function fix(folder: string, options: DoctorFlags, screen: Screen): Promise<string[]> {
   const { dryRun = false } = options
   const { fixFindings } = await import('../../adopt/index.ts')

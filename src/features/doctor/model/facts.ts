@@ -10,8 +10,8 @@ import type { FilePosition } from '../../../base/findings/index.ts'
 export interface ProjectFiles {
   readonly paths: readonly string[]
   /**
-   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. Callers skip
-   * such a file silently, so the implementation must report it.
+   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. The
+   * implementation must report such files, because callers skip them silently.
    */
   read(path: string): string | undefined
   /**
@@ -154,8 +154,8 @@ export interface ManagedSetting {
 
 export interface ManagedFacts {
   /**
-   * The files that show that the project runs on a managed Airflow service, each with the Airflow version that it
-   * specifies.
+   * The evidence that the project runs on a managed Airflow service. Each item has the service, the file and the
+   * Airflow version found in that file.
    */
   readonly environments: { service: ManagedService; at: FilePosition; airflow: string | undefined }[]
   readonly settings: ManagedSetting[]

@@ -1,6 +1,6 @@
 /**
- * Describes a leaked secret for a finding's message. `Leak.secret` is stored in baselines as part of the finding's
- * identity, so its wording cannot change.
+ * Rewords `Leak.secret` for a finding's message. The strings in `Leak.secret` must not change, because baselines use
+ * them to identify findings.
  */
 
 export function describeLeakedSecret({ secret }: { readonly secret: string }): string {

@@ -9,8 +9,8 @@ export function managedServicesOf({ managed }: Pick<Facts, 'managed'>): ManagedS
 }
 
 /**
- * Returns the managed service if the project runs Airflow only there. Returns undefined if the project also defines
- * Airflow containers. Astro projects always define containers, so Astro is never returned.
+ * Returns the managed service, such as MWAA, that runs the project's Airflow. Returns undefined if the project also
+ * defines its own Airflow containers. Astro projects always define containers, so Astro is never returned.
  */
 export function soleService({ managed, services }: Facts): ManagedService | undefined {
   const isOwn = services.some(

@@ -164,8 +164,8 @@ async function prepareRetry(
     return prepareRetry('entry-editor', memory, typed, screen)
   }
   if (code === 'entry-race') memory.hasLostRace = true
-  // Prompt for a new token, because the user cannot change VAULT_TOKEN from outside this process. A token file needs no
-  // prompt, because it is read again on retry.
+  // If Vault denied the token in VAULT_TOKEN, prompt for a new one: the user cannot change the variable while Plenum is
+  // running. A token file needs no prompt, because it is read again on retry.
   if (code.endsWith('-denied') && io.env['VAULT_TOKEN'] !== undefined) {
     const token = (await askSecret('New Vault token (leave empty to keep the current one)', io)).reveal()
     if (token !== '') memory.processEnv = { ...io.env, VAULT_TOKEN: token }

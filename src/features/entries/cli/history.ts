@@ -107,7 +107,7 @@ function explainGaps(screen: Screen, rows: readonly Row[]): void {
   const unrecorded = rows.filter(({ reported, action }) => reported === null && action !== 'expired')
   if (unrecorded.length === 0) return
   screen.say(
-    `"${NO_RECORD}" means that Plenum has no details of the change. The change may have been made outside Plenum or by an older Plenum release, or its details were not kept. See Vault's audit log.`,
+    `"${NO_RECORD}" means that Plenum has no details of the change. Possible reasons: the change was made outside Plenum, an older Plenum release made it, or the details were not kept. See Vault's audit log.`,
   )
   const entities = [...new Set(unrecorded.flatMap(({ writtenByEntity }) => writtenByEntity ?? []))]
   if (entities.length > 0) screen.say(`Entity IDs to search for in the audit log: ${visible(entities.join(', '))}`)

@@ -1,6 +1,6 @@
 /**
  * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM. The
- * Snowflake provider supports this format from version 6.3.0, and several releases require it.
+ * Snowflake provider supports this format from version 6.3.0, and several provider versions accept no other format.
  */
 import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'

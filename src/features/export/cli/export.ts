@@ -78,8 +78,8 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
   const message = `the export may be incomplete: your token has limited access to ${unseenFolders.join(' and ')}, so entries that exist only in Vault may be missing`
-  // Project members are never allowed to list the folders that all projects share. When exporting a single project,
-  // report the missing access as a warning, so that their exports can succeed.
+  // When exporting a single project, only warn. Project members cannot list the folders that all projects share, so an
+  // error here would make every export by a member fail.
   if (isOneProject) screen.warn(message, 'to export an undeclared entry, specify its id', 'export-partial-view')
   else screen.fail(message, 'limit the export with --project, or specify the ids to export', 'export-incomplete')
   return isOneProject && leftOut.length === 0

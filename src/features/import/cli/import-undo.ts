@@ -84,7 +84,7 @@ export async function undoCommand(
   for (const { where, text } of outcome.left) screen.sayAlways(`x ${where}: ${text}`)
   if (outcome.left.length > 0)
     screen.sayAlways(
-      'Some values were not restored, so the undo record was kept. Fix the problems above or revert any later edits, then run this command again. To print a value instead, run `plenum show ID --reveal FIELD`.',
+      'Some values were not restored, so the undo record was kept. Fix the problems above or revert any later edits, then run this command again. To restore a value manually, get it with `plenum show ID --reveal FIELD`.',
     )
   screen.document(withAliases(outcome, { left: MESSAGE }))
   return outcome.left.length === 0 ? 0 : 1

@@ -52,8 +52,8 @@ export async function importCommand(
     const report = reportSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
-      // Fail the check if piped input has no entries: the command that produced it probably used the wrong namespace or
-      // filter. A file with no entries is normal after `plenum import finish`.
+      // Fail the check if piped input has no entries: the command before the pipe probably used the wrong namespace or
+      // filter. A file with no entries passes, because that is normal after `plenum import finish`.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
       if (isFailure)
         screen.fail(

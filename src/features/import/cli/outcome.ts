@@ -13,7 +13,7 @@ export function readBackSummary(proof: readonly ArrivalFinding[]): string {
   const equal = proof.filter(({ outcome }) => outcome.kind === 'equal').length
   const untried = untriedReaders(proof)
   if (untried.length > 0)
-    return `${equal} of ${plural(proof.length, 'entry', 'entries')} in Vault ${equal === 1 ? 'matches' : 'match'} the source, field by field (read with your credentials, not as ${untried.join(', ')})`
+    return `${equal} of ${plural(proof.length, 'entry', 'entries')} in Vault ${equal === 1 ? 'matches' : 'match'} the source, field by field (read with your credentials, because Plenum could not log in as ${untried.join(', ')})`
   return `${equal} of ${plural(proof.length, 'entry', 'entries')} read back from Vault, identical to the source`
 }
 

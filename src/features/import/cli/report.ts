@@ -14,7 +14,7 @@ import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
-/** Prints the report. With `import check`, which imports nothing, prints only the errors from reading the source. */
+/** Prints the import report. For `import check`, prints only the errors that occurred while reading the source. */
 export function reportSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false, finish }: ImportOptions,

@@ -52,7 +52,7 @@ export async function init(options: Options, screen: Screen): Promise<number> {
   if (outerHub !== undefined) screen.say(`commands in this folder now use the new hub, not ${shown(outerHub)}`)
   if (earlierStore !== undefined)
     screen.say(
-      `the secrets of an earlier plenum.yaml in this folder still exist: to use them, set \`store: ${earlierStore}\` in plenum.yaml`,
+      `this folder had a hub before, and that hub's secrets still exist: to use them, set \`store: ${earlierStore}\` in plenum.yaml`,
     )
   if (existing !== 'none') screen.say(ADOPT)
   const enter = folder === process.cwd() ? [] : [[`cd ${shown(folder)}`]]

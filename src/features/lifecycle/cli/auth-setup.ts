@@ -58,7 +58,7 @@ async function setUp(
 ): Promise<boolean> {
   if (method.state === 'ready' && flags.overwrite !== true) {
     screen.say(
-      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --overwrite to reconfigure the auth method. If another cluster uses it, ${OTHER_MOUNT} instead`,
+      `${method.text}, and was left unchanged. Login was not tested. If logins from this cluster fail, pass --overwrite to reconfigure the auth method. If another cluster uses the auth method, ${OTHER_MOUNT} instead`,
     )
     return true
   }

@@ -93,7 +93,7 @@ export const AIRFLOW_CONFIG_OPTIONS = {
   ...DRY_RUN,
   ...KUBECTL,
   '--vault-runs <where>': {
-    help: 'with --setup: whether Vault runs inside or outside the cluster (default: inside if it has a .svc address)',
+    help: 'with --setup: whether Vault runs inside or outside the cluster (default: inside if Vault has a .svc address)',
     choices: ['inside', 'outside'],
   },
   '--kubernetes-host <url>': 'with --setup: the Kubernetes API URL for Vault to use (default: from the kubeconfig)',

@@ -93,7 +93,7 @@ export const AIRFLOW_COMMAND = defineCommand({
       name: 'config',
       summary: "Print Airflow's [secrets] settings",
       description:
-        "Prints the settings that make Airflow read from this hub's Vault. No secret is printed: Airflow reads its secret ID from a separate file (mode 0600). For astro, mwaa and composer, writes the settings to a private file and prints the commands that load it.",
+        "Prints the settings that make Airflow read from this hub's Vault. No secret is printed: Airflow reads its secret ID from a separate file (mode 0600). For astro, mwaa and composer, writes the settings to a private file and prints the commands to load that file into the service.",
       arguments: {
         '[format]': {
           help: 'output format',

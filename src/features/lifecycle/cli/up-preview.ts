@@ -9,8 +9,8 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { PreparationPreview } from '../prepare-hub.ts'
 
 /**
- * Prints the plan and returns the list of changes for a dry run. `start` is appended to "start the embedded server",
- * for example "until the command exits".
+ * Prints the plan and returns the list of changes for a dry run. `start` is a phrase such as "until the command exits",
+ * which completes the sentence "start the embedded server …".
  */
 export function showPreparation(
   { run, environment }: OpenHub,

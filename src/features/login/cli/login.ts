@@ -117,7 +117,7 @@ async function withInvite(at: LoginTarget, { passwordFile = '-' }: LoginFlags, s
     if (rest.length > 0) return sensitive(rest.join('\n'))
     throw usageError(
       'a new password is required when not running in a terminal',
-      'pass --password-file FILE, or put the password on the line after the link; the link has not been used',
+      'pass --password-file FILE, or pipe in two lines: the link, then the password; the link has not been used',
     )
   })
 }

@@ -20,8 +20,8 @@ export class ForwardedLogins {
   readonly #held = new Map<string, AuditRecord>()
 
   /**
-   * Tracks an audit record. Returns true if the record looks like a failed login, but a standby node may just have
-   * forwarded the request. If Vault really rejected the login, `refused()` returns the record later.
+   * Tracks an audit record. Returns true if the record is ambiguous: either Vault rejected a login, or a standby node
+   * forwarded it. If the login turns out to be rejected, `refused()` returns the record later.
    */
   holds(record: AuditRecord): boolean {
     if (record.isLogin) this.#successes.set(keyOf(record, 0), record.time)

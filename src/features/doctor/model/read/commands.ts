@@ -58,8 +58,8 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
   }
   for (const words of after(/\bairflow +connections +add /)) {
     const { options, plain } = splitArguments(words)
-    // A stray word after the options may be part of the password. Never take that word as the id, because ids appear in
-    // the report.
+    // The connection id is a positional argument. An extra word after the options may be part of an unquoted password,
+    // so never use that word as the id: ids appear in the report.
     const id = (plain.length === 1 || plain[0] === words[0] ? plain[0] : undefined) ?? 'a connection'
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password

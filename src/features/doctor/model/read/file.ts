@@ -30,7 +30,7 @@ const KINDS: readonly (readonly [Kind, RegExp])[] = [
   ],
   ['terraform', /\.tf$/],
   ['listeners', /\.hcl$|(?:vault|bao)(?:[^/]*|\/(?:config\/)?[^/]*)\.json$/],
-  // A JSON file is read only if its path matches this pattern, because other JSON files are mostly data.
+  // Most of the remaining JSON files are data. Read only those whose path suggests a secret or a Kubernetes manifest.
   ['secrets', /secret[^/]*\.json$|(?:^|\/)(?:k8s|kubernetes|manifests|deploy)\/.*\.json$/i],
 ]
 

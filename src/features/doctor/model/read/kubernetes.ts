@@ -135,8 +135,8 @@ const LISTS = [
 ] as const
 
 /**
- * Collects the settings and passwords in `all`. `users` lists the containers' environment variables. A container may
- * expose a Secret's key under another name, so that name is checked too.
+ * Adds the settings and passwords from `all` to `into`. A container may expose a Secret's key as an environment
+ * variable with a different name. Such names are looked up in `users`, the containers' variables, and are checked too.
  */
 function readVariables(
   all: readonly ChartVariable[],
@@ -166,8 +166,8 @@ function readVariables(
 }
 
 /**
- * Yields every `password` or `pass` value in any chart. Skips values under a key such as `existingSecret`, which only
- * name a key in a Kubernetes Secret.
+ * Yields every `password` or `pass` value in any chart. Skips sections such as `existingSecret`, where `password` holds
+ * only the name of a key in a Kubernetes Secret.
  */
 function* passwordsUnder(tree: Tree, path: string): Generator<Password> {
   for (const [key, child] of tree.entries) {

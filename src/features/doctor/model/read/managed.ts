@@ -89,8 +89,8 @@ function* variablesIn(file: string, text: string): Generator<ManagedSetting> {
 const MAX_VALUE = 8000
 
 /**
- * Returns the rest of the line from `start`, plus its continuation lines. Those are the lines of a heredoc, or lines
- * that are indented further than the first line.
+ * Returns the rest of the line from `start`. Also includes the following lines if they belong to a heredoc or are
+ * indented further than the first line.
  */
 function valueAt(text: string, start: number): string {
   const indentOf = (line: string): number => line.search(/\S|$/)

@@ -7,7 +7,7 @@ export function readWrites(uses: readonly Use[], read: (path: string) => string 
   for (const { kind, id, how, by, isInScript, literal, file, line, column } of uses) {
     if (how !== 'written' || kind === 'environment' || by === 'Variable.delete') continue
     const at = { file, line, column }
-    // Only a script can define a connection or variable. A value that a task writes is runtime state, not
+    // A write counts as a definition only if it is in a setup script. A value that a task writes is runtime state, not
     // configuration.
     if (isInScript === true && !id.includes('*')) into.definitions.push({ kind, id, store: 'database', at })
     const text = literal && read(literal.file)?.slice(literal.start, literal.end)

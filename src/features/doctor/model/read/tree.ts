@@ -59,8 +59,8 @@ export function documentsOf(file: string, text: string, unread: LocatedText[]): 
 }
 
 /**
- * Returns the first error among `findings`, with its position in `file`. The `where` of each finding must have a line
- * and column but no file name.
+ * Returns the first error among `findings`, with its position in `file`. Expects each finding's `where` in the form
+ * `:LINE:COLUMN`.
  */
 export function firstError(file: string, findings: readonly Finding[]): LocatedText[] {
   return findings

@@ -91,11 +91,9 @@ const HINTS = {
 }
 
 /**
- * Returns `note` if the password is in a sample file. Also returns `note` if the password is probably a dummy or the
- * name of a secret, which is assumed if all of these hold:
- * - The password consists of plain lowercase words.
- * - It is for a local host.
- * - It includes a word such as `password`, or it is in a development file.
+ * Returns `note` if the password is in a sample file, or looks like a dummy value or a secret's name. Such a password
+ * is for a local host and consists of plain lowercase words. Outside development files, one of the words must be a
+ * keyword such as `password` or `secret`.
  */
 function levelOf(password: string, host: string, at: FilePosition): Level | undefined {
   const value = withDefaults(password)

@@ -1,6 +1,6 @@
 /**
- * Finds committed Airflow keys: those that encrypt database rows and those that sign sessions. Also finds a key that is
- * a default value, as in `${FERNET_KEY:-…}`.
+ * Finds committed Airflow keys: those that encrypt database rows and those that sign sessions. This includes a key
+ * written as a variable's default, as in `${FERNET_KEY:-…}`.
  */
 import { inRepository, noteInSample } from '../places.ts'
 import type { Rule } from '../rule.ts'

@@ -14,8 +14,8 @@ export const optionHiddenByChart: Rule = {
     const [first] = used
     if (first === undefined) return
     for (const { text: option, at } of hubOptions) {
-      // The chart sets an environment variable that overrides this option. Report nothing if any values file disables
-      // that variable. Another values file may enable it again, but doctor does not know which file takes precedence.
+      // By default, the chart sets an environment variable that overrides this option. Doctor does not know which
+      // values file takes precedence, so it reports the option only if every values file leaves that variable enabled.
       if (used.some(({ switches }) => hiddenOptions([option], { [BUILT_IN_VARIABLES_KEY]: switches }).length === 0))
         continue
       const text = `the option ${option} in Vault is ignored, because the Helm chart sets ${variableOfOption(option)} (${placeName(first.at)})`

@@ -1,6 +1,6 @@
 /**
- * Finds secrets passed to a task's templated arguments at parse time. Airflow stores those arguments in plaintext in
- * the serialized DAG.
+ * Finds secrets that a DAG reads at parse time and passes to a task's templated arguments. Airflow stores those
+ * arguments in plaintext in the serialized DAG.
  */
 import type { Rule } from '../rule.ts'
 import { describeLeakedSecret } from '../leak-description.ts'

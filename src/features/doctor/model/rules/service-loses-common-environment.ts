@@ -55,8 +55,8 @@ export const serviceLosesCommonEnvironment: Rule = {
 }
 
 /**
- * Checks whether the service only runs tests, prints a version or builds an image for other services. Such a service
- * needs no secrets.
+ * Checks whether the service is a helper, which needs no secrets. A helper only builds a shared image, runs tests or
+ * prints a version.
  */
 function isHelper({ name, command, isBuilt, image }: Service, services: readonly Service[]): boolean {
   if (/\b(?:scheduler|webserver|api-server|worker|triggerer|dag-processor|standalone)\b/.test(`${name} ${command}`))

@@ -50,7 +50,7 @@ function faultOf({ service, name, written, text }: ManagedSetting): Omit<Hit, 'a
   if (/\.plenum\/|\/run\/plenum\//.test(text))
     return { text: `${written} reads a file that does not exist on ${title}`, hint }
   return {
-    text: `${written} loads the backend settings with a command, but ${title} has no private location for a settings file`,
+    text: `${written} loads the backend settings with a command; if the command reads a file, that file cannot be kept private on ${title}`,
     hint,
     level: 'warning',
   }
