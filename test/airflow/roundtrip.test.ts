@@ -123,7 +123,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
       const name = `${one.kind}:${one.id}`
       found.set(name, [...(found.get(name) ?? []), one])
     }
-    say(`Airflow ${line} made ${lines.length} look-ups in ${seconds(begin)}, its start included`)
+    say(`Airflow ${line} made ${lines.length} lookups in ${seconds(begin)}, including startup`)
   })
 
   const foundFor = (kind: Line['kind'], name: string): readonly Line[] => found.get(`${kind}:${name}`) ?? []

@@ -181,7 +181,9 @@ describe.each(CASES)('Airflow $line on $kind', ({ line, kind }) => {
     airflow.follow(...OFTEN)
     await airflow.arrive(one, broker, desk2Described, feed2)
     await airflow.commands.run('db', 'reset', '--yes')
-    expect(await airflow.says('synced entries are missing; nothing was written to Vault')).toBe(true)
+    expect(
+      await airflow.says('synced entries have disappeared from the database; no values in Vault were changed'),
+    ).toBe(true)
     await airflow.arrive(one, broker, desk2Described, feed2)
     expect(await airflow.unfollow()).toBe(0)
 

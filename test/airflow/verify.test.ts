@@ -93,7 +93,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   const otherBackend = 'airflow.secrets.local_filesystem.LocalFilesystemBackend'
   it.each<[string, () => Readonly<Record<string, string>>, string]>([
     [
-      'a proxy that takes the requests for Vault',
+      'a proxy that intercepts requests to Vault',
       () => ({ HTTP_PROXY: proxyAddress }),
       "HTTP_PROXY routes Airflow's requests for 127.0.0.1 through a proxy",
     ],
@@ -110,12 +110,12 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
           `[secrets]\nbackend = ${VAULT_BACKEND}\nbackend_kwargs_cmd = sed s,airflow/,elsewhere/, ${KWARGS}\n`,
         ),
       }),
-      `[secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg differ from the ones that Plenum generated: connections_path, variables_path`,
+      `these backend kwargs in [secrets] backend_kwargs_cmd in ${work}/path-${line}/airflow.cfg differ from the ones that Plenum generated: connections_path, variables_path`,
     ],
     [
-      'kwargs in the environment, which go before the command',
+      'kwargs in the environment that override backend_kwargs_cmd',
       () => ({ VAULT_TOKEN: 'unused', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"mount_point": "secret"}' }),
-      'AIRFLOW__SECRETS__BACKEND_KWARGS differ from the ones that Plenum generated: auth_type',
+      'these backend kwargs in AIRFLOW__SECRETS__BACKEND_KWARGS differ from the ones that Plenum generated: auth_type',
     ],
   ])('fails for %s', async (_, environment, cause) => {
     const { status, out, errors } = await verify(line, environment())

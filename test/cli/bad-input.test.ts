@@ -58,33 +58,33 @@ describe('a store that cannot be opened', () => {
 
   it.each<{ name: string; spoil: (place: Place) => void; message: RegExp; opened?: boolean }>([
     {
-      name: 'of a later version',
+      name: 'the format version is too new',
       spoil: ({ vault }) => overwrite(join(vault, 'store.json'), /"version":3/, '"version":7'),
       message:
-        /has format version 7, but this version of Plenum supports 1 to 3: upgrade Plenum to at least the version that wrote the store/,
+        /has format version 7, but this version of Plenum supports formats 1 to 3: upgrade Plenum to at least the version that wrote the store/,
     },
     {
-      name: 'whose store.json is damaged',
+      name: 'store.json is corrupt',
       spoil: ({ vault }) => writeFileSync(join(vault, 'store.json'), '{'),
       message: /store\.json is damaged: restore the folder from a backup/,
     },
     {
-      name: 'whose data is cut off',
+      name: 'the data file is truncated',
       spoil: ({ vault }) => truncateSync(join(vault, 'data.mdb'), 20_000),
       message: /data\.mdb is damaged: .*restore the folder from a backup/,
     },
     {
-      name: 'whose data is something else',
+      name: 'the data file contains garbage',
       spoil: ({ vault }) => writeFileSync(join(vault, 'data.mdb'), Buffer.alloc(100_000, 0x5a)),
       message: /data\.mdb is damaged: .*restore the folder from a backup/,
     },
     {
-      name: 'whose data is gone',
+      name: 'the data file is missing',
       spoil: ({ vault }) => rmSync(join(vault, 'data.mdb')),
       message: /data\.mdb is missing; restore the folder from a backup/,
     },
     {
-      name: 'that is a file',
+      name: 'the store path is a file',
       spoil: ({ vault }) => {
         rmSync(vault, { recursive: true })
         writeFileSync(vault, 'x')
@@ -92,7 +92,7 @@ describe('a store that cannot be opened', () => {
       message: /cannot open the store .*: ENOTDIR/,
     },
     {
-      name: 'in a .plenum that is a file',
+      name: '.plenum is a file',
       spoil: ({ run }) => {
         rmSync(run, { recursive: true })
         writeFileSync(run, 'x')
@@ -100,7 +100,7 @@ describe('a store that cannot be opened', () => {
       message: /\.plenum'  \[system\]\n +expected a folder, but found a file/,
     },
     {
-      name: 'whose audit file is a folder',
+      name: 'the audit log path is a folder',
       spoil: ({ run }) => {
         rmSync(join(run, 'audit.log'))
         mkdirSync(join(run, 'audit.log'))
@@ -109,27 +109,27 @@ describe('a store that cannot be opened', () => {
       opened: true,
     },
     {
-      name: 'that was copied without its key',
+      name: 'the store was copied without its key',
       spoil: ({ unseal }) => rmSync(unseal, { recursive: true }),
-      message: /key file .* not found.*\n +if `\.plenum` was copied from another machine/,
+      message: /key file .* not found.*\n +if you copied `\.plenum` from another machine/,
     },
     {
-      name: 'whose key file others can read',
+      name: 'the key file is readable by other users',
       spoil: (place) => chmodSync(keyFile(place), 0o644),
       message: /is accessible to other users.*chmod 600/,
     },
     {
-      name: 'whose key file is damaged',
+      name: 'the key file is corrupt',
       spoil: (place) => writeFileSync(keyFile(place), 'nonsense'),
       message: /is not a valid key file for this version of Plenum: restore/,
     },
     {
-      name: 'whose key file is of another store',
+      name: 'the key file belongs to another store',
       spoil: (place) => overwrite(keyFile(place), /"store":"......../, '"store":"00000000'),
-      message: /contains the key of a different store: specify the correct key file/,
+      message: /belongs to a different store: specify the correct key file/,
     },
     {
-      name: 'whose key file holds another key',
+      name: 'the key file contains the wrong key',
       spoil: (place) => overwrite(keyFile(place), /"key":"......../, '"key":"00000000'),
       message: /does not unseal this store: restore the store's original key file/,
     },
@@ -147,7 +147,7 @@ describe('a store that cannot be opened', () => {
     const place = goodPlace()
     const storage = openLmdbStorage({ folder: place.vault })
     try {
-      const message = new RegExp(`the store is in use by process ${process.pid} .*: stop that server`)
+      const message = new RegExp(`the store is in use by process ${process.pid} .*: stop that process`)
       expectRefusal(await plenum(place, UP), { message })
       expectRefusal(await plenum(place, [...UP, '--detach']), { message })
     } finally {
@@ -294,7 +294,7 @@ describe('a server', () => {
     it('that the token is invalid', async () => {
       for (const args of [['plan'], ['apply', '--yes']]) {
         const ran = await ask('planted-token', args)
-        expectRefusal(ran, { message: /403 permission denied.*\n +run `plenum whoami` to check your login/ })
+        expectRefusal(ran, { message: /403 permission denied.*\n +run `plenum whoami` to see which token is used/ })
         expect(ran.stderr).not.toContain('planted-token')
       }
     })

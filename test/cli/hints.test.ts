@@ -134,7 +134,7 @@ describe('in an environment other than dev', () => {
   it.each<[string, (name: string) => Promise<unknown>]>([
     ['a deleted variable', (name) => root.request('DELETE', `${name}/data/airflow/variables/team_day`)],
     [
-      'a variable in a form that Airflow does not know',
+      'a variable in a format that Airflow cannot read',
       (name) => root.request('POST', `${name}/data/airflow/variables/team_day`, { body: { data: { val: 'monday' } } }),
     ],
     ['a deleted role', (name) => root.request('DELETE', `auth/approle/role/plenum-${name}-airflow`)],
@@ -146,7 +146,7 @@ describe('in an environment other than dev', () => {
 
   it.each<[string, (name: string) => Promise<unknown>]>([
     [
-      'a policy that somebody replaced',
+      'a policy that was overwritten outside Plenum',
       (name) => root.request('POST', `sys/policies/acl/plenum-${name}-airflow`, { body: { policy: '# theirs' } }),
     ],
     [

@@ -41,7 +41,7 @@ describe('fails cleanly when the user may not', () => {
 
   it.for<{ name: string; args?: readonly string[]; forbid: (place: Place) => void; message: RegExp }>([
     {
-      name: 'write into the hub’s folder',
+      name: 'write to the hub’s folder',
       forbid: ({ hub, run }) => {
         rmSync(run, { recursive: true })
         chownSync(hub, 0, 0)
@@ -58,7 +58,7 @@ describe('fails cleanly when the user may not', () => {
       message: /cannot read .*plenum\.yaml: EACCES.*\n +check the path's owner/,
     },
     {
-      name: 'use a .plenum of somebody else',
+      name: 'use a .plenum owned by another user',
       forbid: ({ run }) => chownSync(run, 0, 0),
       message: /EPERM: operation not permitted, chmod '.*\.plenum'  \[system\]\n +check the path's owner/,
     },

@@ -30,10 +30,10 @@ it('a missing ca_cert is attributed to plenum.yaml, not to an unset environment 
 
 it('an empty CA folder is attributed to VAULT_CAPATH', async () => {
   const place = hubWith('{ address: "https://127.0.0.1:9" }')
-  const folder = join(place.hub, 'authorities')
+  const folder = join(place.hub, 'ca-certs')
   mkdirSync(folder)
   const { stderr } = await plenum(place, ['plan'], { env: { VAULT_TOKEN: 'unused', VAULT_CAPATH: folder } })
-  expect(stderr).toMatch(/VAULT_CAPATH.*authorities contains no files/)
+  expect(stderr).toMatch(/VAULT_CAPATH.*ca-certs contains no files/)
 })
 
 it('an empty project map causes a warning', async () => {

@@ -2,7 +2,7 @@
  * The command line as a person meets it: each `test/cli/transcripts/*.txt` is a transcript that is played in an empty folder.
  *
  *   # a comment
- *   file plenum.yaml        the lines that follow, indented by two blanks, become that file
+ *   file plenum.yaml        the lines that follow, indented by two spaces, become that file
  *   env NAME=value          for the commands that follow
  *   vault put PATH JSON     somebody writes past Plenum: data of KV version 2, below secret/, as the operator
  *   $ plenum plan           a command. Below it, in order:

@@ -27,7 +27,7 @@ import { field, openTarget } from '../support/target.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-connect-'))
 const HOW = { observer: plenum.silent, signal: new AbortController().signal, approve: async () => true }
-const OTHER_VAULT = /VAULT_ADDR points to a (?:Vault that does not belong|different Vault)/
+const OTHER_VAULT = /VAULT_ADDR (?:points to a Vault that does not belong|issued .*: it is a different Vault)/
 const UNKNOWN_VAULT = /cannot confirm that VAULT_ADDR/
 
 /** A TCP forwarder on loopback that records what its clients send. */
@@ -275,7 +275,7 @@ const OPERATIONS = [
 describe.each(OPERATIONS)('%s', (_, role, run) => {
   it.each([
     ['a recorded cluster ID', () => undefined],
-    ['folders of an older release', forgetClusterIds],
+    ['credential folders from an older release', forgetClusterIds],
   ])('sends no credentials to an unrelated server, with %s', async (_kind, prepare) => {
     prepare()
     const failure = await run(open({ VAULT_ADDR: unrelated.address })).catch((error) => error)

@@ -195,7 +195,7 @@ describe('a revoked secret', () => {
 
   it('is detected in other entries, and cannot be renamed while it is revoked', async () => {
     const hub = await new TwoVaults(PROJECTS).put('.env', envOf({ CODE: 'leaked' })).apply('prod')
-    expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/still in use as .*code of secret shop\/radio/)
+    expect((await run(hub, 'revoke', 'broker')).stderr).toMatch(/also stored in .*code of secret shop\/radio/)
     const { status, stderr } = await run(hub, 'rename', 'broker', 'dealer')
     expect([status, stderr]).toEqual([1, expect.stringContaining('[revocation-in-force]')])
   })
@@ -205,7 +205,9 @@ describe('a revoked secret', () => {
     await run(hub, 'revoke', 'later')
     expect(await hub.mayRead('airflow', 'airflow/variables/later')).toBe(false)
     const { warnings } = await apply(edit(hub, 'env_files', 'teams: moving\nenv_files').folder)
-    expect(warnings.map(({ hint }) => hint)).toContain('run `plenum revoke variable:later` again afterwards')
+    expect(warnings.map(({ hint }) => hint)).toContain(
+      'run `plenum revoke variable:later` again after applying the plan',
+    )
   })
 
   it('is detected even if it does not look like a secret', async () => {

@@ -112,9 +112,9 @@ it('shows who can access an entry or its copy, what a role can access, and what 
   const token = await tokenOf(hub, `${own}operator`)
   const show = (name: string) => hub.withToken(token, () => showAccess(hub.open(), name, agreeing()))
   const { holders, unseen } = await show('prices')
-  const rights = Object.fromEntries(holders.map(({ name, entries }) => [name.replace(own, ''), entries[0]?.right]))
-  expect(rights).toMatchObject({ operator: 'change', 'team-analytics': 'read', writer: 'replace' })
-  expect(rights).not.toHaveProperty('project-analytics')
+  const permissions = Object.fromEntries(holders.map(({ name, entries }) => [name.replace(own, ''), entries[0]?.right]))
+  expect(permissions).toMatchObject({ operator: 'change', 'team-analytics': 'read', writer: 'replace' })
+  expect(permissions).not.toHaveProperty('project-analytics')
   expect(unseen).toContain('auth/staff/users')
   expect((await show('project-trading')).holders).toMatchObject([
     { entries: [{ kind: 'secret', right: 'read', policies: [`${own}project-trading`] }] },
@@ -162,7 +162,10 @@ it.each<[string, () => Record<string, string>]>([
   ['ends at', () => ({ 'audit.log': traffic((day) => day > 0) })],
   ['has no records from', () => ({ 'audit.log': traffic((day) => Math.floor(day) !== 40) })],
   ['contains no requests', () => ({ 'audit.log': '' })],
-  ['a rotated file of', () => ({ 'audit.log': traffic((day) => day < 9), 'audit.log.2': traffic((day) => day >= 9) })],
+  [
+    'is missing at least one of its rotated files',
+    () => ({ 'audit.log': traffic((day) => day < 9), 'audit.log.2': traffic((day) => day >= 9) }),
+  ],
   ['has unreadable lines', () => ({ 'audit.log': `{"time\n${traffic()}` })],
   ['audit device was disabled', () => ({ 'audit.log': traffic() + line(3, 'admin', 'delete', 'sys/audit/file') })],
   [

@@ -62,7 +62,7 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   expect(ending).toContain('plenum add connection project_trading_broker --project trading -e compose')
   expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis -e compose')
   expect(ending).toContain('plenum add variable exchange_key')
-  expect(ending).toMatch(/docker compose up -d --build\n\nThe only copy of the values is in \.plenum/)
+  expect(ending).toMatch(/docker compose up -d --build\n\nThe imported values exist only in \.plenum/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',
     'market_analysis',
@@ -234,7 +234,7 @@ const built =
   'services:\n  scheduler:\n    build: { context: ., args: { TAG: slim-3.3.2 } }\n    command: airflow scheduler\n'
 it.each([
   [
-    'requirements that it installs',
+    'a requirements file that it installs',
     {
       Dockerfile: 'FROM python:3.12\nRUN pip install apache-airflow==3.3.2 -r deps/requirements.txt\n',
       'deps/requirements.txt': '',
@@ -242,7 +242,7 @@ it.each([
     ['deps/requirements.txt'],
   ],
   [
-    'requirements for tests beside them',
+    'a separate requirements file for tests',
     {
       Dockerfile:
         'FROM apache/airflow:slim-3.3.2\nCOPY requirements-dev.txt requirements.txt ./\nRUN pip install -r requirements.txt\n',
@@ -252,13 +252,13 @@ it.each([
     ['requirements.txt'],
   ],
   [
-    'requirements that it only copies',
+    'a requirements file that it only copies',
     { Dockerfile: 'FROM apache/airflow:slim-3.3.2\nCOPY requirements.txt .\n', 'requirements.txt': '' },
     ['Dockerfile'],
   ],
   ['a build argument', { Dockerfile: 'ARG TAG=3.3.2\nFROM apache/airflow:${TAG}\n' }, ['Dockerfile']],
   ['a slim image', { Dockerfile: 'FROM apache/airflow:slim-3.3.2\n' }, ['Dockerfile']],
-  ["Airflow's own image", { Dockerfile: 'FROM apache/airflow:3.3.2\n' }, []],
+  ['the official Airflow image', { Dockerfile: 'FROM apache/airflow:3.3.2\n' }, []],
 ])('adds the provider to a build with %s', async (_, files, edited) => {
   const paths = pathsOf(await adopt(project({ ...files, 'compose.yaml': built }), DRY))
   expect(paths).toEqual(['.dockerignore', ...edited, 'compose.yaml', 'plenum.yaml'].toSorted())

@@ -32,7 +32,7 @@ it.each([
   ['an id with a computed part', { 'dags/pit.py': dagWith('Variable.get(f"{os.getcwd()}_KEY")') }, ['TIDE_KEY']],
   ['a computed id', { 'dags/pit.py': dagWith('Variable.get(os.getcwd())') }, ['TIDE_KEY', 'tide_key']],
   [
-    'one spelled and one lowered id',
+    'code with one literal and one lowercased id',
     { 'dags/pit.py': dagWith('Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())') },
     ['TIDE_KEY', 'tide_key'],
   ],
@@ -98,7 +98,7 @@ it('imports nothing from an env file that Airflow does not load', async () => {
   const files = { '.env': BASE['.env'], 'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n` }
   const done = await adopt(project({ ...files, 'dags/pit.py': dagWith('Variable.get("tide_key", "x")') }), DRY)
   expect([idsOf(done), done.adopted]).toEqual([[], true])
-  expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service reads it')
+  expect(done.notes.map(({ text }) => text).join()).toContain('no Airflow service reads the value from this source')
 })
 
 it('imports the value that Airflow uses when two sources differ', async () => {
@@ -146,7 +146,7 @@ it('leaves a variable in the database if the code writes it', async () => {
   const files = { ...BASE, '.env': '', 'dags/pit.py': code, 'variables.json': '{"cursor": "1", "zone": "eu"}' }
   const done = await adopt(project(files), { ...DRY, skip: ['database'] })
   expect(idsOf(done)).toEqual(['variable:zone'])
-  expect(done.notes.map(({ text }) => text).join()).toContain('dags/pit.py writes it to the database')
+  expect(done.notes.map(({ text }) => text).join()).toContain("dags/pit.py writes this entry to Airflow's database")
 })
 
 it('uses an old export in place of the database only if the user says so', async () => {

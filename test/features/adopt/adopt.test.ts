@@ -353,7 +353,7 @@ it('runs no code from the project without confirmation', async () => {
   onTestFinished(() => void vi.stubEnv('VIRTUAL_ENV', undefined))
 
   const dry = JSON.stringify(await adopt(folder, { ...YES, dryRun: true }))
-  expect(dry).toMatch(/will load the DAGs.*fernet_key_cmd was not approved/)
+  expect(dry).toMatch(/the DAGs will be loaded.*fernet_key_cmd was not approved/)
   expect(dry).not.toContain('kanary')
   const mayRun = vi.fn<typeof YES.mayRun>(async () => false)
   await adopt(folder, { ...YES, mayRun, skip: ['proof'] })

@@ -166,7 +166,7 @@ it.each<[string, Record<string, string>]>([
     },
   ],
   [
-    'fail to load any connection',
+    'would stop Airflow 2 from loading connections',
     {
       'compose.yaml': EMPTY_KEY.replace(IMAGE, 'build: .'),
       'requirements.txt': 'apache-airflow==2.11.2\ncryptography\n',

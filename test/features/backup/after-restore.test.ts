@@ -80,9 +80,9 @@ it('reapplies exactly the revocations made after the backup, when the store and 
   const declared = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
   const said = await run(`${restore} --yes`)
   expect(said).toContain('the revocation log is complete only up to')
-  expect(said).toContain('an apply would write them again')
+  expect(said).toContain('even if such a value was revoked, `plenum apply` will accept it again')
   expect(said).toContain('airflow has no secret ID left')
-  expect(said.match(/(?<=blocked again: ).*/g)).toEqual([
+  expect(said.match(/(?<=reapplied after the restore: ).*/g)).toEqual([
     'person:victim was revoked',
     'role:project-trading was revoked',
     'variable:project_trading_token was revoked',
@@ -146,7 +146,7 @@ it('stays unfinished if declined or interrupted, until a rerun applies the revoc
   await run(restore, 2)
   expect(await run(`${restore} --replace --yes`)).toMatch(
     new RegExp(
-      `resuming the unfinished restore of ${name}[^]*is missing: only the copies in Vault[^]*blocked again: role:project-trading`,
+      `resuming the unfinished restore of ${name}[^]*is missing: only the copies in Vault[^]*reapplied after the restore: role:project-trading`,
     ),
   )
   expect(await inVault((client) => valuesOf(client, REPORT))).toEqual([1])
@@ -236,7 +236,7 @@ it('lists stale and untested entries after a single or full restore, and revokes
   const current = readFileSync(join(place.hub, 'key'), 'utf8')
 
   const ofOne = await run(`${restore} --entry tide --yes`)
-  expect(ofOne).toMatch(/blocked again: variable:tide was revoked[^]*variable tide is stale/)
+  expect(ofOne).toMatch(/reapplied after the restore: variable:tide was revoked[^]*variable tide is stale/)
   expect(ofOne).not.toContain('manual')
   await run('down')
   expect(await run(`${restore} --replace --yes`)).toMatch(/variable tide is stale[^]*variable manual was not tested/)
@@ -280,16 +280,16 @@ it('reads data stored in format version 1', async () => {
   expect(readKnownDestinations(stored)).toMatchObject([{ address: 's3://safe' }])
 })
 
-it('lists what a restore would block again in a dry run, also when it resumes a restore', async () => {
+it('lists the revocations that a restore would reapply in a dry run, also when it resumes a restore', async () => {
   const { place, how, open, run, restore } = await running()
   await takeBackup(open(), how)
   await run('revoke role:project-trading --yes')
   await run('down')
   const preview = (more: string) =>
     previewIn(dirname(place.hub), () => plenum(place, `${restore} ${more} --dry-run`.split(' ')))
-  const blocked = /would block again.*role:project-trading was revoked/
+  const blocked = /would reapply this change.*role:project-trading was revoked/
   expect(await preview('--overwrite')).toMatch(blocked)
-  expect(await preview('--overwrite --leave-open')).toMatch(/would leave open.*role:project-trading/)
+  expect(await preview('--overwrite --leave-open')).toMatch(/would not reapply this change.*role:project-trading/)
 
   const answers = [true, false]
   await restoreBackup(open(), { ...how, replace: true, approve: async () => answers.shift() === true })

@@ -145,7 +145,7 @@ it('reports when pruning only added a delete marker, or did nothing', async () =
   mayDelete = true
   const { stdout, stderr } = await backup('--keep 1 --json')
   expect(JSON.parse(stdout).retained).toContain(name)
-  expect(stderr).toMatch(new RegExp(`marked ${name} as deleted.*the data of deleted backups remains`, 's'))
+  expect(stderr).toMatch(new RegExp(`marked ${name} as deleted.*still stores the deleted backups`, 's'))
   expect(stderr).not.toContain('removed')
 })
 

@@ -269,7 +269,7 @@ it('backs up a running hub from the command line, and restores it after a total 
   expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)
   expect(taken.stdout + taken.stderr + textsIn(how.place)).not.toContain(CANARY)
   for (const name of readdirSync(how.place)) expect(statSync(join(how.place, name)).mode & 0o77).toBe(0)
-  await expect(restoreBackup(hub, how)).rejects.toThrow('already has a store')
+  await expect(restoreBackup(hub, how)).rejects.toThrow('already has an embedded store')
   expect(existsSync((await restoreBackup(hub, { ...how, replace: true })).before ?? '')).toBe(true)
 
   const seal = join(place.home, 'kept.json')
@@ -279,8 +279,8 @@ it('backs up a running hub from the command line, and restores it after a total 
     code: 'key-file-missing',
     hint: expect.stringContaining('--seal'),
   })
-  await expect(proveBackup(hub, how)).rejects.toThrow('has no store')
-  await expect(restoreBackup(hub, { ...how, entry: 'any' })).rejects.toThrow('has no store')
+  await expect(proveBackup(hub, how)).rejects.toThrow('has no embedded store')
+  await expect(restoreBackup(hub, { ...how, entry: 'any' })).rejects.toThrow('has no embedded store')
   const restore = ['backup', 'restore', '--from', how.place, '--identity', identity, '--seal', seal, '--yes']
   const restored = await plenum(place, restore)
   expect(restored).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
@@ -316,7 +316,7 @@ it('lists the changes of a backup, a restore test and a restore in a dry run', a
   })
   expect(await run(`restore ${from}`)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining('already has a store'),
+    stderr: expect.stringContaining('already has an embedded store'),
   })
   expect(await run(`list --from ${how.place}`)).toMatchObject({ status: 2 })
 

@@ -207,5 +207,7 @@ it('shows who issued each secret ID, and retires a single secret ID along with i
   expect(await Promise.all([lost, ...kept].map(status))).toEqual([403, 200, 200])
   expect([await ofCi(), await hub.problems()]).toMatchObject([[{ state: 'valid' }], []])
   const { steps } = await retire({ roles: ['airflow'], machine: hostname() })
-  expect(steps.join()).toMatch(/WILL STOP WORKING.*this machine uses this secret ID.*batch tokens cannot be revoked/)
+  expect(steps.join()).toMatch(
+    /WILL STOP WORKING.*this machine uses this secret ID.*batch tokens issued with this secret ID cannot be revoked/,
+  )
 })

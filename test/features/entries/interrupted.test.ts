@@ -64,7 +64,7 @@ it('a copy whose metadata was not written still counts as a copy', async () => {
 
 it.each([
   ['between two versions', /\/data\/.*trading\/quotes/, 1],
-  ['before the new copy', /analytics\/quotes/, 0],
+  ['before the new copy is written', /analytics\/quotes/, 0],
   ['before the old copy is deleted', /delete\/.*analytics\/prices/, 0],
   ['before the old entry is deleted', /delete\/.*trading\/prices/, 0],
 ])('a second rename finishes one that was killed %s', async (_, pattern, skip) => {

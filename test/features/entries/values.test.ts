@@ -57,7 +57,7 @@ projects:
 afterAll(() => target.close())
 
 it.each([
-  ['as it is', Buffer.from(`${KEY_FILE}\n`)],
+  ['as plain UTF-8', Buffer.from(`${KEY_FILE}\n`)],
   ['with a BOM and CRLF', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'))],
   ['with CR', Buffer.from(`${KEY_FILE}\n`.replaceAll('\n', '\r'))],
   ['as UTF-16', Buffer.from(`\uFEFF${KEY_FILE}\n`.replaceAll('\n', '\r\n'), 'utf16le')],
@@ -117,7 +117,7 @@ it('generates a Fernet key, and warns before a key is dropped', async () => {
   expect(old).toMatch(/^[\w-]{43}=$/)
   const next = Buffer.alloc(32, 7).toString('base64')
   const replaced = await plenum('set platform/fernet value --dry-run --trust', next)
-  expect(replaced.stdout).toMatch(/becomes unreadable[^]*airflow rotate-fernet-key/)
+  expect(replaced.stdout).toMatch(/can no longer read the database rows[^]*airflow rotate-fernet-key/)
   const added = await plenum('set platform/fernet value --yes', `${next},${old}`)
   expect([added.status, added.stdout]).toEqual([0, expect.not.stringContaining('unreadable')])
 })

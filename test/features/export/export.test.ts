@@ -96,7 +96,9 @@ describe('a hub with `teams: together`', () => {
   it("exports a project's entries for its members, and reports what the login could not see", async () => {
     const own = await run(hub, 'variables --project trading', 'read-trading')
     expect([own.status, own.ids()]).toEqual([0, ['region', 'symbols']])
-    expect(own.stderr).toContain('warning: the export may be incomplete: your token has limited access to airflow/variables')
+    expect(own.stderr).toContain(
+      'warning: the export may be incomplete: your token has limited access to airflow/variables',
+    )
     const report = await run(hub, 'variables --project trading --out own.json --json -q', 'read-trading')
     expect(report.json()).toMatchObject({ complete: false, unseenFolders: ['airflow/variables'] })
     const named = await run(hub, 'variables project_trading_limits', 'edit-trading')
@@ -104,7 +106,9 @@ describe('a hub with `teams: together`', () => {
     const all = await run(hub, 'variables', 'edit-trading')
     expect([all.status, all.ids()]).toEqual([1, ['region', 'symbols']])
     expect(all.leftOut).toEqual(['variable day in project analytics: your token is not allowed to read it'])
-    expect(all.stderr).toContain('plenum: the export may be incomplete: your token has limited access to airflow/variables')
+    expect(all.stderr).toContain(
+      'plenum: the export may be incomplete: your token has limited access to airflow/variables',
+    )
   })
 
   it('exports nothing for a login that may not read values', async () => {

@@ -49,7 +49,7 @@ describe('a database server', () => {
     ['no password', (dsn: string) => dsn.replace(/:[0-9a-f]+@/, '@'), 'import-database-login'],
     ['unknown user', (dsn: string) => dsn.replace('plenum_admin', 'planted'), 'import-database-login'],
     ['unknown database', (dsn: string) => dsn.replace(/airflow_\d+$/, 'planted'), 'import-database-unknown'],
-    ['nobody there', (dsn: string) => dsn.replace(/:\d+\//, ':1/'), 'import-database-refused'],
+    ['connection refused', (dsn: string) => dsn.replace(/:\d+\//, ':1/'), 'import-database-refused'],
     ['no such host', (dsn: string) => dsn.replace('127.0.0.1', 'db.invalid'), 'import-database-host'],
     ['no TLS', (dsn: string) => `${dsn}?sslmode=require&ssl_mode=REQUIRED`, 'import-database-tls'],
   ])('reports the cause of a failure: %s', async (_, spoil, code) => {

@@ -64,8 +64,8 @@ describe.each<Engine>(['postgres', 'mysql'])('%s', (engine) => {
   it.for([
     ['nothing', 'address', ''],
     ['encryption', 'address', query[engine].require],
-    ['a known authority', 'address', query[engine].ca],
-    ['a known authority and the right name', 'name', query[engine].full],
+    ['a trusted CA', 'address', query[engine].ca],
+    ['a trusted CA and a matching host name', 'name', query[engine].full],
   ])('reads when the URL requires %s and specifies the server by %s', async ([, by, asked], { skip }) => {
     const url = urls[engine]
     if (url === undefined) return skip('no MariaDB on this machine')
@@ -74,9 +74,9 @@ describe.each<Engine>(['postgres', 'mysql'])('%s', (engine) => {
   })
 
   it.for([
-    ['the name is another', 'address', query[engine].full],
-    ['the authority is not known', 'name', query[engine].fullNoCa],
-    ['there is no such CA file', 'name', query[engine].full.replace('server.pem', 'none.pem')],
+    ['the host name does not match', 'address', query[engine].full],
+    ['the CA is not trusted', 'name', query[engine].fullNoCa],
+    ['the CA file does not exist', 'name', query[engine].full.replace('server.pem', 'none.pem')],
   ])('does not log in when %s (the URL specifies the server by %s)', async ([, by, asked], { skip }) => {
     const url = urls[engine]
     if (url === undefined) return skip('no MariaDB on this machine')

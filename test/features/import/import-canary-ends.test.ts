@@ -32,16 +32,19 @@ const NO_RETRIES = { VAULT_MAX_RETRIES: '0' }
 
 /** Responses of a fake Vault. Each one echoes the request or has a shape that a real Vault never returns. */
 const ECHOES: Readonly<Record<string, Answer>> = {
-  'in a refusal': (body) => errorsOf(400, body),
-  'behind a long text': (body) => errorsOf(500, `${'.'.repeat(900)}${body}`),
+  'in an error response': (body) => errorsOf(400, body),
+  'after a long string': (body) => errorsOf(500, `${'.'.repeat(900)}${body}`),
   'escaped twice, with the token': (body, token) => errorsOf(403, `${token} ${JSON.stringify(JSON.stringify(body))}`),
-  'as the place to go to': (body) => ({
+  'in a redirect location': (body) => ({
     status: 307,
     text: '',
     location: `https://127.0.0.1:${CLOSED_PORT}/?${encodeURIComponent(body)}`,
   }),
-  'as a text': (body) => ({ status: 200, text: `<html>${body}` }),
-  'as data of another shape': (body) => ({ status: 200, text: JSON.stringify({ data: [body, { version: body }] }) }),
+  'as HTML': (body) => ({ status: 200, text: `<html>${body}` }),
+  'as data with an unexpected shape': (body) => ({
+    status: 200,
+    text: JSON.stringify({ data: [body, { version: body }] }),
+  }),
 }
 
 describe('a fake Vault server', () => {

@@ -91,7 +91,9 @@ it('imports what Helm renders, and cleans up the values once they set the backen
   const piped = await plenum('import helm - --yes', { input: render(cwd) })
   expect(piped).toMatchObject({ status: 0, output: expect.stringContaining('4 become 4 entries') })
   expect(await plenum('import helm values.yaml --check')).toMatchObject({ status: 0 })
-  expect((await plenum('import helm values.yaml --finish --yes')).output).toContain('set no Vault backend')
+  expect((await plenum('import helm values.yaml --finish --yes')).output).toContain(
+    'no Vault backend in its Helm values',
+  )
   expect(read('values.yaml')).toBe(VALUES)
 
   const wired = VALUES + backend('values')

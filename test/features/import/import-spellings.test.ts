@@ -42,7 +42,7 @@ async function imported(...args: readonly string[]): Promise<Document> {
 const ids = ({ entries }: Document): string[] => entries.map(({ id }) => id)
 
 it.each([
-  ['beside the source', 'dags'],
+  ['next to the source', 'dags'],
   ['in the Airflow home', 'home/airflow/dags'],
 ])('finds the DAGs %s, and imports each spelling that they use', async (_, folder) => {
   put(`${folder}/a.py`, 'Variable.get("TIDE_TABLE")')
@@ -51,7 +51,7 @@ it.each([
   expect(ids(first)).toEqual(['pilot_db', 'TIDE_TABLE', 'tide_table'])
   expect(first.outcome.proof).toHaveLength(3)
   expect(first.entries.map(({ notes }) => notes[0]?.text)).toEqual([
-    'AIRFLOW_CONN_PILOT_DB is imported as pilot_db: no source shows the case of this id; pass --spelling upper to import it as PILOT_DB',
+    "AIRFLOW_CONN_PILOT_DB is imported as pilot_db: cannot determine the id's capitalization, so lower case is assumed; pass --spelling upper to import it as PILOT_DB",
     `AIRFLOW_VAR_TIDE_TABLE is imported as TIDE_TABLE: ${folder}/a.py uses this spelling`,
     `AIRFLOW_VAR_TIDE_TABLE is imported as tide_table: ${folder}/b.sql uses this spelling`,
   ])
@@ -91,7 +91,9 @@ it('skips an unreadable DAG folder unless it was specified explicitly', () => {
       ...(isRoot ? { uid: UNPRIVILEGED, gid: UNPRIVILEGED } : {}),
     })
   const found = run()
-  expect(found.stderr).toMatch(/^warning: dags cannot be read: EACCES.*; the DAGs at that path were not searched for connection and variable ids$/m)
+  expect(found.stderr).toMatch(
+    /^warning: dags cannot be read: EACCES.*; the DAGs at that path were not searched for connection and variable ids$/m,
+  )
   expect(found.status).toBe(0)
   const named = run('--dags', 'dags')
   expect(named.stderr).toMatch(/^plenum: dags cannot be read: EACCES/m)

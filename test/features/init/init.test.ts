@@ -147,5 +147,8 @@ it('import --check and --finish detect the project of the import, or require --p
   expect((await run('a.env', '--check')).status).toBe(0)
   expect((await run('b.env', '--check')).status).toBe(1)
   await run('b.env', '--project', 'billing', '--yes')
-  expectRefusal(await run('a.env', '--finish', '--yes'), { message: /same --project.*trading, billing/, status: 2 })
+  expectRefusal(await run('a.env', '--finish', '--yes'), {
+    message: /the --project that you used for the import.*trading, billing/,
+    status: 2,
+  })
 })

@@ -205,7 +205,7 @@ describe('a dry run', () => {
   it('of up and down does not start, change or stop the server', async () => {
     const place = newPlace()
     expect(await preview(place, 'up --port 0 --detach')).toMatch(
-      /would create a store[^]*in the background\nwould apply \d+ changes[^]*secret ID for role airflow[^]*would write .plenum\/airflow.env/,
+      /would create the embedded server's store[^]*in the background\nwould apply \d+ changes[^]*secret ID for role airflow[^]*would write .plenum\/airflow.env/,
     )
     expect(await preview(place, 'down')).toBe('')
     await plenum(place, [...UP, '--detach'])

@@ -264,7 +264,7 @@ describe('plenum run on an external Vault', () => {
     expect(none).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('login') })
     const ran = await plenum(place, ['run', '--', ...PROBE, 'project_trading_symbols'], { env: { VAULT_TOKEN: token } })
     expect(ran).toMatchObject({ status: 0, stdout: 'AAPL,MSFT\n' })
-    expect(ran.stderr).toContain('with the login of the operator role (from VAULT_TOKEN)')
+    expect(ran.stderr).toContain('with the credentials of the operator role (from VAULT_TOKEN)')
     expectNothingLeft(place)
   })
 

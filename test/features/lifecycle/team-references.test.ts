@@ -136,7 +136,7 @@ describe('without an allow list', () => {
     for (const REGION of ['south', 'east']) {
       const { status, stderr } = await quay.run('apply --yes', { REGION })
       expect([status, await quay.value('barges/b'), await quay.value('cranes/c')]).toEqual([0, REGION, REGION])
-      expect(stderr.match(/no allow list for barges, cranes/g)).toHaveLength(1)
+      expect(stderr.match(/no `allow` list: barges, cranes/g)).toHaveLength(1)
     }
   })
 
@@ -218,7 +218,7 @@ describe("one team's broken reference", () => {
     }
     const { status, stdout, stderr } = await quay.run('plan')
     expect([status, stdout]).toEqual([1, expect.stringContaining('project barges is skipped: barges.yaml:2')])
-    expect(stderr).toContain('skipped because of a broken reference: project barges')
+    expect(stderr).toContain('skipped project barges because of a broken reference')
     await quay.variables('barges', 'day: friday').applied()
     expect(await quay.value('cranes/given')).toBe(given)
   })

@@ -65,7 +65,7 @@ describe('an entry that its team has not declared', () => {
       const before = await hub.read('variables/trading/payroll')
       declare(hub, 'payroll: { value: new, share_with: [trading] }')
       for (const { plan } of [await asCi(hub), await asCi(hub), await hub.apply({ overwrite: true })])
-        expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
+        expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot copy this shared entry to') }])
       writeFileSync(join(hub.folder, 'value'), 'newer')
       const env = { VAULT_TOKEN: await hub.tokenOf('ci-analytics') }
       await runPlenum(['set', 'payroll', '--from-file', 'value', '--yes'], { cwd: hub.folder, env })
@@ -90,7 +90,9 @@ describe('an entry that its team has not declared', () => {
 
   it('stays accessible to its team, and takes precedence over an entry that is shared with all teams', async () => {
     const hub = declare(await withPayroll(), 'payroll: { value: theirs, shared: true }')
-    expect((await asCi(hub)).plan.blocked).toMatchObject([{ text: expect.stringContaining('cannot share at') }])
+    expect((await asCi(hub)).plan.blocked).toMatchObject([
+      { text: expect.stringContaining('cannot copy this shared entry to') },
+    ])
     const env = { VAULT_TOKEN: await hub.tokenOf('ci-trading') }
     await runPlenum(['set', 'payroll', '--yes'], { cwd: hub.folder, env, input: 'newer' })
     expect(await hub.read('variables/trading/payroll')).toEqual({ value: 'newer' })
@@ -133,7 +135,7 @@ describe("another user's entry in the common folder", () => {
     // The second run finds the declaration in the catalogs that the first run published.
     for (const overwrite of [false, true]) {
       const { plan } = await hub.apply({ overwrite, atOnce: true })
-      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('may be in use elsewhere') }])
+      expect(plan.blocked).toMatchObject([{ text: expect.stringContaining('another application may be using it') }])
     }
     await expectLeftAlone(hub)
     expect(await hub.read('variables/sales/ml')).toBe(404)
@@ -185,7 +187,7 @@ describe('a declaration that moves to another team', () => {
       new: await hub.read('connections/analytics/broker'),
     }
     for (const { plan } of [await asCi(hub), await asCi(hub)])
-      expect(plan).toMatchObject({ changes: [], blocked: [{ text: expect.stringContaining('not moved from') }] })
+      expect(plan).toMatchObject({ changes: [], blocked: [{ text: expect.stringContaining('was not moved') }] })
     await hub.apply(how)
     await hub.up()
     expect(await hub.read('connections/analytics/broker')).toEqual(values[choice])

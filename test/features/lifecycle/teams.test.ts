@@ -53,7 +53,7 @@ describe('team isolation', () => {
     const hub = await apart()
     await hub.write('variables/shared/region', { value: 'south' })
     expect(await hub.problems()).toContainEqual(
-      expect.stringContaining('reads a value for value that differs from the original'),
+      expect.stringContaining('reads a value for value that differs from the shared entry'),
     )
     const { plan } = await hub.apply()
     expect(plan).toMatchObject({

@@ -96,7 +96,7 @@ describe('verification', () => {
 
   it.each<[string, () => Promise<void>, string]>([
     [
-      'an entry that is not there',
+      'a missing entry',
       () => deleteSecret(server.client, 'secret', CONNECTION),
       '404 on secret/data/airflow/connections/ibkr: its newest version is deleted',
     ],
@@ -113,7 +113,7 @@ describe('verification', () => {
       'Airflow cannot read it: it contains keys that are not connection fields: "owner"',
     ],
     [
-      'a policy without a rule for it',
+      'a policy with no rule for an entry',
       () =>
         writePolicy(
           server.client,
@@ -123,7 +123,7 @@ describe('verification', () => {
       '403 on secret/data/airflow/connections/ibkr as role plenum-example-airflow',
     ],
     [
-      'a policy by name, under which a miss is a 403',
+      'a per-entry policy that returns 403 for a missing entry',
       () =>
         writePolicy(
           server.client,
@@ -133,7 +133,7 @@ describe('verification', () => {
       '403 instead of 404 for a missing entry',
     ],
     [
-      'Airflow that may list',
+      'an Airflow role with list permission',
       () =>
         writePolicy(
           server.client,
@@ -143,7 +143,7 @@ describe('verification', () => {
       'role plenum-example-airflow is unexpectedly allowed to LIST secret/metadata/airflow/connections',
     ],
     [
-      "a project that reads its neighbour's secrets",
+      "a project that can read another project's secrets",
       () =>
         writePolicy(
           server.client,
@@ -153,7 +153,7 @@ describe('verification', () => {
       'role plenum-example-project-trading is unexpectedly allowed to GET secret/data/projects/trading2/plenum-verify-no-such-entry',
     ],
     [
-      "a project that reads Airflow's connections",
+      "a project that can read Airflow's connections",
       () =>
         writePolicy(
           server.client,
@@ -163,7 +163,7 @@ describe('verification', () => {
       'is unexpectedly allowed to GET secret/data/airflow/connections/plenum-verify-no-such-entry',
     ],
     [
-      'a project secret that is not there',
+      'a missing service secret',
       () => deleteSecret(server.client, 'secret', 'projects/trading/api'),
       '404 on secret/data/projects/trading/api',
     ],

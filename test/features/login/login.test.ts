@@ -100,7 +100,7 @@ it('lets a teammate log in with an invite link and use exec and run, limited to 
 
   const key = (await pat.run('show trading/exchange --reveal key')).stdout.trim()
   const exec = await pat.run('exec --project trading -- env')
-  expect(exec).toMatchObject({ status: 0, stderr: expect.stringContaining('your own login is used') })
+  expect(exec).toMatchObject({ status: 0, stderr: expect.stringContaining('using your personal token instead') })
   expect(exec.stdout).toContain(`EXCHANGE_KEY=${key}\n`)
   expect(exec.stdout).not.toContain(pat.session.token)
   expect(await pat.run('env --project trading')).toMatchObject({ status: 0, stdout: 'EXCHANGE_KEY\n' })
@@ -137,7 +137,7 @@ it('does not use up an invite on bad input, and rejects a used or replaced invit
   const replaced = await invite('kim', 'edit')
   const link = await linkFor('kim', { kind: 'link' })
   expect(await kim.run('login --invite', `${replaced}\n${PASSWORD}`)).toMatchObject(
-    failure(/link was replaced by a newer one/),
+    failure(/link may have been replaced/),
   )
   expect(await kim.run('login --invite', link.replace('#', ''))).toMatchObject(failure(/not a valid invite link/, 2))
   expect(await kim.run('login --invite', link)).toMatchObject(failure(/a new password is required/, 2))
@@ -216,7 +216,7 @@ it('saves a token that the user provides, and does not revoke it on logout', asy
   expect(await ana.run('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('is still valid') })
   expect([(await lookUp(token)).status, ana.sessionFiles]).toEqual([200, []])
   ana.env.VAULT_TOKEN = 'canary-token'
-  expect(await ana.run('whoami')).toMatchObject(failure(/does not accept the login from VAULT_TOKEN/))
+  expect(await ana.run('whoami')).toMatchObject(failure(/does not accept the credentials from VAULT_TOKEN/))
 })
 
 it('reports when logout cannot revoke the token', async () => {

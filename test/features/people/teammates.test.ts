@@ -109,11 +109,11 @@ it('points out an entry whose id differs only in case and that was not changed',
   for (const id of ['wh', 'WH']) await hub.write(`connections/sales/${id}`, { conn_type: 'http', password: 'old' })
   const [ed, writer] = [await cloneFor(hub, 'edit-sales'), await cloneFor(hub, 'replace-sales')]
   expect((await ed('set WH password --yes', 'new')).text).toMatch(/connection wh .*`plenum set wh password`/)
-  expect((await ed('set wh password --yes', 'new')).text).toMatch(/^(?![^]*in a different case)[^]*saved/)
+  expect((await ed('set wh password --yes', 'new')).text).toMatch(/^(?![^]*except for letter case)[^]*saved/)
   expect((await writer('set wh password --unset --yes')).text).toContain('`plenum set WH password --unset`')
   expect((await ed('set wh uri --yes', 'http://etl:newer@host')).text).toContain('`plenum edit WH`')
   expect((await ed('remove wh --yes')).text).toMatch(/connection WH .*`plenum remove WH`/)
-  expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*in a different case)[^]*removed/)
+  expect((await ed('remove WH --yes')).text).toMatch(/^(?![^]*except for letter case)[^]*removed/)
 })
 
 it("does not suggest a role that the user has, and lists the project's entries that are hidden", async () => {

@@ -81,7 +81,7 @@ it('revokes the password, sessions and tokens of an administrator and of the use
   const revoked = await revoking('Ada', bob)
   expect([...(await alive(...tokens)), await passwordWorks('ada'), await passwordWorks('ada', own)]).not.toContain(true)
   expect(await alive(bob, unattributed, await signIn('stranger'))).not.toContain(false)
-  expect(revoked?.gaps.join('\n')).toMatch(/orphan token \S+ \(default, planted;.* is still valid/)
+  expect(revoked?.gaps.join('\n')).toMatch(/orphan token \S+ \(default, planted;.* was not revoked/)
   expect(revoked?.reach).toHaveLength(1)
   expect(await people()).toContain('administrator ada')
 
@@ -96,7 +96,9 @@ it('lists users who may have an invite link from an administrator, and asks for 
   await addPerson('carol')
   const gaps = (await revoking('ada', bob))?.gaps.join('\n')
   expect(gaps).toMatch(/whether ada created an invite link for carol\..*`plenum people link carol`/)
-  expect(gaps).toMatch(/`plenum revoke ada --audit-log FILE` first/)
+  expect(gaps).toMatch(
+    /`plenum revoke ada --audit-log FILE`\. You must do this before running `plenum people remove ada`/,
+  )
   expect(await passwordWorks('carol', own)).toBe(true)
   expect((await revoking('carol', bob))?.gaps).toEqual([])
 })

@@ -77,7 +77,9 @@ it('changes nothing in a drill, without confirmation, or when it rejects the req
 it('lists the steps of a revocation and of lifting it in a dry run', async () => {
   expect(await changesOf(hub, 'revoke trading')).toContain('deny all access for team-trading')
   await revoking('trading')
-  expect(await changesOf(hub, 'revoke trading --lift --at-once')).toMatch(/^remove the denial of project:trading from/)
+  expect(await changesOf(hub, 'revoke trading --lift --at-once')).toMatch(
+    /^remove the deny rules for project:trading from/,
+  )
 })
 
 it('blocks a project, including its batch tokens, until it is safe to lift', async () => {
@@ -182,7 +184,7 @@ it('denies access even if it may not revoke tokens, and lifts nothing while cred
   await editPolicy('operator', /auth\/token\/accessors/, 'nothing')
   expect(await revoking('ci')).toMatchObject({ notEnded: ['service tokens'] })
   expect([await isAlive(token), await readable(hub, token)]).toEqual([true, []])
-  await expect(lifting('ci')).rejects.toThrow('were not revoked and would work again')
+  await expect(lifting('ci')).rejects.toThrow('have not been revoked yet, and will work again')
   await hub.apply()
   const accessor = String(
     field(await hub.target.request('GET', 'auth/token/lookup-self', { token }), 'data', 'accessor'),
@@ -215,7 +217,9 @@ it('reports reads from a log that was rotated in the meantime, and reports gaps 
     writeFileSync(`${log}.3.xz`, 'packed')
   })
   expect(rotated?.readers).toMatchObject([{ entry: 'connection:broker', reads: 1 }])
-  expect(rotated?.logGaps.join()).toMatch(/a rotated file of .* is missing.*3\.xz has unreadable lines.*end at 2020/)
+  expect(rotated?.logGaps.join()).toMatch(
+    /audit log .* is missing at least one of its rotated files.*3\.xz has unreadable lines.*end at 2020/,
+  )
   // Use a symlink loop to make the log unreadable, because file permissions would not stop root.
   expect(await after(() => symlinkSync(log, log))).toMatchObject({
     reach: [{ state: 'by-hand' }],
