@@ -52,7 +52,7 @@ const COMPARED: Readonly<Record<string, string>> = {
   'seal/quorum.ts: const known = this.#given.filter((other) => other.length === share.length && timingSafeEqual(other, share))':
     'lengths',
   'seal/key-file.ts: const same = there.length === key.length && timingSafeEqual(there, key)': 'lengths',
-  'seal/rekey.ts: if (nonce !== current.nonce)': 'tells one attempt from another, and is answered to whoever asks',
+  'seal/rekey.ts: if (nonce !== current.nonce)': 'only identifies the attempt, and is returned to any caller',
   'seal/rekey.ts: if (nonce !== pending.nonce)': 'as above',
   "seal/root-generation.ts: if (attempt?.nonce !== nonce) throw invalidRequest('no root generation in progress')":
     'as above',
@@ -68,8 +68,11 @@ const AS_TEXT = /toString\('(?:hex|base64|base64url|latin1|binary)'\)|digest\('/
 const HAS_KEYS = /^(?:barrier|seal|core|engines\/system)\//
 /** The allowed conversions to strings, by file: the number of lines and what they convert. */
 const TEXTS: Readonly<Record<string, readonly [lines: number, what: string]>> = {
-  'core/status.ts': [3, 'the shares of a new store, which its answer must carry; a root token for a PGP key'],
-  'engines/system/rekey.ts': [3, 'the new shares, which the answer must carry; their backup, encrypted for PGP keys'],
+  'core/status.ts': [3, 'the shares of a new store, which the response must contain; a root token for a PGP key'],
+  'engines/system/rekey.ts': [
+    3,
+    'the new shares, which the response must contain; their backup, encrypted for PGP keys',
+  ],
   'seal/rekey.ts': [1, 'the backup of shares, encrypted for PGP keys'],
   'seal/root-generation.ts': [2, 'a root token under its one-time password, or for a PGP key'],
   'seal/uuid.ts': [1, 'ids'],

@@ -1,5 +1,5 @@
 /**
- * docs/contributing/security-statements.md against the tests: every statement has its row, every row its tests, every test that carries a
+ * docs/contributing/security-statements.md against the tests: every statement has its row, every row its tests, every test that has a
  * number is listed in that number's row. When this fails after a new test, add its file to the row.
  */
 import { readdirSync, readFileSync } from 'node:fs'

@@ -19,7 +19,7 @@ export async function startSecureServer(folder: string): Promise<SecureServer> {
     execFileSync('openssl', args, { stdio: 'pipe', cwd: folder })
   }
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes']
-  const rights = ['-addext', 'keyUsage=critical,keyCertSign,cRLSign']
+  const keyUsage = ['-addext', 'keyUsage=critical,keyCertSign,cRLSign']
   openssl(
     'req',
     '-x509',
@@ -28,7 +28,7 @@ export async function startSecureServer(folder: string): Promise<SecureServer> {
     '2',
     '-subj',
     '/CN=interop',
-    ...rights,
+    ...keyUsage,
     '-keyout',
     'ca.key',
     '-out',

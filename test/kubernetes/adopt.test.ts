@@ -56,7 +56,7 @@ it('edits the last file, leaves a shared one alone, and can be repeated and undo
   }
   const { cwd, read, adopt } = repository('layers', files)
   const first = await adopt(...NEW, '--release', 'etl', '--all')
-  expect(first).toMatchObject({ status: 0, said: expect.stringContaining('but also still in a file: base') })
+  expect(first).toMatchObject({ status: 0, said: expect.stringContaining('but are still defined in a file too: base') })
   expect(first.said).toContain(
     'install etl apache-airflow/airflow -n airflow -f helm/values.yaml -f helm/values-prod.yaml',
   )
@@ -137,7 +137,7 @@ it('keeps environments separate, and picks up a team that is added to the hub', 
   )
   const wired = read('values.yaml')
   await adopt('--undo')
-  expect((await adopt(...flags, '--namespace', 'other')).said).toContain('which would be locked out')
+  expect((await adopt(...flags, '--namespace', 'other')).said).toContain('would lock those accounts out')
   await adopt(...flags)
   expect(read('values.yaml')).toBe(wired)
   expect((await adopt(...NEW, '-e', 'staging')).said).toContain('environment prod already uses this Vault')
@@ -154,7 +154,9 @@ it('keeps environments separate, and picks up a team that is added to the hub', 
     env: { 0: { name: 'A' } },
   })
   write('values.yaml', read('values.yaml').replace('value: a', 'value: b'))
-  expect((await adopt()).said).toContain("These environment variables are missing or different on the teams' workers: A")
+  expect((await adopt()).said).toContain(
+    "These environment variables are missing or different on the teams' workers: A",
+  )
 })
 
 it("does not point another environment's release at this Vault", async () => {
@@ -207,12 +209,12 @@ it.for([
     'config.secrets.backend configures another',
   ],
   [
-    'a backend in a text',
+    'a backend in a string',
     `${HEAD}extraEnv: |\n  - { name: AIRFLOW__SECRETS__BACKEND, value: x }\n`,
     'extraEnv configures another',
   ],
   [
-    'its own pod template',
+    'a custom pod template',
     `${HEAD.replace('Celery', 'Kubernetes')}podTemplate: 'kind: Pod'\n`,
     'use a custom pod template',
   ],
@@ -246,6 +248,6 @@ it('fails for a Vault on loopback, and moves no value that differs between compo
   const { read, adopt } = repository('loopback', { 'values.yaml': HEAD + env('twice') + scheduler })
   const { status, said } = await adopt('--vault-address', address)
   expect(status).toBe(1)
-  expect(said).toMatch(/Pods cannot reach[^]*a lookup's result would change: twice/)
+  expect(said).toMatch(/Pods cannot reach[^]*Airflow would get a different value than it does now: twice/)
   expect(read('values.yaml')).toContain(env('twice'))
 })

@@ -243,7 +243,9 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     write('plenum.yaml', stringify(hub))
     const apply = (key: string): string => `KEY=${key} plenum apply -e prod --yes\n`
     const other = await shell(`${apply(`${'A'.repeat(43)}=`)}${SWITCH.trim()} || echo refused`)
-    expect(other).toMatch(/the two values differ[^]*refused|refused[^]*the two values differ/)
+    expect(other).toMatch(
+      /The cluster and Vault have different values[^]*refused|refused[^]*The cluster and Vault have different values/,
+    )
     expect(read('deploy/values.yaml')).not.toContain('enableBuiltInSecretEnvVars')
     await shell(apply(FERNET_KEY) + SWITCH)
     expect(parse(read('deploy/values.yaml')).enableBuiltInSecretEnvVars).toEqual({ AIRFLOW__CORE__FERNET_KEY: false })

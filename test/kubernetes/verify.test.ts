@@ -273,7 +273,7 @@ it('passes the upgraded release, with every role, and leaves no token on disk', 
   expect([ok, status], said).toEqual([true, 0])
 
   const real = await run(['verify', '--kubectl', '--project', 'cranes', '--airflow', pythonOf('3.3')])
-  expect(real.said).toMatch(/([1-9]) of \1 lookups return the same result in the real VaultBackend/)
+  expect(real.said).toMatch(/([1-9]) of \1 lookups return the same result in Plenum and in Airflow's VaultBackend/)
   expect(real.status, real.said).toBe(0)
   const files = [place.hub, place.home].flatMap((folder) =>
     readdirSync(folder, { recursive: true, withFileTypes: true }),
@@ -305,8 +305,8 @@ it('fails for a hidden option, a wrong role, an unbound account, and a role that
   await vault.request('POST', 'auth/own-kubernetes/role/plenum-quay-team-cranes', { body })
   const { said, status } = await run(['verify', '--kubectl'])
   for (const line of [
-    /x workload +airflow-scheduler +AIRFLOW__CORE__FERNET_KEY overrides the option core.fernet_key in Vault \(the values differ\)/,
-    /x workload +airflow-worker-cranes +the container is configured for role plenum-quay-airflow-shared, expected plenum-quay-team-cranes/,
+    /x workload +airflow-scheduler +AIRFLOW__CORE__FERNET_KEY takes precedence over Vault for Airflow option core.fernet_key \(the values differ\)/,
+    /x workload +airflow-worker-cranes +the container is configured for role plenum-quay-airflow-shared, but should use role plenum-quay-team-cranes/,
     /x workload +airflow-triggerer +role plenum-quay-airflow-shared does not accept the workload's service account/,
     /x account +airflow\/airflow-migrate-database-job +role plenum-quay-airflow-shared does not accept this service account/,
     /x account +airflow\/airflow-worker +can log in as plenum-quay-team-cranes/,

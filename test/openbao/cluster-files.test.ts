@@ -137,8 +137,8 @@ describe('renewing certificates', () => {
 
     for (const [name, days] of Object.entries({ 'bao-1': 1, 'bao-3': 50 })) {
       const order = { names: ['127.0.0.1'], commonName: name, key: read(`${name}/node.key`), random: randomBytes }
-      const authority = { certificate: read('ca.pem'), key: read('ca.key') }
-      const aged = await issueCertificate(authority, { ...order, days, now: Date.now() - 2 * 86_400_000 })
+      const ca = { certificate: read('ca.pem'), key: read('ca.key') }
+      const aged = await issueCertificate(ca, { ...order, days, now: Date.now() - 2 * 86_400_000 })
       writeFileSync(join(folder.path, name, 'node.pem'), aged)
       await nodes.kill(name)
       await nodes.start(name)

@@ -97,7 +97,7 @@ describe('a node with Shamir shares', () => {
 
   it('is rejected if its certificate has expired or is for another host', async () => {
     const good = read('cluster/prod/bao-1/node.pem')
-    const authority = { certificate: read('cluster/prod/ca.pem'), key: read('cluster/prod/ca.key') }
+    const ca = { certificate: read('cluster/prod/ca.pem'), key: read('cluster/prod/ca.key') }
     const order = {
       names: ['127.0.0.1'],
       commonName: 'x',
@@ -110,7 +110,7 @@ describe('a node with Shamir shares', () => {
       'has expired': { now: Date.now() - 10 * DAY },
       'does not match the host name': { names: ['other.example.com'] },
     })) {
-      const bad = await issueCertificate(authority, { ...order, ...fault })
+      const bad = await issueCertificate(ca, { ...order, ...fault })
       await c.restart('bao-1', () => bad, 'node.pem')
       expect(await failureOf(initCluster(c.hub, c.how()))).toMatch(new RegExp(`^cluster-node-certificate.*${why}`))
     }

@@ -123,8 +123,8 @@ it("has a login that cannot read secrets, and its checks do not count as a clien
     'secret/data/plenum/keys/rotation/values/variable/signing',
     'auth/approle/role/plenum-keys-airflow/role-id',
   ]
-  const rights = await c.ask((client) => vault.capabilitiesSelf(client, closed), as('monitor'))
-  expect([...rights.values()].flat()).toEqual(closed.map(() => 'deny'))
+  const capabilities = await c.ask((client) => vault.capabilitiesSelf(client, closed), as('monitor'))
+  expect([...capabilities.values()].flat()).toEqual(closed.map(() => 'deny'))
   const uses = async (role: string) =>
     (await plenum.listCredentials(hub, c.how())).credentials.filter(({ name }) => name === role)
   const [airflow, own] = [await uses('airflow'), await uses('monitor')]

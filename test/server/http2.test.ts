@@ -391,8 +391,8 @@ describe('framing', () => {
   })
 
   it.each([
-    ['a length that is too short', [['content-length', '3']], '/v1/sys/policies/acl/p'],
-    ['a length that is too long', [['content-length', '300']], '/v1/sys/policies/acl/p'],
+    ['a content-length that is too small', [['content-length', '3']], '/v1/sys/policies/acl/p'],
+    ['a content-length that is too large', [['content-length', '300']], '/v1/sys/policies/acl/p'],
     [
       'two lengths',
       [
@@ -403,7 +403,7 @@ describe('framing', () => {
     ],
     ['a transfer encoding', [['transfer-encoding', 'chunked']], '/v1/sys/policies/acl/p'],
     ['a connection header', [['connection', 'x-vault-token']], '/v1/sys/policies/acl/p'],
-    ['a name in capitals', [['X-Vault-Wrap-TTL', '1']], '/v1/sys/policies/acl/p'],
+    ['an uppercase header name', [['X-Vault-Wrap-TTL', '1']], '/v1/sys/policies/acl/p'],
     ['a second path', [[':path', '/v1/sys/seal']], '/v1/sys/policies/acl/p'],
     ['a path with a line break', [], '/v1/sys/policies/acl/p HTTP/1.1\r\nx: y'],
   ] as const)('S47: a request with %s does not reach the core', async (_, headers, path) => {

@@ -61,28 +61,28 @@ const SOON = { timeout: 20_000 }
 
 describe('S10: malformed requests', () => {
   const CASES: Readonly<Record<string, readonly [request: string, event: Malformed]>> = {
-    'a line that is no HTTP': [`${SENT} / x\r\n\r\n`, told('framing', 400, 'HPE_INVALID_METHOD')],
+    'an invalid request line': [`${SENT} / x\r\n\r\n`, told('framing', 400, 'HPE_INVALID_METHOD')],
     'two lengths': [
       `POST /v1/secret/data/${SENT} HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n{}`,
       told('framing', 400, expect.stringMatching(/^HPE_INVALID_/) as string),
     ],
-    'headers without end': [
+    'an oversized header': [
       `GET /v1/sys/health HTTP/1.1\r\nX-A: ${SENT.repeat(100_000)}\r\n\r\n`,
       told('framing', 431, 'HPE_HEADER_OVERFLOW'),
     ],
-    'a method of something else': [`PROPFIND /v1/${SENT} HTTP/1.1\r\nHost: x\r\n\r\n`, told('method', 405)],
-    'a path with dots': [`GET /v1/secret/../${SENT} HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 400)],
-    'a path that is no UTF-8': [`GET /v1/${SENT}%ff HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 400)],
-    'a path without end': [`GET /v1/${SENT.repeat(1000)} HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 414)],
-    'a token that cannot be one': [
+    'an unsupported method': [`PROPFIND /v1/${SENT} HTTP/1.1\r\nHost: x\r\n\r\n`, told('method', 405)],
+    'a path with dot segments': [`GET /v1/secret/../${SENT} HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 400)],
+    'a path with invalid UTF-8': [`GET /v1/${SENT}%ff HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 400)],
+    'a path that is too long': [`GET /v1/${SENT.repeat(1000)} HTTP/1.1\r\nHost: x\r\n\r\n`, told('path', 414)],
+    'a token with invalid characters': [
       `GET /v1/sys/mounts HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${SENT}\u00e9\r\n\r\n`,
       told('token', 400),
     ],
-    'a query that says two things': [
+    'a query with conflicting parameters': [
       `GET /v1/${SENT}?list=true&scan=true HTTP/1.1\r\nHost: x\r\n\r\n`,
       told('query', 400),
     ],
-    'a body that is no JSON': [
+    'a body with invalid JSON': [
       `POST /v1/sys/unseal HTTP/1.1\r\nHost: x\r\nContent-Length: 13\r\n\r\n{${SENT}`,
       told('body', 400),
     ],

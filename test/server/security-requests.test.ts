@@ -240,9 +240,9 @@ describe('verbs and headers', () => {
 describe('bodies', () => {
   const hostile: readonly (readonly [string, () => string])[] = [
     ['a million keys', () => `{"data":{${Array.from({ length: 1_000_000 }, (_, at) => `"k${at}":0`).join(',')}}}`],
-    ['a hundred thousand levels', () => `{"data":${'['.repeat(100_000)}${']'.repeat(100_000)}}`],
+    ['JSON nested 100,000 levels deep', () => `{"data":${'['.repeat(100_000)}${']'.repeat(100_000)}}`],
     ['a million short strings', () => `{"data":[${'"a",'.repeat(1_000_000)}"a"]}`],
-    ['a number of a million digits', () => `{"data":${'9'.repeat(1_000_000)}}`],
+    ['a number with a million digits', () => `{"data":${'9'.repeat(1_000_000)}}`],
     ['34 MB', () => `{"data":"${'x'.repeat(34_000_000)}"}`],
   ]
 

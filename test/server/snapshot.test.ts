@@ -139,12 +139,12 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
     const bad: [string, Buffer][] = [
       ['nothing', Buffer.alloc(0)],
       ['a document', Buffer.from('{"key":"value"}')],
-      ['cut off', archive.subarray(0, archive.length - 20)],
+      ['truncated', archive.subarray(0, archive.length - 20)],
       ['altered', Buffer.from(archive).fill(0, 200, 210)],
       ['without its last file', pack(files.slice(0, 3))],
       // The following cases can only come from deliberate forgery by an attacker who has no key.
       [
-        'an entry altered, the sums right',
+        'an altered entry with matching checksums',
         forged(archive, 'state.bin', (content) => flipped(content, content.length - 5)),
       ],
       [
@@ -153,7 +153,7 @@ describe.each(['memory', 'disk'] as const)('a snapshot of a store (%s)', (kind) 
           [files[0], { name: 'state.bin', content: state.subarray(0, 0) }, ...files.slice(2)].flatMap((f) => f ?? []),
         ),
       ],
-      ['other sealed sums', forged(archive, 'SHA256SUMS.sealed', (content) => flipped(content, 30))],
+      ['altered sealed checksums', forged(archive, 'SHA256SUMS.sealed', (content) => flipped(content, 30))],
     ]
     for (const [what, body] of bad) {
       const answer = await restore(server, Buffer.from(body))

@@ -123,7 +123,7 @@ describe('S46: a store with foreign files', () => {
     writeFileSync(join(folder, 'store.json'), '{"format":"plenum-store","version":99,"data":"present"}')
     const before = readFileSync(join(folder, 'data.mdb'))
     await expect(open(folder, key)).rejects.toThrow(
-      /has format version 99, but this version of Plenum supports 1 to 3: upgrade to the Plenum version that wrote it/,
+      /has format version 99, but this version of Plenum supports formats 1 to 3: upgrade Plenum to at least the version that wrote the store/,
     )
     expect(readFileSync(join(folder, 'data.mdb')).equals(before)).toBe(true)
   })

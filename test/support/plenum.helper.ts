@@ -112,7 +112,7 @@ export async function runPlenum(args: readonly string[], options: RunOptions = {
   const { child } = warm
   try {
     const late = drain(warm.stdout) + drain(warm.stderr)
-    if (late !== '') throw new Error(`an earlier command wrote after its end: ${late}`)
+    if (late !== '') throw new Error(`an earlier command wrote output after it exited: ${late}`)
     const status = await ask(child, { args, cwd: options.cwd ?? process.cwd(), env, input: options.input ?? '' })
     const ran = { status, stdout: drain(warm.stdout), stderr: drain(warm.stderr) }
     if (child.connected) idle.unshift(warm)

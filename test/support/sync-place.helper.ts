@@ -212,7 +212,7 @@ function watch({ child, stderr }: Started): RunningSync {
       if (status !== undefined || Date.now() > end) {
         const last = events.slice(-5).map((event) => JSON.stringify(event))
         throw new Error(
-          `${what} did not come (${status === undefined ? 'still running' : `ended with ${status}`})\n${stderr()}\n${last.join('\n')}`,
+          `gave up waiting for ${what} (${status === undefined ? 'still running' : `exited with status ${status}`})\n${stderr()}\n${last.join('\n')}`,
         )
       }
       await new Promise<void>((resolve) => {
@@ -231,7 +231,8 @@ function watch({ child, stderr }: Started): RunningSync {
       if (status === undefined) await new Promise((resolve) => child.once('close', resolve))
       return status ?? null
     },
-    ended: () => wait(() => (status === undefined ? undefined : { status }), 'its end').then((end) => end.status),
+    ended: () =>
+      wait(() => (status === undefined ? undefined : { status }), 'the process to exit').then((end) => end.status),
   }
 }
 

@@ -141,9 +141,9 @@ export class TwoTeams {
     const texts: string[] = []
     for (const token of this.#tokens.values()) {
       const body = { paths: paths.map((path) => `${name}/data/${path}`) }
-      const rights = await target.request('POST', 'sys/capabilities', { body: { ...body, token } })
+      const capabilities = await target.request('POST', 'sys/capabilities', { body: { ...body, token } })
       for (const path of paths) {
-        if (!(field(rights, 'data', `${name}/data/${path}`) as string[]).includes('read')) continue
+        if (!(field(capabilities, 'data', `${name}/data/${path}`) as string[]).includes('read')) continue
         for (const version of Object.keys(field(await this.#get(`metadata/${path}`), 'data', 'versions') ?? {}))
           texts.push((await target.request('GET', `${name}/data/${path}?version=${version}`, { token })).text)
       }

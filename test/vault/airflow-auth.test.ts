@@ -130,7 +130,7 @@ it('logs in with a JWT, only as the declared subject and without a stored creden
 
   const ci = await run(place, ['plan'], await tokenWith('plenum-signed-ci'))
   expect(ci.status, ci.said).toBe(0)
-  expect(ci.said).not.toMatch(/may not read|not allowed to read|cannot read the record/)
+  expect(ci.said).not.toMatch(/may not read|not allowed to read|cannot read Plenum's list of revoked values/)
 
   // Simulate the machine that Airflow runs on: it has plenum.yaml and the token, but no credentials of other roles.
   rmSync(join(place.run, 'credentials'), { recursive: true })
@@ -202,7 +202,7 @@ it("gives each team's workers their own login, which rejects other teams", async
   }
   declare(
     place,
-    'walls',
+    'isolated',
     `, airflow_auth: ${login('api')}, team_auth: { trading: ${login('trading')}, analytics: ${login('analytics')} }`,
   )
   appendFileSync(join(place.hub, 'plenum.yaml'), '  analytics: { variables: { day: monday } }\nteams: apart\n')
@@ -213,7 +213,7 @@ it("gives each team's workers their own login, which rejects other teams", async
   expect(up.status, up.said).toBe(0)
   expect(existsSync(join(place.run, 'credentials/prod/team-trading/secret_id'))).toBe(false)
   expect(await readAsAirflow(place, 'credentials/prod/team-trading/airflow.env')).toContain(PASSWORD)
-  const planned = await run(place, ['plan', '--project', 'trading'], await tokenWith('plenum-walls-ci-trading'))
+  const planned = await run(place, ['plan', '--project', 'trading'], await tokenWith('plenum-isolated-ci-trading'))
   expect(planned.said).toMatch(/^no changes/)
 
   const { spec } = parse((await run(place, ['airflow', 'config', 'pod', '--project', 'trading', '-q'])).said)
@@ -223,5 +223,5 @@ it("gives each team's workers their own login, which rejects other teams", async
   ])
 
   write('trading', 'analytics')
-  expect((await run(place, ['verify'])).said).toMatch(/plenum-walls-team-trading +cannot log in/)
+  expect((await run(place, ['verify'])).said).toMatch(/plenum-isolated-team-trading +cannot log in/)
 })

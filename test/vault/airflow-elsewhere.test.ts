@@ -80,7 +80,7 @@ it("puts no local paths in Airflow's settings", async () => {
 it("verifies with a real Airflow on the operator's machine", async ({ skip }) => {
   skip(!hasPython, 'Airflow is not installed')
   const { stdout, stderr } = await plenum(`verify --airflow ${pythonOf('3.3')}`)
-  expect(stdout + stderr).toContain('return the same result in the real VaultBackend')
+  expect(stdout + stderr).toContain("return the same result in Plenum and in Airflow's VaultBackend")
 })
 
 it('works with the Compose example in docs/reference/existing-vault.md', async ({ skip }) => {
@@ -111,7 +111,7 @@ it("adds the cluster's new CA to the folders that contain the old CA", async () 
   const old = ca()
   writeFileSync(join(credentials, 'airflow/ca.pem'), old)
   const { stderr } = await plenum('cluster config --new-ca --yes')
-  expect(stderr).toContain('the credential folders of airflow now trust both the old and the new CA')
+  expect(stderr).toContain('both the old and the new CA are now in the credential folders of these roles: airflow.')
   expect(read('airflow', 'ca.pem')).toBe(`${ca()}\n${old}`)
 })
 

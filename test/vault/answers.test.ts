@@ -52,8 +52,8 @@ it('patching the metadata of a secret that does not exist returns false', async 
 
 it.for<[string, Record<string, string | string[]>]>([
   ['too many bytes', { value: 'x'.repeat(34_000_000) }],
-  ['too many texts', Object.fromEntries(Array.from({ length: 20_000 }, (_, one) => [`k${one}`, 'x']))],
-  ['a list of too many items', { list: Array.from({ length: 20_000 }, () => 'x') }],
+  ['too many strings', Object.fromEntries(Array.from({ length: 20_000 }, (_, one) => [`k${one}`, 'x']))],
+  ['too many list items', { list: Array.from({ length: 20_000 }, () => 'x') }],
 ])('a secret with %s is reported as too large', async ([what, data], { skip }) => {
   skip(vault.isOlderVault && what !== 'too many bytes', 'Vault 1.19.0 has no limits on JSON')
   const written = writeSecret(vault.client, 'secret', 'large', sensitive(data), 0)

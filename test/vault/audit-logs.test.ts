@@ -55,7 +55,7 @@ it('accepts logs that cover the period together, and the empty folder of a node 
 })
 
 it('reports a node without a log after a failover', async () => {
-  expect(await gapsOf('second', 'idle')).toEqual(everywhere('missing the logs of 1 of the 3 nodes'))
+  expect(await gapsOf('second', 'idle')).toEqual(everywhere('the audit logs of 1 of the 3 nodes are missing'))
 })
 
 it('reports that the log of the active node is stale', async () => {

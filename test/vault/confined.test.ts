@@ -192,7 +192,7 @@ describe('a confined token', () => {
   })
 
   it('reports that it cannot see lockouts', async () => {
-    expect((await hub.run('credentials')).stderr).toContain('cannot see lockouts')
+    expect((await hub.run('credentials')).stderr).toContain('not allowed to list lockouts')
     expect((await hub.run('credentials', { env: { VAULT_TOKEN: vault.token } })).stderr).not.toContain('lockouts')
   })
 
@@ -262,7 +262,7 @@ describe('a change to policies or roles', () => {
       await writePolicy(vault.client, name, withoutIndexRules((await readPolicy(vault.client, name)) ?? ''))
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('are missing rules that this release adds'),
+      stderr: expect.stringContaining('are missing rules that this version of Plenum adds'),
     })
   })
 
@@ -274,7 +274,7 @@ describe('a change to policies or roles', () => {
     }
     expect(await hub.run('apply --yes', { env: { VAULT_TOKEN: await hub.loginAs('ci') } })).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('are missing rules that this release adds'),
+      stderr: expect.stringContaining('are missing rules that this version of Plenum adds'),
     })
     hub.execute(await hub.ok('admin'))
     expect(await policiesOf('quay-read')).toEqual(['plenum-quay-read', 'plenum-quay-read-trading'])
@@ -427,7 +427,7 @@ it("works with `teams: apart`, and deletes a team's role only after its entries 
 
   apart.declare({ yard: { variables: { limit: '6', wire: { generate: {} } } } }, { teams: 'apart' })
   const first = await apart.run('admin')
-  expect(first.stderr).toMatch(/deletion postponed.*plenum-apart-team-cranes/)
+  expect(first.stderr).toMatch(/will be deleted only after.*plenum-apart-team-cranes/)
   apart.execute(first.stdout)
   expect((await apart.run('apply --yes')).status).toBe(1)
   expect(await stored('apart/v/yard/wire')).toEqual(value)

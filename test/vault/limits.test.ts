@@ -138,7 +138,7 @@ describe('delete_version_after', () => {
     const expectBlocked = async () => {
       const { status, stdout, stderr } = await plenum(hub, 'apply --yes', { VAULT_TOKEN: await hub.tokenOf('ci') })
       expect(stdout + stderr).toMatch(
-        /expired on .* \(delete_version_after\); applying would set a new value for password/,
+        /expired on .* \(delete_version_after\)\. Applying the plan would set a new value for password/,
       )
       expect(stdout + stderr).toContain(`vault kv undelete -mount=${hub.name} -versions=2 ${BROKER}`)
       expect([status, await hub.read('connections/broker')]).toEqual([1, 404])
@@ -216,7 +216,9 @@ it('a value over the string limit is blocked by plan, and rejected by set as not
   expect(await hub.put('large.txt', 'x'.repeat(600_000)).pending()).toEqual(['update variable:symbols'])
   // The catalog escapes the value a second time.
   hub.edit('{ file: large.txt }', `'${large.slice(300_000)}'`)
-  await expect(hub.apply()).rejects.toThrow('the catalog of project trading is too large, so nothing was saved')
+  await expect(hub.apply()).rejects.toThrow(
+    'nothing was saved, because the catalog (list of entries) of project trading is too large',
+  )
 })
 
 it('custom metadata that Vault would reject is detected before anything is written', async () => {

@@ -82,7 +82,7 @@ it('leaves an existing method alone, warns before `retire` prompts, and prints w
   const operator = { VAULT_TOKEN: await tokenWith(hub, `plenum-${hub.name}-operator`) }
   await renewCredentials(hub.open(), { ...agreeing(), roles: ['airflow'] })
   expect((await plenum(hub, 'credentials retire airflow', operator)).text).toMatch(
-    /may lock a role.*apply-unconfirmed/s,
+    /may lock the role.*apply-unconfirmed/s,
   )
   const { address, token } = hub.target
   const shell = { ...process.env, HOME: hub.folder, VAULT_ADDR: address, VAULT_TOKEN: token, PROGRAM: PROGRAMS.vault }

@@ -51,7 +51,7 @@ it('logs a member in through the browser, and uses the same method next time', a
 })
 
 it('reports a missing role or auth method', async () => {
-  expect((await plenum('login --oidc-role none')).stderr).toContain('no OIDC role none')
+  expect((await plenum('login --oidc-role none')).stderr).toContain('OIDC role none is missing')
   expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC auth method at auth/none')
 })
 

@@ -146,7 +146,7 @@ it('rewrites the files on renewal, keeps the old secret ID, and warns until the 
   for (const command of ['verify', 'credentials']) expect((await plenum(command)).text).toContain(changed)
   await plenum('airflow config mwaa')
   const { text } = await plenum('credentials renew')
-  expect(text).toMatch(/settings for Astro have changed[^]*cannot detect whether Astro may not have the new secret ID yet/)
+  expect(text).toMatch(/settings for Astro have changed[^]*Astro may not have the new secret ID yet/)
   expect(text).not.toContain(changed)
   expect((await plenum('credentials retire airflow --yes')).text).toContain('a restart is not enough')
   const { sections } = JSON.parse((await plenum('status --json', 1)).stdout)
@@ -167,7 +167,7 @@ it.each<[string, Record<string, object>, string?, Record<string, string>?]>([
   ['cannot reach https://127.0.0.1', { address: { airflow_address: undefined } }],
   ['cannot isolate teams', { top: { teams: 'apart' } }],
   ['supports only AppRole login', { address: { airflow_auth: LOGIN } }],
-  ['the agent cannot run', { environment: { agent: { outage: '1h' } } }],
+  ['`plenum agent` cannot run', { environment: { agent: { outage: '1h' } } }],
   ['client certificate', { address: { client_cert: 'server.pem', client_key: 'server.key' } }],
   ['the same settings', {}, ' --project shop'],
   ['refusing to send the secret ID to VAULT_ADDR', {}, '', { VAULT_ADDR: 'http://127.0.0.1:1' }],

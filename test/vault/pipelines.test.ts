@@ -210,30 +210,32 @@ const onGithub = (hub: string, scope = 'prod') =>
   }) as const
 
 it("applies only one team's project, with roles that the operator creates and removes", async () => {
-  await repository('walls', 'apart')
-  await as('walls', `plenum apply -e prod --yes; ${COMMIT}`)
-  const operator = await vault.request('POST', 'auth/token/create', { body: { policies: ['plenum-walls-operator'] } })
-  await as('walls', `${team}${team}${COMMIT}`, String(field(operator, 'auth', 'client_token')))
-  const at = onGithub('walls', 'prod.trading')
+  await repository('isolated', 'apart')
+  await as('isolated', `plenum apply -e prod --yes; ${COMMIT}`)
+  const operator = await vault.request('POST', 'auth/token/create', {
+    body: { policies: ['plenum-isolated-operator'] },
+  })
+  await as('isolated', `${team}${team}${COMMIT}`, String(field(operator, 'auth', 'client_token')))
+  const at = onGithub('isolated', 'prod.trading')
   expect(await jobs({ ...at, values: { TRADING_KEY: 'planted-team' } })).toEqual({ apply: passed('1 to change') })
-  const aud = 'plenum-walls-prod.trading'
+  const aud = 'plenum-isolated-prod.trading'
   for (const [job, event] of [
     ['apply', 'push'],
     ['plan', 'request'],
   ] as const) {
     const claims = { ...claimsOf({ ...at, event }, aud), aud }
     const token = String(
-      field(await login('github', `plenum-walls-pipeline-${job}-trading`, claims), 'auth', 'client_token'),
+      field(await login('github', `plenum-isolated-pipeline-${job}-trading`, claims), 'auth', 'client_token'),
     )
     const look = async (project: string) =>
-      (await vault.request('GET', `secret/metadata/walls/projects/${project}/api`, { token })).status
+      (await vault.request('GET', `secret/metadata/isolated/projects/${project}/api`, { token })).status
     expect([await look('trading'), await look('risk')]).toEqual([404, 403])
   }
 
   const withoutPipeline =
     'export TRADING_KEY=planted-team; git checkout HEAD~ -- plenum.yaml; plenum apply -e prod --yes; plenum plan -e prod --exit-code'
-  await as('walls', withoutPipeline, String(field(operator, 'auth', 'client_token')))
-  expect((await vault.request('GET', 'auth/github/role/plenum-walls-pipeline-apply-trading')).status).toBe(404)
+  await as('isolated', withoutPipeline, String(field(operator, 'auth', 'client_token')))
+  expect((await vault.request('GET', 'auth/github/role/plenum-isolated-pipeline-apply-trading')).status).toBe(404)
 })
 
 describe('a pipeline with AppRole', () => {
@@ -298,5 +300,5 @@ it('writes nothing for invalid input, and replaces a file only after confirmatio
 
 it('writes workflows that actionlint accepts', async ({ skip }) => {
   if (findProgramOutside('actionlint', work, process.env) === undefined) skip('actionlint is not installed')
-  expect(await as('.', 'actionlint {github,walls,plain}/.github/workflows/*.yml')).toBe('')
+  expect(await as('.', 'actionlint {github,isolated,plain}/.github/workflows/*.yml')).toBe('')
 })

@@ -218,7 +218,7 @@ it('warns about the database engine before prompting for a full restore', async 
   })
   expect([outcome, ...said.slice(-2)]).toEqual([
     'declined',
-    expect.stringMatching(/the database engine at database\/ .*database\/creds\/tcp.*drops the lease's user/),
+    expect.stringMatching(/the database engine at database\/ .*database\/creds\/tcp.*deletes the lease's user/),
     'asked',
   ])
   expect(await warnOfActiveEngines(await snapshotNow(), undefined, how())).toEqual([

@@ -172,14 +172,14 @@ it('shows settings without any secret, and reveals one secret at a time for a mi
 
 it('reveals variables and service secrets to the `read` role, but not to the `replace` role', async () => {
   const reader = await as('read-trading', 'projects/trading/exchange')
-  await reader.inspects('Secrets hidden')
+  await reader.inspects('Secrets are hidden')
   await reader.press('Reveal key')
   await reader.sees(`${CANARY}-a`)
   await reader.press('Reveal secret')
   await reader.sees(`${CANARY}-b`)
   expect(await reader.page.content()).not.toContain(`${CANARY}-a`)
   await open(reader, 'variables/limits')
-  await reader.inspects('Secrets hidden')
+  await reader.inspects('Secrets are hidden')
   await reader.key('v')
   await reader.sees(CANARY)
   await reader.press('Hide value')
@@ -198,7 +198,7 @@ it('lists the DAGs that use an entry, and distinguishes unused from unknown', as
   await person.sees('dags/load_8.py:4')
   expect(await section(person, 'Airflow')).toContain('\nTest\n')
   await open(person, 'connections/lake')
-  await person.sees('No DAG in the hub’s folder uses it')
+  await person.sees('No DAG in the hub’s folder uses this entry')
   await hub.write('connections/newer', { conn_type: 'http' })
   await open(person, 'connections/newer')
   await person.sees('Not known. The next plenum apply -e dev')
@@ -207,16 +207,16 @@ it('lists the DAGs that use an entry, and distinguishes unused from unknown', as
 it('shows the rotation, and treats the login mark as plenum set does', async () => {
   await addMarks('feed', { 'plenum-login': 'stale 1' })
   const person = await as('edit', 'connections/feed')
-  await person.inspects('Rejected by the provider')
+  await person.inspects('Rejected by the target service')
   expect(await section(person, 'Rotation')).toMatch(
     /password, every 90 d, manually\s+Last\s+Never\s+Next\s+\d{4}-.*in 89 d.*plenum rotate feed --check --tested -e dev/s,
   )
   await person.enter('token', CANARY)
   await person.save(2)
   expect((await metadataOf('feed')).marks['plenum-login']).toBe('stale 2')
-  await person.sees('Rejected by the provider')
+  await person.sees('Rejected by the target service')
   await person.type('Password', CANARY)
-  await person.sees('Saving changes it in Vault only')
+  await person.sees('Saving updates only Vault')
   await person.key('Enter')
   await person.save(3)
   expect((await metadataOf('feed')).marks['plenum-login']).toBe('stale 2')
@@ -224,7 +224,7 @@ it('shows the rotation, and treats the login mark as plenum set does', async () 
   await person.sees('The entry has changed since')
 
   await person.press('Restore version 1')
-  await person.inspects('The login will fail if the provider expects a different password')
+  await person.inspects('Logins will fail if the service expects a different password')
   await person.sees('Not checked for revoked values')
   const feed = {
     kind: 'connection',

@@ -95,7 +95,7 @@ describe('with `teams: together`', () => {
     await person.inspects("The conn_id `risk_ledger` isn't defined")
     expect(person.reads).toEqual([])
     await person.press('Look up')
-    await person.sees('a single-use secret ID')
+    await person.sees('a new single-use secret ID')
     await person.press('Rename username to login', 'Save version 2')
     await person.sees('Airflow can read risk_ledger')
     expect(await hub.read('connections/risk_ledger')).toEqual({ conn_type: 'mysql', login: CANARY })
@@ -220,7 +220,7 @@ describe('with `teams: apart`', () => {
     expect(await hub.read('variables/analytics/limit')).toBe(404)
     expect(await hub.read('variables/analytics/limit?version=1')).toBe(404)
     await person.press('Undelete', 'Undelete version 2')
-    await person.sees('Secrets hidden')
+    await person.sees('Secrets are hidden')
     expect(await hub.read('variables/analytics/limit')).toEqual({ value: CANARY })
   })
 })
@@ -287,7 +287,9 @@ describe('with a catalog that its team has forged', () => {
     const before = await hub.read('connections/shared/logs')
     const person = await as('operator', 'dev/connections/logs?project=analytics')
     await person.enter('Password', CANARY)
-    await person.sees(/copies cannot be verified and will not be updated: \S+shared\/logs, \S+trading\/logs/)
+    await person.sees(
+      /will not be updated, because Plenum cannot confirm that they are copies of this entry: \S+shared\/logs, \S+trading\/logs/,
+    )
     await person.save(2)
     expect(await hub.read('connections/shared/logs')).toEqual(before)
     // The local list shows only the entries in plenum.yaml, so it has no link to the planted entry.

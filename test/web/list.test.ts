@@ -92,7 +92,7 @@ async function storedIndex(project: string): Promise<EntryIndex> {
 
 it('shows types, writers, rotation and DAGs, searches them, and keeps deleted entries behind a filter', async () => {
   const person = await as('review')
-  await person.inspects('DAGs and rotation published')
+  await person.inspects('DAG usage and rotation status as of')
   const live = ['warehouse', 'broker', 'ledger', 'orders', 'project_trading_scratch', 'symbols']
   expect(await names(person)).toEqual(live)
   await person.sees('All 6')
@@ -190,7 +190,7 @@ it('lists the DAGs before a deletion, and shows entries that DAGs need but Vault
   await person.press('Refresh')
   await expect.poll(missing, { timeout: 20_000 }).not.toContain('crm')
   await person.press('Restore orders in dev', 'Undelete', 'Undelete version 1')
-  await person.sees('Secrets hidden')
+  await person.sees('Secrets are hidden')
 })
 
 it("uses only valid rows about a project's own entries from its index, and survives a damaged index", async () => {
@@ -203,7 +203,7 @@ it("uses only valid rows about a project's own entries from its index, and survi
   await store(changeListPath(hub.name, 'analytics'), { format: 1, changed: [{ path: 'sys/x', since: 9 }, 7] })
   await store(indexPath(hub.name, 'trading'), { ...trading, entries: 'none' })
   const person = await as('operator', { isPlain: true })
-  await person.inspects('The index of trading in dev is damaged')
+  await person.inspects('The entry index for trading in dev is corrupt')
   expect(await cell(person, 'warehouse', 'usage')).toBe('1+ DAG <img src=x>')
   expect(await cell(person, 'orders', 'usage')).toContain('unknown')
   expect(person.requests.filter((one) => one.includes('sys/x'))).toEqual([])
@@ -213,7 +213,9 @@ it('checks the visible rows if no index is published, and shows how to complete 
   for (const project of ['trading', 'analytics', '_hub'])
     await hub.target.request('DELETE', `${hub.name}/metadata/${indexPath(hub.name, project)}`)
   const person = await as('review', { isPlain: true })
-  await person.inspects(/Some details are unknown for analytics, trading in dev.*plenum apply -e dev/)
+  await person.inspects(
+    /Some details are unknown for analytics, trading in dev, because Plenum has not written an index.*plenum apply -e dev/,
+  )
   await expect.poll(() => cell(person, 'warehouse', 'type'), { timeout: 20_000 }).toBe('redshift')
   expect([await cell(person, 'broker', 'rotation'), (await cell(person, 'warehouse', 'usage')).trim()]).toEqual([
     'unknown',

@@ -29,7 +29,7 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
   issuer.signInAs('member@example.com', ['desk'])
   await person.page.goto(`${address}/ui/dev/connections/broker`)
   await person.press('SSO', 'Sign in')
-  await person.sees('Secrets hidden')
+  await person.sees('Secrets are hidden')
   await person.sees('member@example.com')
   expect(person.page.url()).toBe(`${address}/ui/dev/connections/broker`)
 
@@ -37,7 +37,10 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
   await person.type('Password', 'typed before')
   await hub.target.request('PUT', 'sys/leases/revoke-prefix/auth/oidc', { body: { sync: true } })
   await person.press('Copy as', 'JSON', 'SSO')
-  const [tab] = await Promise.all([person.page.context().waitForEvent('page'), person.press('Sign in in a new tab')])
+  const [tab] = await Promise.all([
+    person.page.context().waitForEvent('page'),
+    person.press('Open a new tab to sign in'),
+  ])
   await tab.getByRole('button', { name: 'Sign in' }).press('Enter')
   await person.page.getByRole('dialog').waitFor({ state: 'detached' })
   await person.press('Review changes')

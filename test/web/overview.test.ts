@@ -70,7 +70,7 @@ async function landing(person: Visitor, query = ''): Promise<string> {
 
 it('opens on the list if there are no problems, and shows what was not checked', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.inspects('No problems found')
+  await person.inspects(/No problems found|found no problems/)
   expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', 'OK', ...Array(4).fill('Not checked')])
   expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
   // There is one line for each apply, and one for each entry that was written individually.
@@ -118,7 +118,7 @@ it('shows the published status and its age if hub.json was saved for another ser
   await person.page.route('**/ui/hub.json', async (route) =>
     route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: ['http://127.0.0.1:1'] } }),
   )
-  await person.sees('No problems found')
+  await person.sees(/No problems found|found no problems/)
   await person.page.reload()
   person.requests.splice(0)
   await person.inspects('Out of date: checked 3 d ago')
@@ -135,7 +135,7 @@ it('runs a live check on Refresh, and remembers the result after a reload', asyn
   )
   // Without `detailed-metadata`, versions come from the index, as they do on HashiCorp Vault.
   await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404, json: {} }))
-  await person.sees('No problems found')
+  await person.sees(/No problems found|found no problems/)
   await person.page.reload()
   await person.sees(/No problems found as of/)
   expect(await person.page.locator('h1 .good').count()).toBe(0)

@@ -252,7 +252,9 @@ describe('in a local web UI, with `teams: apart`', () => {
     expect(await ask('edit-trading', 'add', 'absent')).toContain('does not exist in Vault')
     expect(await ask('read-trading', 'remove', 'kept')).toContain('may not write')
     expect(await ask('edit-trading', 'remove', 'kept')).toContain('still exists in Vault')
-    expect(await ask('edit-trading', 'remove', 'wide')).toContain('was kept because it contains more than')
+    expect(await ask('edit-trading', 'remove', 'wide')).toContain(
+      'is still declared, because its declaration has other settings',
+    )
     expect(await ask('edit-trading', 'restore', 'loose')).toContain('"files":[]')
     expect([readFileSync(file(), 'utf8'), await hub.read('variables/trading/kept')]).toEqual([before, { value: 'a' }])
     expect(await ask('replace-trading', 'add', 'loose')).toContain('plenum.yaml')
@@ -315,7 +317,7 @@ describe('in a company’s web UI', () => {
     const person = await open('edit', 'company')
     await paste(person, `AIRFLOW_VAR_WEB_LIMIT=${CANARY}`)
     await person.press('Review 1 entry')
-    await person.inspects('get access once it is declared')
+    await person.inspects('get access once the entry is declared')
     await person.press('Save version 1')
     await saved(person)
     await expectSameStored('airflow/variables/*_limit', 'airflow/variables/trading/*_limit')

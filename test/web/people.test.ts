@@ -189,7 +189,7 @@ describe('on a shared Vault', () => {
     await admin.inspects('plenum people remove halfway -e dev')
     await admin.sees('Remove the user halfwayDone')
     await admin.sees('-person-halfwayNot confirmed')
-    await admin.sees('The removal is not in the revocation log')
+    await admin.sees('The removal could not be recorded in the revocation log')
     await admin.page.unroute(failing)
     await admin.press('Review remaining steps', 'Remove')
     await admin.sees('halfway was removed')
@@ -230,7 +230,7 @@ describe('on a shared Vault', () => {
     await person.type('Name', 'newcomer')
     await person.choose('trading')
     await person.press('Review')
-    await person.inspects(`attach these policies to the existing login: ${mount}-review-trading`)
+    await person.inspects(`attach these policies to the existing user or group: ${mount}-review-trading`)
     await person.sees('plenum people add newcomer --role review --project trading --valid 24h -e dev')
     expect(person.requests.filter((one) => one.startsWith('POST /v1/auth/'))).toEqual([])
   })
@@ -316,7 +316,7 @@ embeddedOnly(() => {
 
     await run('down')
     expect(await run(`backup restore --from ${how.place} --identity ${identity} --replace --yes`)).toContain(
-      'blocked again: person:leaver was removed',
+      'reapplied after the restore: person:leaver was removed',
     )
     expect((await listPeople(open(), AGREEING)).holders.map(({ name }) => name)).toEqual(['chief'])
   })

@@ -120,7 +120,7 @@ it('sends no token to another hub with the same name on the same port', async ()
   const folder = variant((vaults) => ({ dev: vaults.stranger }))
   await serveAt(openHub({ hub: folder, environment: 'dev' }, silent), first.port)
   await person.press('Entries')
-  await person.sees('now serves another hub')
+  await person.sees('The hub or Vault at this URL has changed')
   expect(requests).toEqual([])
   const sent: unknown[] = []
   await person.page.goto('about:blank')

@@ -71,7 +71,7 @@ it('reports a copy that missed a change, and none after a normal write', async (
 
   // Write the same value again. Apply then has no copy to update, but must still clear the issue.
   await hub.write('variables/trading/limit', { value: 'first' })
-  const stale = 'The copy for analytics in dev missed a change'
+  const stale = 'The copy shared with analytics in dev did not receive an update'
   await person.press('Refresh', 'Issues 1')
   await person.inspects(stale)
   await person.press('Overview')
@@ -97,8 +97,8 @@ it('reports a copy that missed a change, and none after a normal write', async (
   await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/analytics/prices`)
   const owner = await as('review-trading')
   await owner.press('Refresh', 'Issues 2')
-  await owner.sees('The copy for all teams in dev was changed outside Plenum')
-  await owner.sees('The copy for analytics in dev is missing')
+  await owner.sees('The copy shared with all teams in dev was changed outside Plenum')
+  await owner.sees('The copy shared with analytics in dev is missing')
   await plenum('apply', '--yes', '--overwrite')
   expect(await hub.problems()).toEqual([])
 })
@@ -115,7 +115,7 @@ it('rejects the id of a shared entry, and explains how to resolve an existing co
   await hub.write('connections/analytics/logs', { conn_type: 'ftp' })
   expect(await plenum('declare', 'connection:logs', '--yes')).toContain('is already declared in project trading')
   expect(await hub.problems()).toEqual([expect.stringContaining("the role's team has its own entry")])
-  const conflict = 'this entry hides the connection that trading shares with analytics'
+  const conflict = 'this entry has the same id as the connection that trading shares with analytics'
   await (await as('review', 'overview')).sees(conflict)
   await person.press('Refresh', 'Issues 1')
   await person.sees(conflict)

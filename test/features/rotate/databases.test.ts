@@ -162,7 +162,7 @@ describe('PostgreSQL', () => {
     const leaked = await hub.login('db')
     expect(await hub.rotate('db', { ...NOW, begin: 'anew' })).toMatchObject({
       status: 'rotated',
-      notes: [expect.stringContaining('own_b cannot take over')],
+      notes: [expect.stringContaining('switching to user own_b is not possible')],
     })
     const now = await hub.login('db')
     expect([now.login, await accepts(server, now), await accepts(server, leaked)]).toEqual(['own_a', true, false])
@@ -213,7 +213,9 @@ describe('PostgreSQL', () => {
       const pooler = await pooled({ users: { pool_a: FIRST } })
       const hub = await withAdmin(pooler, ['pool_a', 'pool_b'])
       await hub.set('db', 'login', 'pool_a')
-      await expect(hub.rotate('db', NOW)).rejects.toMatchObject(refused('STILL WORKS: if a pooler has pool_a'))
+      await expect(hub.rotate('db', NOW)).rejects.toMatchObject(
+        refused('STILL WORKS: if your connection pooler lists user pool_a'),
+      )
       expect(await hub.run(listRotations)).toMatchObject([{ stage: 'retire', isStopped: true, login: 'works' }])
     })
 
@@ -291,7 +293,7 @@ describe.each([
   it('reports that only one account changed, and when its password expires', async () => {
     await sql(`CREATE USER packer IDENTIFIED BY '${FIRST}' PASSWORD EXPIRE INTERVAL 30 DAY`)
     expect(await expectRotation(await alone(server, 'packer'), server)).toMatch(
-      /only the user's account for any host \('%', CURRENT_USER\(\)\).*\n.*expires on/,
+      /only the user's wildcard account \(host '%', CURRENT_USER\(\)\).*\n.*expires on/,
     )
   })
 
@@ -338,7 +340,7 @@ describe.each([
     )
     if (isMariadb) return
     await hub.set('db', 'password', second.password)
-    expect(await expectRotation(hub, server)).toContain('(RETAIN CURRENT PASSWORD) remains valid')
+    expect(await expectRotation(hub, server)).toContain('(RETAIN CURRENT PASSWORD), it remains valid')
     await sql('GRANT APPLICATION_PASSWORD_ADMIN ON *.* TO twice')
     expect(await expectRotation(hub, server)).not.toContain('secondary')
     expect(await accepts(server, { ...second, password: FIRST })).toBe(false)

@@ -209,7 +209,7 @@ embeddedOnly(() => {
     hub.put('audit.log', '{"type":"response","ti\n')
     expect(await reasons()).toContain('audit.log has unreadable lines')
     hub.put('audit.log', '').put('audit.log.1', '').put('audit.log.3', '')
-    expect(await reasons()).toMatch(/a rotated file of \S*audit\.log is missing/)
+    expect(await reasons()).toMatch(/audit log \S*audit\.log is missing at least one of its rotated files/)
   })
 })
 

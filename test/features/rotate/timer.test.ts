@@ -47,7 +47,7 @@ it('writes no timer that cannot log in', async () => {
   for (const words of [SCHEDULE, 'access review --schedule cron', 'credentials renew --schedule systemd'])
     expect(await plenum(words, await hub.tokenOf('ci')), words).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('was not written, because it would not be able to log in to dev'),
+      stderr: expect.stringContaining('was not written, because it has no Vault credentials for environment dev'),
     })
   expect(existsSync(join(hub.folder, 'schedule'))).toBe(false)
 })
@@ -62,7 +62,9 @@ it("lists the timer's role, credentials and files in a dry run", async () => {
 it('lists the rotations and tests in a dry run, and leaves the password valid', async () => {
   expect(await changesOf(hub, 'rotate db')).toMatch(/^generate a new password of connection db, set it for user solo/)
   expect(await changesOf(hub, 'rotate --due')).toMatch(/invalidate the old password .*\ntest connection db/)
-  expect(await changesOf(hub, 'rotate --check')).toBe('test connection db against its database or service and record the result')
+  expect(await changesOf(hub, 'rotate --check')).toBe(
+    'test connection db against its database or service and record the result',
+  )
   expect(await changesOf(hub, 'rotate')).toBe('')
   expect(await accepts(provider, { login: 'solo', password: FIRST })).toBe(true)
 })

@@ -177,7 +177,7 @@ describe('plenum server generate-root', () => {
     expect(old.stderr).toMatch(/cannot unseal the store with .*config\/plenum\/unseal.*\n.*--shares/)
     const other = await run(onStore('--key-file', path))
     expect([other.status, other.stdout]).toEqual([1, ''])
-    expect(other.stderr).toContain('contains the key of a different store')
+    expect(other.stderr).toContain('belongs to a different store')
   })
 
   it('fails while a server has the store open', async () => {
@@ -193,15 +193,19 @@ describe('plenum server generate-root', () => {
 
   it.each([
     ['too few', () => [shares[0] ?? ''], /need 2 different shares, got 1/],
-    ['the same twice', () => [shares[0] ?? '', shares[0] ?? ''], /need 2 different shares/],
+    ['duplicates', () => [shares[0] ?? '', shares[0] ?? ''], /need 2 different shares/],
     [
-      'of another store',
+      'from another store',
       () => [shares[0] ?? '', foreignShareAt(1)],
       /cannot unseal the store with these unseal shares/,
     ],
-    ['of another store, at a position that is taken', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
-    ['of other lengths', () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')], /do not belong to the same key/],
-    ['none at all', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: not a valid unseal share/],
+    ['from another store, with a duplicate index', () => [shares[0] ?? '', foreignShareAt(0)], /do not belong/],
+    [
+      'of different lengths',
+      () => [shares[0] ?? '', Buffer.alloc(20, 7).toString('hex')],
+      /do not belong to the same key/,
+    ],
+    ['malformed', () => ['hvs.thisIsNoShareAtAll'], /bad\.txt, line 1: not a valid unseal share/],
   ])('rejects shares that are %s, without printing them', async (_, given, message) => {
     const lines = given()
     const { status, stdout, stderr } = await run(onStore('--shares', file('bad.txt', lines)))
@@ -213,7 +217,7 @@ describe('plenum server generate-root', () => {
   it('rejects invalid usage and does not create a missing store', async () => {
     const nobody = await run(onStore())
     expect([nobody.status, nobody.stdout]).toEqual([2, ''])
-    expect(nobody.stderr).toContain('cannot prompt for unseal shares when not running in a terminal')
+    expect(nobody.stderr).toContain('prompting for unseal shares requires a terminal')
     expect((await run(onStore('--shares', 'x', '--key-file', 'y'))).stderr).toContain(
       '--shares and --key-file cannot be used together',
     )

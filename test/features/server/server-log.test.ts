@@ -153,7 +153,9 @@ describe('SIGHUP', () => {
     expect(await nameServed(address)).toBe('first')
 
     use('second', 'first')
-    await told(/"@level":"error".*cannot use the new TLS certificate, keeping the old one: .*match each other/)
+    await told(
+      /"@level":"error".*cannot use the new TLS certificate, keeping the old one: .*the key must match the certificate/,
+    )
     expect(await nameServed(address)).toBe('first')
 
     rmSync(join(folder, 'used.pem'))
@@ -223,7 +225,7 @@ describe('the reserved disk space for audit logs', () => {
       })
       expect([refused.status, refused.text]).toEqual([
         400,
-        expect.stringContaining('the file that reserves disk space'),
+        expect.stringContaining('uses this name to reserve disk space'),
       ])
 
       fill()

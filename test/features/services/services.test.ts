@@ -326,5 +326,5 @@ it('keeps the values while it cannot log in, and recovers with a new secret ID',
   )
   await until(() => expect(onChange.mock.calls).toEqual([[['exchange']]]))
   expect(secrets.get('exchange', 'key')).toBe('new')
-  expect(() => secrets.get('exchange', 'passphrase')).toThrow('secret exchange with field passphrase not found')
+  expect(() => secrets.get('exchange', 'passphrase')).toThrow('no secret exchange with a field named passphrase')
 })

@@ -49,35 +49,40 @@ describe('invalid usage or setup', () => {
   embeddedOnly(() => {
     it.each<[string, readonly string[], number, RegExp]>([
       [
-        'no such Airflow',
+        'a missing Airflow home',
         ['--airflow-home', 'nowhere', '--once'],
         1,
         /nowhere\/airflow\.db: cannot read the file  \[import-database-file\]\n +check that the file exists/,
       ],
       ['an interval without a unit', ['--interval', '5'], 2, /'5' is invalid; expected a duration of at least 100ms/],
-      ['a rule that is none', ['--on-conflict', 'me'], 2, /allowed choices are report, airflow-wins, vault-wins/],
-      ['a place that is none', ['--listen', 'here'], 2, /expected HOST:PORT, PORT or none/i],
+      ['an invalid conflict rule', ['--on-conflict', 'me'], 2, /allowed choices are report, airflow-wins, vault-wins/],
+      ['an invalid listen address', ['--listen', 'here'], 2, /expected HOST:PORT, PORT or none/i],
       [
-        'no such key file',
+        'a missing key file',
         ['--fernet-key-file', 'nowhere', '--once'],
         1,
         /nowhere cannot be read: ENOENT.*\n +check that the path is correct/,
       ],
       [
-        'a key that is none',
+        'an invalid Fernet key',
         ['--fernet-key-file', 'plenum.yaml', '--once'],
         1,
         /Fernet key 1 of 2 is invalid: expected 32 bytes/,
       ],
-      ['an unknown database', ['--dsn', 'foo://planted@x/y'], 1, /the scheme must be postgresql, mysql or sqlite/],
       [
-        'a project rule that is none',
+        'an unsupported database scheme',
+        ['--dsn', 'foo://planted@x/y'],
+        1,
+        /the scheme must be postgresql, mysql or sqlite/,
+      ],
+      [
+        'an invalid project rule',
         ['--project', '=x', '--once'],
         2,
         /invalid --project =x: expected PROJECT or PATTERN=PROJECT/,
       ],
       [
-        'a database that is not there',
+        'an unreachable database',
         ['--dsn', 'postgresql://u:planted@127.0.0.1:1/x', '--once'],
         1,
         /cannot connect to the server/,
@@ -96,7 +101,7 @@ describe('invalid usage or setup', () => {
     for (const args of [['--once'], ['--listen', 'none']]) {
       const ran = await hub.plenum(['sync', ...airflow.options, ...args], { VAULT_TOKEN: 'hvs.unknown' })
       expect([ran.status, ran.out]).toEqual([1, ''])
-      expect(ran.errors).toMatch(/403 .*\n +run `plenum whoami` to check your login/)
+      expect(ran.errors).toMatch(/403 .*\n +run `plenum whoami` to see which token is used/)
     }
   })
 

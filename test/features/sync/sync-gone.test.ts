@@ -80,7 +80,7 @@ describe.each(['sqlite', 'postgres'] as const)('on %s', (engine) => {
     const told = await operator('status', '--listen', url)
     expect(told.status).toBe(1)
     expect(told.out).toMatch(
-      /^failing: .*\n.*the rows of 7 of 7 synced entries have disappeared from the database; no values in Vault were changed\n/,
+      /^failing: .*\n.*: 7 of 7 synced entries have disappeared from the database; no values in Vault were changed\n/,
     )
     // Restore the rows one by one, as a user would. Sync must not delete the entries of the few rows that are still
     // missing.

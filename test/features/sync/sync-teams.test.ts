@@ -99,7 +99,7 @@ it("follows a team's declaration, unless another team has the entry or a rule as
       VAULT_TOKEN: target.token,
     },
   )
-  expect(imported.out + imported.errors).toContain('but is declared in the project file of yard')
+  expect(imported.out + imported.errors).toContain('but project yard already declares the entry in its project file')
 })
 
 it('is not stopped by a forged record of a bulk deletion', async () => {

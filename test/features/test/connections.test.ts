@@ -180,7 +180,7 @@ describe('the built-in tests', () => {
     expect(elsewhere).toEqual([])
     expect(await hub.results(['late', 'path_as_scheme', '--no-airflow'])).toMatchObject({
       late: { message: expect.stringContaining('extra.timeout') },
-      path_as_scheme: { hint: expect.stringContaining('the path of a connection URI') },
+      path_as_scheme: { hint: expect.stringContaining('stores the path of the URI in `schema`') },
     })
     expect(await hub.outcomes(['root', '--http-path', 'private'])).toEqual({ root: 'ok builtin' })
   })
