@@ -18,7 +18,7 @@ const agent = z.strictObject({
     description: 'How soon the agent picks up a change, deletion or revocation. Default: 1m.',
   }),
   ports: z.record(z.string(), z.int().min(1).max(65_535)).default({ airflow: 8100 }).meta({
-    description: 'The roles that read through an agent, each with its port on 127.0.0.1. Default: { airflow: 8100 }.',
+    description: "Maps each role that uses an agent to the agent's port on 127.0.0.1. Default: { airflow: 8100 }.",
   }),
   image: z
     .string()

@@ -33,8 +33,8 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
 }
 
 /**
- * Returns an error if project `name` may not copy a value from this Vault path, and undefined otherwise. This function
- * skips the checks that need the hub's other entries.
+ * Checks a reference to a Vault path outside the folders that normally hold a project's entries. Returns an error if
+ * the path is reserved or the project's `allow` list excludes it. Does not check which project owns the path.
  */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = hub.projects.find((one) => one.name === name)
@@ -58,8 +58,8 @@ export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string):
 }
 
 /**
- * Checks whether a project's `allow` list covers a file. Symbolic links are not followed for listed paths inside the
- * repository. A team could otherwise commit a link to a file that it may not read.
+ * Checks whether a project's `allow` list covers a file. If a listed path inside the repository is a symbolic link, the
+ * link's target is not covered. This stops a team from reaching a forbidden file by committing a link.
  */
 export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'allow'>, path: string): boolean {
   const real = realPath(path, files)
@@ -71,7 +71,7 @@ export function listsFile({ hub, files }: Sources, { allow }: Pick<Project, 'all
   })
 }
 
-/** Checks whether the path goes through a symbolic link. Links in the path of the hub's folder are ignored. */
+/** Checks whether the path goes through a symbolic link. Links that lead to the hub's folder itself do not count. */
 export function isLinked({ hub, files }: Sources, path: string): boolean {
   return ![path, resolve(realPath(hub.folder, files), relative(hub.folder, path))].includes(realPath(path, files))
 }

@@ -2,8 +2,9 @@
  * The catalog is a copy of the declarations in plenum.yaml, stored in Vault for users who do not have the file. It
  * contains references and literal values, but never the value that a reference resolves to. `plan` never reads it.
  *
- * Each project has its own catalog, so that a single policy rule controls access to it. It is stored as `{ "json": "…"
- * }` because OpenBao rejects requests with more than 1,000 strings. This module also runs in the browser.
+ * Each project has its own catalog, so that a single policy rule controls access to it. A catalog is stored as one
+ * string, `{ "json": "…" }`, because OpenBao rejects requests with more than 1,000 strings. This module also runs in
+ * the browser.
  */
 import type { DeclaredEntry, Hub, Reference } from './hub.ts'
 
@@ -50,7 +51,7 @@ export function catalogPath(hub: string, vaultName: string, part = 1): string {
 
 /**
  * Returns the name of a project's "applied catalog". This second copy of the project's declarations is written only
- * when the whole hub is applied. No team's policy covers it, because its name starts with `_` and project names cannot.
+ * when the whole hub is applied. Unlike a project name, this name starts with `_`, so no team's policy covers it.
  */
 export function appliedCatalogName(vaultName: string): string {
   return `_applied/${vaultName}`

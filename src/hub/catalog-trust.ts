@@ -5,8 +5,8 @@
  * With `teams: apart`, each team's pipeline writes its own catalog, so catalogs are untrusted input. A forged catalog
  * could trick a more privileged web UI user into acting on another team's entry.
  *
- * Invariant: after validation, every entry's path is inside the project's own folders. A shared entry also has copies
- * in other teams' folders. This module does not check whether the project may write those copies.
+ * Invariant: after validation, every entry's `path` is inside the project's own folders. Only the `copies` of a shared
+ * entry can be in other teams' folders. This module does not check whether the project may write those copies.
  */
 import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'

@@ -20,8 +20,8 @@ export interface Attribution {
  * Determines the author of a change. `recorded` is the name that Vault recorded: a token's display name or `role NAME`.
  */
 export function attribute(recorded: string | undefined, { role, person, token }: Author = {}): Attribution {
-  // The name that Vault recorded may not identify the role. All AppRole roles share one display name, and `plenum up`
-  // uses the root token on the operator's behalf.
+  // Vault does not always record which role made a change. All AppRole roles share one display name, and `plenum up`
+  // acts for the operator with the root token. In these cases, use the role that the client reported.
   const mayBeRole = recorded === undefined || recorded === 'root' || /^(?:\S+-)?approle$/.test(recorded)
   if (role !== undefined && mayBeRole) return { by: `role ${role}`, source: 'reported' }
   if (recorded !== undefined) return { by: recorded, source: 'server' }

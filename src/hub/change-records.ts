@@ -12,14 +12,14 @@ import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.t
 const FORMAT = 1
 
 /**
- * The number of metadata keys that record who wrote each version. The keys are reused: version N uses key `N % SLOTS`.
- * The number matches Vault's default `max_versions`.
+ * The number of metadata keys that record who wrote each version. Ten keys cover Vault's default `max_versions`. The
+ * keys are reused: version N uses key `N % SLOTS`.
  */
 const SLOTS = 10
 
 /**
- * Change records are dropped if an entry would have more metadata keys than this. This leaves room under Vault's limit
- * for the keys of `plenum sync` and of users.
+ * Change records are dropped to keep an entry within this number of metadata keys. Vault allows more keys, but the rest
+ * are reserved for `plenum sync` and for users.
  */
 const MAX_KEYS_WITH_RECORDS = MAX_METADATA_KEYS - 20
 
@@ -121,8 +121,8 @@ export function checkedRecord(stored: Readonly<Record<string, unknown>>, event: 
   const origin: Readonly<Record<string, unknown>> = { ...(stored['origin'] as object) }
   const { at, by } = origin
   if (typeof at !== 'number' || at < 0 || event.action !== 'write') return recordIn(stored)
-  // A value cannot have been created after it was copied, so cap its creation time at the time of the copy. This
-  // matters if the source server's clock is ahead.
+  // If the source server's clock is ahead, the original write can appear to be later than the copy. Use the time of the
+  // copy in that case.
   const first = { at: Math.min(at, event.at), ...(isName(by) ? { by: printable(by) } : {}) }
   return { ...recordIn(stored), origin: { ...recordIn(origin), ...first } }
 }
@@ -154,7 +154,7 @@ export function originOf(
   return record?.origin ?? { ...record, at: write.at, by: write.by }
 }
 
-/** Returns the change record from when a copied value was first written, if there is one. */
+/** For a copied value, returns the change record of the original write, if there is one. */
 export function recordOfOrigin(origin: Origin): ChangeRecord | undefined {
   return origin.via === undefined ? undefined : recordIn({ ...origin })
 }

@@ -44,9 +44,7 @@ export interface EnvironmentComparison {
   readonly formatVersion: 1
   readonly environments: readonly string[]
   readonly entries: readonly ComparedEntry[]
-  /**
-   * The secret values that are reused across environments. Each group lists all the fields that contain one such value.
-   */
+  /** Groups of fields that have the same secret value in different environments. */
   readonly sharedSecrets: readonly (readonly SecretLocation[])[]
 }
 

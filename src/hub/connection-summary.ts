@@ -63,8 +63,8 @@ function summarizeUri(uri: string): ConnectionSummary | undefined {
   const reading = readStoredConnection('', sensitive({ conn_uri: uri }), 'json')
   if (afterScheme === undefined || reading.kind !== 'connection') return undefined
   const { connType, host, port } = reading.connection
-  // If an `@` appears later in the URI, the part that Airflow reads as the host may be the start of a password or
-  // token.
+  // Hide the host if an `@` follows it, as in `user:12/34@example.com`. What Airflow reads as the host and port may
+  // then be part of the credentials.
   if (/^[^/?#]*[/?#].*@/s.test(afterScheme)) return { type: typeOf(connType), host: OMISSION_MARKER }
   return { type: typeOf(connType), host: hostOf(host), port: portOf(port) }
 }

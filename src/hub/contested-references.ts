@@ -2,8 +2,9 @@
  * Finds contested references. A reference is contested if another project uses the same source: an environment
  * variable, a file or a Vault path.
  *
- * The check covers only projects that have their own project file and no `allow` list. For these projects, the
- * configuration does not say who owns a source, so Plenum infers the owner from earlier runs of `plenum apply`.
+ * The check covers only projects that have their own project file and no `allow` list. Without that list, nothing
+ * states which sources belong to the project. Plenum instead checks which project used a source in earlier runs of
+ * `plenum apply`.
  */
 import {
   ALLOW_KEY,
@@ -34,13 +35,13 @@ export interface Contest extends ReferenceUse {
   /** Other projects' references to the same source. */
   readonly rivals: readonly ReferenceUse[]
   /**
-   * The other possible owners of the referenced variable, file or Vault path, such as `project cranes` or
-   * `plenum.yaml`. Anyone who references it or lists it under `allow` counts. A project also counts as an owner of its
-   * project file.
+   * Who else may own the referenced variable, file or Vault path, such as `project cranes` or `plenum.yaml`. A possible
+   * owner references the same source or lists it under `allow`. Each project also owns its project file.
    */
   readonly others: readonly string[]
   /**
-   * True if the path goes through a symbolic link. The same path may then point to a different file than it did before.
+   * True if the path goes through a symbolic link. Someone can then redirect the reference to another file without
+   * changing the path.
    */
   readonly isIndirect: boolean
 }
@@ -55,8 +56,8 @@ export function referenceUses(entries: readonly DeclaredEntry[]): ReferenceUse[]
 }
 
 /**
- * Returns the references that no `allow` list restricts. Only projects that have their own project file are searched,
- * and only if the hub has `teams: apart`.
+ * Returns the references of projects that have their own project file but no `allow` list. The result is empty unless
+ * the hub has `teams: apart`.
  */
 export function unlistedUses(hub: Hub): ReferenceUse[] {
   if (hub.teams !== 'apart') return []
@@ -74,8 +75,8 @@ export function contestsOf(sources: ResolveOptions, uses: readonly ReferenceUse[
   const keyOf = (one: SourceReference): string =>
     one.kind === 'file' ? fileKey(one.path) : `${one.kind}:${one.kind === 'env' ? variableKey(one.name) : one.path}`
   const byKey = new Map<string, ReferenceUse[]>()
-  // Skip references that another check already rejects. A rejected reference must not stop another project from using
-  // the same source.
+  // Ignore forbidden references. A project that may not use a source must not be able to block another project by
+  // referencing that source.
   for (const use of referenceUses(hub.entries))
     if (guardOf(sources).refusal(use.entry.project, use.reference) === undefined)
       append(byKey, keyOf(use.reference), use)

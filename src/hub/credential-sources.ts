@@ -54,8 +54,8 @@ const NAMED_BY: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Normalizes an environment variable name, so that names filled from the same CI secret compare as equal. For example,
- * on GitHub, `GITHUB_X` is set from `PLENUM_GITHUB_X`.
+ * Normalizes an environment variable name for comparison. `GITHUB_X` and `PLENUM_GITHUB_X` count as the same name,
+ * because on GitHub both variables get their value from the same CI secret.
  */
 export function variableKey(name: string): string {
   return name.toUpperCase().replace(/^PLENUM_(?=GITHUB_)/, '')

@@ -11,7 +11,7 @@ export const DATABASE_OPTIONS: readonly string[] = [
 
 /**
  * Checks whether `other` may use the same database user as `rotated`. `other` is a connection or Airflow's database
- * URL. True only means "possibly": to be sure, the caller must read the stored value of `other`.
+ * URL. Only the declarations are compared, so the caller must confirm a match by reading the stored value of `other`.
  */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}

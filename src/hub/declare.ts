@@ -70,8 +70,8 @@ export class HubEditError extends Error {
 }
 
 /**
- * Adds entries to `text`, the content of plenum.yaml. If `text` is undefined, returns the content of a new file. A
- * valid file stays valid, provided that it ends up with at least one entry.
+ * Adds entries to `text`, the content of plenum.yaml. If `text` is undefined, returns the content of a new file. The
+ * result is valid if the input was valid and the result has at least one entry.
  * @throws {HubEditError} if the entries cannot be inserted. Nothing is changed in that case.
  */
 export function declareEntries(text: string | undefined, options: DeclareOptions): Declaration {
@@ -187,8 +187,8 @@ function inOrder<Value>(sections: ReadonlyMap<string, Value>): Map<string, Value
 class Declarations {
   readonly #addresses = new Set<string>()
   /**
-   * The lower-cased `kind:id` of each entry whose value is defined in plenum.yaml. These ids must be unique regardless
-   * of case, unlike the ids of `external` entries.
+   * The lower-cased `kind:id` of each entry that is not `external`. A new id collides with one of these even if the
+   * case differs.
    */
   readonly #valued = new Set<string>()
   /** The folders that contain at least one entry. */

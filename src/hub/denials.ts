@@ -2,8 +2,8 @@
  * Reads and writes the block that `plenum revoke` appends to a policy: a header line that identifies the revocation,
  * followed by deny rules. Pure.
  *
- * The revocation is recorded only in the policy text. A client that is about to overwrite the policy can therefore see
- * the revocation without needing any other permission.
+ * An active revocation is recorded only here. Before overwriting a policy, a client can check for revocations just
+ * by reading that policy.
  *
  * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. The deny rules
  * therefore use exact paths, or the same patterns as the rules that allow access.

@@ -21,7 +21,8 @@ export const DIFFERENCES: {
     .unknown()
     .optional()
     .meta({
-      description: 'Overrides for this environment by project, or the path of a file that contains them.',
+      description:
+        'Maps each project to its overrides for this environment. Can also be the path of a file with that mapping.',
       type: ['object', 'string'],
       additionalProperties: {
         type: 'object',

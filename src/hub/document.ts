@@ -43,8 +43,7 @@ export interface HubDocument {
   /** The entries that the environment's overrides exclude, as `kind:id`. */
   readonly leftOut?: ReadonlySet<string>
   /**
-   * The top-level `env_files` list of plenum.yaml. It is kept here because an environment's own list may replace it in
-   * `plain`.
+   * The top-level `env_files` list, as written in plenum.yaml. `plain` may contain an environment's own list instead.
    */
   readonly hubEnvFiles?: readonly string[]
   /** Returns the override that was applied to the entry at this path. */

@@ -1,8 +1,8 @@
 /**
  * Parses `.env` files like python-dotenv 1.2.4, so that Plenum reads the same values as the hub's own code.
  *
- * - Accepts `KEY=value`, `export KEY=value`, `KEY = value` and `'KEY'=value`. A bare key sets nothing. The last
- *   assignment wins.
+ * - Accepts `KEY=value`, `export KEY=value`, `KEY = value` and `'KEY'=value`. The last assignment wins. A key without
+ *   `=` cancels any earlier assignment.
  * - Unquoted values run to the end of the line and are trimmed. A `#` after a space starts a comment.
  * - Single-quoted values are literal and may span lines. The only escapes are `\\` and `\'`.
  * - Double-quoted values may span lines and support the escapes `\\ \' \" \a \b \f \n \r \t \v`.

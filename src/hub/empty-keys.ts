@@ -44,8 +44,8 @@ export const EMPTY_IN_HUB: EmptyKey = {
 }
 
 /**
- * Normalizes the keys that may have an empty value. Depending on its `EmptyKey` rule, each such key is removed or set
- * to `{}`.
+ * Removes or replaces empty values where they are allowed. Each key's `EmptyKey` rule says whether to remove the key or
+ * set it to `{}`.
  */
 export function withoutEmptyKeys(plain: Json, { below }: EmptyKey = EMPTY_IN_HUB): Json {
   if (below === undefined || !isMapping(plain)) return plain

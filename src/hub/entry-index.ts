@@ -7,7 +7,7 @@
  * same policy rules cover both. Unlike the catalog, the index contains no text from plenum.yaml that could be a value.
  *
  * With `teams: apart`, each team writes its own index, so clients do not trust it. They ignore rows with unknown paths,
- * and never act on a row.
+ * and use the other rows only for display.
  */
 import { catalogFolder } from './catalog-format.ts'
 import type { ChangeRecord } from './change-records.ts'
@@ -30,12 +30,11 @@ export interface EntryIndex {
   readonly at: number
   /** The version that the project's `ChangeList` had just before this index was built. */
   readonly changesSeen: number
-  /** When `uses` was collected from the DAG code. Null if no apply has found any DAG code. */
-  readonly usesAt: number | null
   /**
-   * The number of DAG code files that could not be read or parsed. Default: 0. If it is above 0, `uses` may be
-   * incomplete.
+   * The time at which the DAG code was scanned to build `uses`. Null if `plenum apply` has never found any DAG code.
    */
+  readonly usesAt: number | null
+  /** The number of DAG code files that could not be read or parsed, and so are not covered by `uses`. Default: 0. */
   readonly unreadFiles?: number | undefined
   /**
    * The places where DAG code computes a whole id at run time, as in `Variable.get(name)`. Such code could use any
@@ -62,8 +61,8 @@ export interface EntryIndex {
 export interface SharedEntry extends Pick<IndexedEntry, 'kind' | 'id' | 'path' | 'newest'> {
   readonly sharedBy: string
   /**
-   * When the entry's latest version was last read from Vault. A team's pipeline lacks the permission to read it, and
-   * reuses the row from the previous index.
+   * When the entry's latest version was last read from Vault. This time can be older than the index: a team's pipeline
+   * cannot read the entry, so it copies this row from the previous index.
    */
   readonly checkedAt: number
 }
@@ -108,8 +107,8 @@ export interface IndexedVersion {
   /** The name that Vault recorded for the writer. */
   readonly by?: string | undefined
   /**
-   * Who wrote this version and which fields changed. `fields` is omitted for version 1, and is always omitted inside
-   * `origin`.
+   * Who wrote this version and which fields changed. Version 1 has no `record.fields`. For a copied value,
+   * `record.origin` describes the original write and never has `fields`.
    */
   readonly record?: ChangeRecord | undefined
   /** True if Plenum wrote this version, according to the entry's `plenum-version` metadata key. */
@@ -140,7 +139,7 @@ export interface IndexedUse {
   readonly line: number
   /** The DAGs that include the file. Empty if none are known. */
   readonly dags: readonly string[]
-  /** True if the code only might use this entry, because it builds the id at run time. */
+  /** True if the match is uncertain, because the code builds the entry's id at run time. */
   readonly isPossible?: true
 }
 
@@ -150,15 +149,12 @@ export function indexPath(hub: string, vaultName: string, part = 1): string {
 }
 
 /**
- * Lists the entries that commands and the web UI have changed, so that clients know which index rows to refresh. The
- * list may be incomplete: it misses changes by other programs and writes that fail halfway.
+ * Lists the entries that commands and the web UI have changed, so that clients know which index rows to refresh. A
+ * change can be missing from the list if another program made it, or if the write failed halfway.
  */
 export interface ChangeList {
   readonly format: 1
-  /**
-   * The changed paths, newest first. The list is stored as a KV secret, and `since` is the version of that secret in
-   * which the path was added.
-   */
+  /** The changed paths, newest first. `since` is the KV version of this list that added the path. */
   readonly changed: readonly { readonly path: string; readonly since: number }[]
 }
 

@@ -17,8 +17,8 @@ export interface HubFiles {
   /** Checks whether the path is a folder. Used only to explain why a file cannot be read. */
   isFolder?(path: string): boolean
   /**
-   * Returns the unresolved target of a symbolic link, or undefined if the path is not a link. If omitted, no path is
-   * treated as a link.
+   * Returns the unresolved target of a symbolic link, or undefined if the path is not a link. Without this method, no
+   * path is treated as a link.
    */
   readLink?(path: string): string | undefined
 }

@@ -66,8 +66,8 @@ function suggestSection(key: string): string | undefined {
 
 function unknownKeyHint(key: string, kind: MappingKind, known: readonly string[], path: DocPath): string {
   if (key === '<<') return 'merge keys are not supported: repeat the keys, or use an alias for a whole value'
-  // Suggest the closest valid key, even if the mapping already has that key. A project also accepts `file`, which is
-  // not in the schema because `project-files.ts` handles it.
+  // Suggest the closest valid key, even if the mapping already has that key. For a project, add `file` to the
+  // candidates: it is valid, but is handled by `project-files.ts` rather than by the schema.
   const [near] = nearIds(key, kind === 'project' ? [...known, 'file'] : known)
   if (near !== undefined) return `did you mean ${near.id}?`
   if (kind === 'connection') return `move custom settings under extra (valid connection fields: ${known.join(', ')})`

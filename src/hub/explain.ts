@@ -27,8 +27,8 @@ export function docPath(path: readonly PropertyKey[]): DocPath {
 
 function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findings): void {
   const value = valuePlaceAt(path)
-  // If a value matches no member of a union, zod reports an error inside the closest member. Ignore that location and
-  // explain the whole value.
+  // If a value matches no member of a union, zod's error may point to a key inside the value. Report the error for the
+  // whole value instead.
   const at = value === undefined ? path : path.slice(0, value.depth)
   const raw = valueAt(plain, at)
   if (raw === undefined) {

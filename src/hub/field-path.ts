@@ -2,7 +2,7 @@
  * Converts between key lists and dotted field names such as `password`, `extra.read_only` and
  * `extra.bootstrap\.servers`.
  *
- * Invariant: splitting reverses joining, whatever characters the keys contain.
+ * Invariant: a key list survives a round trip unchanged, whatever characters the keys contain.
  */
 
 export function joinFieldPath(keys: readonly string[]): string {

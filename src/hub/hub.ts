@@ -69,8 +69,8 @@ export interface Override {
   readonly environment: string
   readonly at: Position
   /**
-   * The fields and `extra` keys that the override sets or removes. The boolean says whether the base declaration also
-   * has that field or key. Undefined if the override replaces the whole entry.
+   * The fields and `extra` keys that the override sets or removes. Each maps to true if the base declaration also has
+   * it. The map is undefined if the override replaces the whole entry.
    */
   readonly parts?: ReadonlyMap<string, boolean> | undefined
   /**

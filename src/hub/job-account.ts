@@ -18,7 +18,7 @@ export function podLogins(target: VaultTarget): PlatformLogin[] {
 
 /**
  * Returns Airflow's auth settings, so that a backup or rotation CronJob can log in with the same auth method and
- * audience. Returns undefined for other jobs, because they keep credentials in the hub's folder anyway.
+ * audience. Returns undefined for other jobs, which use credentials stored in the hub's folder.
  */
 export function jobPlatform(target: VaultTarget, job: string | undefined): PlatformLogin | undefined {
   return job === TIMER.backup || job === TIMER.rotate ? podLogins(target)[0] : undefined

@@ -8,8 +8,8 @@
  * | moving   | `<connections>/<id>`           | in its owner's folder, and wherever it is shared   |
  * | apart    | `<connections>/<project>/<id>` | wherever it is shared                              |
  *
- * Sharing creates copies and never moves the entry. A client is configured only with folders that it can read in
- * full, because the backend stops at the first 403.
+ * Sharing creates copies and never moves the entry. Airflow's backend stops searching at the first 403, so each client
+ * is configured to search only folders in which it can read every entry.
  */
 import { supportsPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'

@@ -157,7 +157,10 @@ function readStructure(plain: Json, { findings }: HubDocument): WrittenHub | und
   return undefined
 }
 
-/** Removes the value at the path. If the path is a missing required key, removes its parent mapping. */
+/**
+ * Removes the value at `path`. If there is no value because a required key is missing, removes the mapping that lacks
+ * the key.
+ */
 function without(plain: Json, path: DocPath): Json {
   const there = valueAt(plain, path) !== undefined || path.length === 0 ? path : path.slice(0, -1)
   return there.length === 0 ? plain : removed(plain, there)

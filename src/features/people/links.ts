@@ -32,7 +32,7 @@ export interface LinkRemoval extends AccessStep {
 }
 
 /**
- * Plans invalidating the links that `maker` created, without changing anything. `auditLogs` are the values of
+ * Returns a plan to invalidate the invite links that `maker` created. Changes nothing. `auditLogs` are the values of
  * `--audit-log`.
  */
 export async function planLinkRemoval(
@@ -72,7 +72,7 @@ export async function planLinkRemoval(
       ...gap(
         used,
         (names) =>
-          `${maker.name} created an invite link for ${names}. The link has since been used or replaced, and anyone who used it knows the password`,
+          `${maker.name} created an invite link for ${names}. The link has since been used or replaced. If someone used it, they know the password`,
       ),
       ...gap(
         unknown,
@@ -101,9 +101,11 @@ type LinkState = 'unused' | 'used' | 'unknown' | 'other-creator'
  * Determines the state of a user's invite link from the audit log. Both creating and redeeming a link write the user's
  * password.
  *
- * If `maker` created a link and the password was written again later, the link counts as `used`. This applies even if
- * the link was only replaced, because restoring a backup can make it valid again. If a token or a role created the
- * link, the state is `unknown`, because `maker` may control that token or role.
+ * A link from `maker` counts as `used` if someone else wrote the password afterwards. That write may just have created
+ * a newer link, but restoring a backup could make the older link valid again.
+ *
+ * If the log attributes a link to some other role or token rather than to a person, the state is `unknown`. `maker` may
+ * control that role or token.
  */
 function stateOf(name: string, writes: readonly AuditRecord[], maker: LinkCreator, isComplete: boolean): LinkState {
   const isBy = ({ who }: AuditRecord, one: LinkCreator): boolean =>

@@ -81,7 +81,7 @@ async function writeDue(
   const record =
     first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
   const kept = Math.min(1, seen.version)
-  // `writeHistory` also reports lost history, which is safe to ignore here. `readBack` verifies every version
+  // The result also says whether any history was lost, but that needs no check here. `readBack` verifies every version
   // afterwards, and `onDenied` aborts if a required setting cannot be written.
   const { written } = await writeHistory(kv, seen, {
     current: first && (await newestData(to, target)),

@@ -27,8 +27,8 @@ interface Marking {
 }
 
 /**
- * Returns the promoted entry's metadata. `present` is the target's current metadata, and `version` is its latest
- * version.
+ * Returns the promoted entry's metadata. `present` and `version` are the entry's current metadata and latest version in
+ * the target Vault.
  */
 export function promotedMarks(
   { hub, from, source, target }: Marking,
@@ -46,7 +46,7 @@ export function promotedMarks(
   const marks = { ...own, ...Object.fromEntries(carried), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
-  // The `WRITTEN_VERSION` metadata key allows an import or sync to overwrite the value. Omit the key if a person wrote
-  // the value.
+  // Import and sync may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source
+  // value, omit the key to protect the promoted value.
   return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
 }

@@ -96,8 +96,8 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
     )
   const misplaced = notMoved(to.hub, target, to.byAddress.get(addressOfEntry(target)) ?? [])
   if (misplaced !== undefined) return idle(target, 'blocked', `${misplaced}: ${NOT_MOVED_HINT}`)
-  // plenum.yaml may define an entry's whole value for the target. Create such an entry even if the source has nothing
-  // to copy, so that a new environment gets all of its entries.
+  // If plenum.yaml defines the entry's whole value, the entry can be created without copying anything from the source.
+  // Create it, so that a new environment gets all of its entries.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const carried = stays === undefined ? source : undefined
@@ -127,8 +127,8 @@ function promotionSkipReason(
   }
   if (source?.stored === undefined || versionOf(source) === 0) return `not found in ${from.environment}`
   if (!isLive(source.stored)) return `deleted in ${from.environment}`
-  // Sharing an entry puts a copy in another team's folder. Never promote that copy. The entry's owner can write to the
-  // copy, and could pass it off as one of the other team's entries.
+  // When team A shares an entry, team B's folder gets a copy that team A can write to. Never promote such a copy,
+  // because team A could use it to plant a value in one of team B's entries.
   if (from.copies.has(source.path))
     return `in ${from.environment}, this is only a copy of an entry that another team shares`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
@@ -205,7 +205,9 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
     const reason =
-      present === undefined ? `deleted in ${to.environment}` : `the value in ${to.environment} was not promoted from ${from.environment}`
+      present === undefined
+        ? `deleted in ${to.environment}`
+        : `the value in ${to.environment} was not promoted from ${from.environment}`
     return { step: { ...step, action: 'conflict', reason, fields }, source, target, due: [] }
   }
   if (returns.length > 0 && !overwrite)
@@ -238,8 +240,8 @@ async function shapeFor(
 }
 
 /**
- * Whether the target is merely out of date with plenum.yaml, so that `plenum apply` would change these fields without
- * needing `--overwrite`.
+ * Whether these fields differ only because plenum.yaml has not been applied to the target yet. If so, `plenum apply`
+ * would change them without `--overwrite`.
  */
 function isOnlyBehindFiles({ declared, stored }: Entry, fields: readonly string[]): boolean {
   const isKept = (field: string): boolean => ['generate', 'prompt'].includes(declared?.fields.get(field)?.kind ?? '')

@@ -109,8 +109,8 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   await setUp(to, settings)
-  // Publish the hub's catalogs to the target Vault before copying the entries. A retry returns early if all entries are
-  // already copied, so it would never reach a later publish step.
+  // Publish the hub's declarations to the target Vault before copying the entries. In the reverse order, an interrupted
+  // run could leave them unpublished: a retry would find nothing to copy and return early.
   if (ids.length === 0) await publishHub(to.hub, { ...to, project })
   const result = await copyAll(work, from.environment, to)
   if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)

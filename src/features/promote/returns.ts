@@ -30,8 +30,8 @@ interface Checked extends Hold {
   /** Values from a sample file, such as `.env.example`, that the promotion is allowed to write. */
   readonly written: Hold['samples']
   /**
-   * The versions to write. Tasks can read each version as it is written. So if an older version would bring back a
-   * replaced secret, only the latest version is listed.
+   * The versions to write. If an older version contains a secret that the target has replaced, only the latest version
+   * is written. Tasks could otherwise read the replaced secret while the promotion runs.
    */
   readonly due: readonly Version[]
 }

@@ -61,8 +61,8 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   ])
   if (own.size === 0 && declared.override === undefined && inSource?.override === undefined)
     return { versions, own: [] }
-  // Never copy a connection URI, or an `extra` stored as an unparsed string. Either could contain a field that the
-  // environment overrides.
+  // Copy only the fields that are not environment-specific. Also skip a connection URI or an unparsed `extra` string,
+  // because either could contain such a field.
   const isCopied = (field: string): boolean =>
     !own.has(field) &&
     !isOverriddenField(field) &&

@@ -93,7 +93,7 @@ async function entriesIn(session: Session): Promise<Entry[]> {
 }
 
 /**
- * Fails if the token is not allowed to see a requested entry. Otherwise the entry would be reported as missing.
+ * Fails if the token is not allowed to see a requested entry, so that the entry is not wrongly reported as missing.
  * @throws {CommandError}
  */
 export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolean): Promise<void> {

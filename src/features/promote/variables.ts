@@ -15,9 +15,9 @@ type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
 
 /**
- * Returns the environment variables to use when connecting to the environment `one`. `all` lists every environment that
- * the command uses. `session` looks up the token saved by `plenum login`.
- * @throws {CommandError} if `one` needs a token, but the available token may be for another server
+ * Returns the environment variables for connecting to one environment's Vault. `all` lists every environment that the
+ * command uses. `session` looks up the token saved by `plenum login`.
+ * @throws {CommandError} if the environment needs a token, but the available token may be for another server
  */
 export function variablesFor(
   one: Known,
@@ -34,15 +34,14 @@ export function variablesFor(
   const remote = all.filter((other) => other.target.kind === 'remote')
   const meant = remote.filter((other) => addressesIn(other).includes(given ?? target.address))
   if (meant.includes(one) && (given !== undefined || meant.length === remote.length))
-    // If several environments share the server, each uses the namespace and `auth` settings that plenum.yaml declares
-    // for it.
+    // If several environments use the same Vault server, each takes its namespace and `auth` settings from plenum.yaml.
     return meant.length === 1
       ? env
       : { ...env, VAULT_NAMESPACE: undefined, ...(takesAmbient ? {} : { VAULT_TOKEN: undefined }) }
   const tuning = { VAULT_CLIENT_TIMEOUT: env['VAULT_CLIENT_TIMEOUT'], VAULT_MAX_RETRIES: env['VAULT_MAX_RETRIES'] }
   if (!takesAmbient) return tuning
-  // Pass the session's token explicitly. Otherwise the client could fall back to ~/.vault-token when the session is
-  // about to expire.
+  // Pass the token from `plenum login` explicitly. If the client looked it up and found it about to expire, the client
+  // could use ~/.vault-token instead.
   const own = session?.(target)
   if (own !== undefined) return { ...tuning, VAULT_TOKEN: own.reveal() }
   const why =

@@ -8,15 +8,15 @@ type BoundedUses = Pick<IndexedEntry, 'uses' | 'useTotals'>
 
 const CERTAIN = { places: 50, names: 200 }
 /**
- * The limits for DAG code that builds an entry's id at run time. They are low, because one such lookup can match
- * thousands of entries.
+ * How many code locations and DAG names to list for lookups that build an id at run time. The limits are low, because
+ * one such lookup can match thousands of entries.
  */
 const POSSIBLE = { places: 3, names: 10 }
 
 const COMPUTED = { places: 20, names: 100 }
 /**
- * The limits for the list of ids that DAGs look up but that do not exist. When a large index is split into parts, every
- * part repeats this list.
+ * The limits for the list of missing ids that DAGs look up. The list must stay small, because it is repeated in every
+ * part of a large index.
  */
 const MISSING = { ids: 100, places: 3, names: 3, idLength: 250 }
 
@@ -54,8 +54,8 @@ function limited(uses: readonly IndexedUse[], { places, names }: typeof CERTAIN)
   const kept: IndexedUse[] = []
   let left = names
   for (const use of uses.slice(0, places)) {
-    // Stop once the limit on DAG names is reached. Any further file would be listed with an empty `dags` array, as if
-    // no DAG used it.
+    // Stop once the limit on DAG names is reached. The remaining code locations would get an empty `dags` array, as if
+    // no DAG used them.
     if (left <= 0) break
     kept.push({ ...use, dags: use.dags.slice(0, left) })
     left -= use.dags.length

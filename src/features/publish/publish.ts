@@ -2,9 +2,9 @@
  * After an apply, writes an index of each project's entries to Vault. The web UI and Plenum's page in Airflow read
  * these indexes. Like the hub's catalog, they do not appear in `plenum plan`.
  *
- * Invariant: a row lacks the `newest` field only if the entry has no value in Vault. An entry that is hidden from the
- * token is therefore left out of the index. If the token cannot list a project's folders, the project keeps its
- * previous index.
+ * Invariant: an index row without a `newest` field always means that the entry has no value in Vault. An entry that the
+ * token cannot see may well have a value, so it gets no row at all. If the token cannot list a project's folders, the
+ * project keeps its previous index.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -46,8 +46,8 @@ async function publish(session: Session, project: string | undefined, planned: P
   await noteWritten(hub, client, session.observer)
   const targets = await readTargets(session, project)
   if (targets.length === 0) return
-  // Fail unless the folder layout in plenum.yaml has been applied to Vault. Otherwise every entry would appear to be
-  // missing.
+  // Check that Vault already uses the folder layout in plenum.yaml. With a different layout, every entry would appear
+  // to be missing.
   if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
@@ -78,8 +78,9 @@ async function publish(session: Session, project: string | undefined, planned: P
 }
 
 /**
- * Reads the indexes to update, each with its list of recently changed entries. Call this before reading the entries. If
- * an entry changes in between, clients then know to refetch it.
+ * Reads the indexes to update, each with its list of recently changed entries. Call this before reading the entries. A
+ * new index records which version of the list was read, and clients refetch every entry that is added to the list
+ * later.
  */
 async function readTargets(session: Session, project: string | undefined) {
   const { hub, client } = session

@@ -1,6 +1,6 @@
 /**
- * Avoids reading entries again to build the index after an apply. It combines the data that was read for the plan with
- * the previous index. On HashiCorp Vault, an apply would otherwise request every entry twice. Pure.
+ * After an apply, builds the data for the web UI's index from the previous index and from what the plan already read.
+ * On HashiCorp Vault, this saves requesting every entry a second time. Pure.
  */
 import { type Actual, type ActualEntry, isEntry, type Plan } from '../../core/plan/index.ts'
 import { type ChangeList, type EntryIndex, type IndexedEntry, MAX_CHANGES } from '../../hub/entry-index.ts'
@@ -38,8 +38,8 @@ export function reusableReads(
   { plan, actual }: Planned,
   earlier: readonly Earlier[],
 ): Map<string, SecretVersions> {
-  // An entry may have changed while the plan was waiting for approval, and must then be read again. Such an entry is
-  // either listed in `changed`, or its index row differs from the data read for the plan.
+  // Entries that changed while the plan was waiting for approval must be read again. There are two signs of a change:
+  // `changed` lists the entry, or the entry's index row differs from what the plan read.
   const news = earlier.map(({ index, changed }) => changed.filter(({ since }) => since > (index?.changesSeen ?? 0)))
   if (news.some(({ length }) => length >= MAX_CHANGES)) return new Map()
   // A shared entry has a row in several indexes. The row in the owning project's index takes precedence over the rows

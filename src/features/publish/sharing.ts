@@ -56,8 +56,8 @@ async function haveSameValue({ client, mount, signal }: Session, ...paths: [stri
 }
 
 /**
- * Returns the index rows for the entries shared with `project`, or undefined if there are none. Makes no requests for
- * entries that are absent from `survey`.
+ * Returns the index rows for the entries shared with `project`, or undefined if there are none. `survey` holds the
+ * entries that were found in Vault, and only those are read.
  * @throws {VaultError}
  */
 export async function sharedRowsOf(

@@ -44,8 +44,8 @@ function mergeStatus(
 }
 
 /**
- * Whether the section was checked in an earlier run but skipped in this one. For example, a pipeline with fewer
- * permissions than the operator may skip a section. A section that reports a problem is never treated as skipped.
+ * Whether a section of `plenum status` was checked in an earlier run but skipped in this run, for example for lack of
+ * permissions. A section that reports a problem does not count as skipped.
  */
 function knowsLess(now: StatusSection, before: StatusSection): boolean {
   return now.state === 'not-checked' && before.state !== 'not-checked'

@@ -21,8 +21,8 @@ const keyOf = ({ kind, id }: { readonly kind: string; readonly id: string }): st
 const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
 
 /**
- * Finds where the DAG code uses each entry. Returns undefined if the folder has no DAG code, because that does not
- * prove that any entry is unused.
+ * Finds where the DAG code uses each entry. If the folder has no DAG code, returns undefined rather than reporting
+ * every entry as unused.
  */
 export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Survey): Promise<Usage | undefined> {
   const files = projectFiles(hub.folder, env.all())
@@ -32,8 +32,8 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
   const facts = await gatherFacts({ ...files, paths })
   const { dags } = facts
   if (dags.files.length + dags.uses.length === 0) return undefined
-  // Leave out the entries defined in plenum.yaml and Vault. `joinUses` then reports every id that has no other
-  // definition as `missing`. The code below checks which of those ids exist in Vault.
+  // Find the missing ids in two steps. First, `joinUses` finds the ids that are not defined in any place other than
+  // plenum.yaml or Vault. Then the ids that have a value in Vault are removed from that list.
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )
@@ -67,7 +67,8 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
       const computed = (kind: Needed['kind']) =>
         boundComputed(
           patterns.filter((one) => one.kind === kind && isWhollyComputed(one.id)).flatMap(placesOf),
-          // Omit file locations from a team's index, because it is not known which team owns a file.
+          // If teams are isolated, only the hub-wide index lists file locations. A team must not see other teams'
+          // files, and Plenum cannot tell who owns a file.
           project === undefined || hub.teams === undefined,
         )
       return {

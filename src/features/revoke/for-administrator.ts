@@ -34,8 +34,8 @@ export interface RevocationStart {
 }
 
 /**
- * Returns shell code that stops an outdated script, by checking that Vault still lists the revocation as pending.
- * Checking the policy is not enough, because lifting a revocation restores the policy's earlier text.
+ * Returns shell code that stops the script unless Vault still lists the revocation as pending. The policy text cannot
+ * show that the script is outdated, because it is the same before a revocation and after the revocation is lifted.
  */
 function requirePending({ hub }: OpenHub, id: string): string {
   const path = `${hub.vault.mount}/data/${pendingRevocationsPath(hub)}`
@@ -64,8 +64,8 @@ const SAFE_AT = -1
 
 /**
  * Returns a script that performs the same steps as `blockAccess`, in the same order. `lingersMs` is how long batch
- * tokens can remain valid. That period starts when the script runs, because a stolen token can keep issuing secret IDs
- * until then.
+ * tokens can remain valid, counted from when the script runs. Until then, an attacker can use a stolen token to issue
+ * secret IDs and get new batch tokens.
  */
 export function revocationScript(
   open: OpenHub,
@@ -123,8 +123,8 @@ function endAppRole(role: string): string {
 
 /**
  * Returns the script that lifts a revocation. `signingIn` lists the policies of roles that log in with a platform
- * identity, such as a Kubernetes service account. Those roles could still log in while revoked, so the script revokes
- * their tokens first.
+ * identity, such as a Kubernetes service account. A revocation does not stop those roles from getting new tokens, so
+ * the script revokes their tokens first.
  */
 export function liftScript(open: OpenHub, of: string, denying: Policies, signingIn: readonly string[]): string {
   return script(open, [

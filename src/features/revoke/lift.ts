@@ -34,8 +34,8 @@ export interface Revocation {
   readonly safeAt: number | undefined
   readonly policies: readonly string[]
   /**
-   * Set until a Vault administrator has run the revocation script and `plenum revoke` has been run again. Applies only
-   * with `confined: true`, where the operator cannot write policies.
+   * True if the revocation is unfinished. To finish it, a Vault administrator runs the revocation script, and the
+   * operator repeats `plenum revoke`. Applies only with `confined: true`, where the operator cannot write policies.
    */
   readonly isPending?: true
 }
@@ -142,7 +142,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         platforms.map(({ policy }) => policy),
       )
       options.preview?.(
-        `print a script for your Vault administrator that removes the deny rules for ${of} from ${revocation.policies.join(', ')}`,
+        `print a script that your Vault administrator must run to remove the deny rules for ${of} from ${revocation.policies.join(', ')}`,
       )
       return { ...(await executeAccessSteps(session, [withdraw], options)), next, commands }
     }
@@ -152,10 +152,10 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       {
         says: platforms.map(
           ({ name, mount }) =>
-            `give role ${name} access through auth/${mount} again (first revoke any stolen identity on the platform that issued it)`,
+            `give role ${name} access through auth/${mount} again (if the role's external credential was stolen, first revoke it on the issuing platform)`,
         ),
-        // Roles that use a platform identity, such as a Kubernetes service account, can still log in while revoked.
-        // Revoke those tokens before access is restored.
+        // A revoked role can still get new tokens if it logs in with a platform identity, such as a Kubernetes service
+        // account. Revoke those tokens before access is restored.
         take: async () =>
           void (await revokeTokensWithPolicies(
             session,

@@ -1,6 +1,6 @@
 /**
- * Reads the hub's current policies from Vault. The policies show which revocations are active, and what access was
- * allowed before.
+ * Reads the hub's current policies from Vault. The policies show the active revocations, and the access that those
+ * revocations block.
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

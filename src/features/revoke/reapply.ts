@@ -1,6 +1,6 @@
 /**
  * Reapplies a revocation after Vault was restored from a backup. Secrets are not rotated, for two reasons. First, the
- * passwords in the databases and services have changed since the backup. Second, the restored Vault may be a test
+ * restored passwords no longer match those in the databases and services. Second, the restored Vault may be a test
  * cluster, which must not change production passwords.
  */
 import { CommandError } from '../../base/findings/failure.ts'
@@ -16,8 +16,8 @@ import { readScope, type Scope } from './scope.ts'
 import { rememberValues } from './values.ts'
 
 /**
- * Returns the steps that reapply the revocation of `of`, given as `kind:name`. The list is empty if Vault has nothing
- * with that name.
+ * Returns the steps that reapply a revocation. `of` says what was revoked, such as `role:ci`. The list is empty if
+ * Vault has nothing with that name.
  * @throws {CommandError | VaultError}
  */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {

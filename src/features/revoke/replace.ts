@@ -25,7 +25,8 @@ export function rotatesAutomatically({ declared }: Entry): boolean {
 }
 
 /**
- * Rotates the entries one at a time, because rotating one entry may need the database admin password stored in another.
+ * Rotates the entries one at a time. A rotation may log in with an admin password that is itself one of the entries to
+ * rotate.
  */
 export async function replaceValues(
   hub: OpenHub,

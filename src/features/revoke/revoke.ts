@@ -192,8 +192,8 @@ export async function blockAccess(
 }
 
 /**
- * Performs a revocation with a token that cannot write policies. Destroys the secret IDs, and returns a script for the
- * Vault administrator unless the script has already been run.
+ * Performs a revocation with a token that cannot write policies. Destroys the secret IDs. If any steps remain for the
+ * Vault administrator, returns them as a script.
  */
 async function blockAccessConfined(
   session: Session,

@@ -171,8 +171,8 @@ async function combinedRightsOf(
       ? await readUserPolicies(client, login, signal)
       : policiesOfRole((await readRole(client, login.mount, login.name, signal)) ?? {})
     for (const name of held ?? []) if (name !== 'default') names.add(name)
-    // Include the administrators' policy even if the user no longer has it. `plenum revoke` removes that policy from
-    // the user, but rerunning the command must still report the same exposed entries.
+    // An earlier `plenum revoke` may have removed the administrators' policy from this user. Include the policy anyway,
+    // so that every run reports the same exposed entries.
     if (login.kind === 'administrator') names.add(ADMINISTRATORS.policy)
   }
   const texts = []
@@ -263,9 +263,8 @@ async function refuseOwnPolicy(session: Session, denials: readonly PolicyDenial[
 }
 
 /**
- * Returns true if this token cannot write the policies, so a Vault administrator must write them. That is expected only
- * if plenum.yaml sets `confined: true`.
- * @throws {CommandError} if the token cannot write the policies in any other environment
+ * Returns true if this token cannot write the policies, so a Vault administrator must write them.
+ * @throws {CommandError} instead of returning true, unless the environment has `confined: true` in plenum.yaml
  */
 export async function needsAdministrator(session: Session, policies: readonly string[]): Promise<boolean> {
   const [closed] = await notWritable(

@@ -5,8 +5,8 @@ import type { Scope } from './scope.ts'
 
 export interface SuspectSecretId extends Pick<HubSecretId, 'role' | 'accessor' | 'createdAt' | 'issuer' | 'machine'> {
   /**
-   * Why the secret ID is suspect. `same-machine`: someone else issued it on a machine that the revoked person used.
-   * `unknown`: no person is recorded as its issuer.
+   * Why the secret ID is suspect. `issued`: the revoked person issued it. `same-machine`: someone else issued it on a
+   * machine that the revoked person used. `unknown`: no person is recorded as its issuer.
    */
   readonly why: 'issued' | 'same-machine' | 'unknown'
 }

@@ -23,8 +23,8 @@ import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
 /**
- * A role or user that can log in. `policy` is the policy that records a revocation of this role or user. All of their
- * tokens have that policy, except in the case of a cluster administrator.
+ * A role or user that can log in. A revocation is recorded in the policy named by `policy`. Every token of the role or
+ * user has that policy, unless `kind` is `administrator`.
  */
 export interface Login extends RoleLocation {
   readonly kind: 'approle' | 'platform' | 'person' | 'administrator'
@@ -73,8 +73,8 @@ export function labelOf({ hub }: Session, login: Login): string {
 }
 
 /**
- * Whether `name` refers to the label `of`. For example, both `ada` and `person:ada` refer to `person:ada`. A role can
- * also be given by its full name in Vault.
+ * Whether `name` matches the `kind:name` label in `of`. For example, both `ada` and `person:ada` match `person:ada`. A
+ * role can also be given by its full name in Vault.
  */
 export function isCalled({ hub }: Session, of: string, name: string): boolean {
   const bare = of.slice(of.indexOf(':') + 1)
@@ -104,8 +104,8 @@ export async function findSubject(
     })),
   ]
   const found = known.filter(({ of }) => isCalled(session, of, name))
-  // A prefixed name such as `project:trading` matches a project, role or person before any entry. Otherwise, team
-  // trading could make that name ambiguous by creating an entry called `project:trading`.
+  // If a name such as `project:trading` matches a project, role or person, do not search the entries. A team could
+  // otherwise block its own revocation by creating an entry with that name, which would make the name ambiguous.
   const entry = found.length > 0 && name.includes(':') ? undefined : await entryNamed(session, name)
   if (entry !== undefined)
     found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })

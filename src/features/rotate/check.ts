@@ -159,8 +159,8 @@ export function expiringFix(name: string): string {
 }
 
 /**
- * Returns the hint for an entry whose current value was rejected by its database or service. The hint does not always
- * suggest rotating. A database user needs its current password to set a new one, and a restored Vault may not have that
+ * Returns the hint for an entry whose current value was rejected by its database or service. For a database, the hint
+ * suggests rotating only if the rule has an `admin`. Without one, the rotation would have to log in with the rejected
  * password.
  */
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {

@@ -1,8 +1,10 @@
 /**
  * Suggests the lines to add to plenum.yaml so that an entry can be rotated. Pure.
  *
- * Invariant: only the values of `conn_type` and `port` appear in the lines, because those two fields do not support
- * `prompt`. Every other field is declared as `prompt`, which keeps each environment's current value in Vault.
+ * Fields are declared as `prompt`, which keeps each environment's current value in Vault. `conn_type` and `port` do not
+ * support `prompt`, so their values are written out.
+ *
+ * Invariant: the lines contain no other field's value.
  */
 import { isSecretField } from '../../airflow/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'

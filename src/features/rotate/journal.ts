@@ -1,6 +1,6 @@
 /**
- * Stores a rotation's progress (the rotation record) in Vault, along with the old and new values. Only the `operator`
- * role can read their folder.
+ * Stores a rotation's progress (the rotation record) in Vault, along with the old and new values. The values are in a
+ * folder that only the `operator` role and the role for scheduled rotations can read.
  *
  * Invariant: only one process works on a rotation at a time. At every stage, that process writes its identity into the
  * record with check-and-set. A second process can take over if the first has exited, or has not updated the record

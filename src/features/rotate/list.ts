@@ -63,8 +63,8 @@ export function orphanFix(name: string): string {
 }
 
 /**
- * Returns an entry's rotation state. For an entry that was never rotated, the secret's age is counted from version 1.
- * Later versions may have left the secret unchanged and edited only other fields.
+ * Returns an entry's rotation state. If the entry was never rotated, the secret is assumed to be as old as version 1,
+ * because later versions may have changed only other fields.
  */
 export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRecord): Rotation {
   const { kind, id, project = '', stored } = entry
@@ -104,15 +104,14 @@ function isChanged(entry: Entry, rule: RotationRule, { open }: RotationRecord): 
 }
 
 /**
- * A rotation that waits longer than this is reported as stalled. The docs suggest `--after 7d`, and this limit adds one
- * day.
+ * A rotation counts as stalled if it is still waiting this long after its grace period. The docs suggest waiting up to
+ * seven days (`--after 7d`), so the limit is eight.
  */
 const MAX_WAIT_MS = 8 * 86_400_000
 
 /**
- * Whether an unfinished rotation has stalled. A process on another machine may have crashed while holding the lock,
- * leaving tasks unable to log in. A rotation locked by such a process therefore counts as stalled, except in the `wait`
- * stage.
+ * Whether an unfinished rotation has stalled. Outside the `wait` stage, a rotation counts as stalled unless it is
+ * running on this machine. A process on another machine may have crashed and left tasks unable to log in.
  */
 function isStopped({ open, holder }: RotationRecord, { graceMs }: RotationRule): boolean {
   if (open === null) return false

@@ -32,7 +32,7 @@ export function mayLockAccount({ by, login }: { by: RotationRule['by']; login: L
 }
 
 /**
- * Records the result of testing the entry's value in its metadata.
+ * Stores a test result in the entry's metadata.
  * @throws {CommandError | VaultError} 'entry-race' if `version` is no longer the latest
  */
 export async function recordLogin(

@@ -28,7 +28,10 @@ export interface Rotation {
    * if the entry was never rotated or tested.
    */
   readonly login: LoginState | null
-  /** `value`: Vault has no value for the entry. `rule`: the rule was deleted during a rotation. */
+  /**
+   * What is missing. `value` means that Vault has no value for the entry. `rule` means that the entry's rotation rule
+   * was deleted during a rotation.
+   */
   readonly lacks: 'value' | 'rule' | null
   /** When Vault will delete the value because of `delete_version_after`, in ISO 8601. */
   readonly expiresAt?: string
@@ -37,7 +40,10 @@ export interface Rotation {
 /** The result of testing an entry against its database or service. */
 export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | 'by'> {
   readonly status: LoginState
-  /** Why the entry was not tested. `unconfirmed` means that a manually rotated value changed after its rotation. */
+  /**
+   * Why the entry was not tested. `unconfirmed` means that the entry is rotated manually and has changed since its last
+   * rotation or test.
+   */
   readonly cause: 'no-provider' | 'by-hand' | 'unconfirmed' | 'unreachable' | 'denied' | 'unreadable' | null
   readonly reason: string | null
   readonly fix: string | null
@@ -56,8 +62,8 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
    */
   readonly begin?: 'due' | 'anew' | undefined
   /**
-   * The project that was revoked, with `teams: apart`. A rotation is normally blocked if another entry uses the same
-   * database user. The revoked project's entries are ignored in that check when rotating other projects' entries.
+   * The project that was revoked (`teams: apart` only). Its entries cannot block another project's rotation by using
+   * the same database user.
    */
   readonly revokedProject?: string | undefined
   /** Waits until the old value can be retired. */

@@ -51,8 +51,8 @@ function stateOf(entry: Entry, rule: RotationRule, record: RotationRecord, check
 }
 
 /**
- * Updates the web UI's index for those of the given entries that have a rotation rule. Skips an index if it does not
- * exist or the token cannot write it. Never throws.
+ * Updates the given entries in the web UI's index. Ignores entries without a rotation rule. Skips an index if it does
+ * not exist or the token cannot write it. Never throws.
  */
 export async function publishRotations(
   session: Session & PreviewOptions,

@@ -83,7 +83,7 @@ export interface RotatedDue {
    * changed outside a rotation.
    */
   readonly checks: readonly LoginCheck[]
-  /** Whether any rotation failed, needs manual action, or is still waiting when the next rotation is due. */
+  /** Whether any rotation failed, needs manual action, or has waited so long that the next rotation is already due. */
   readonly needsAttention: boolean
 }
 
@@ -101,8 +101,7 @@ const REVOKED =
 
 /**
  * Returns the hint for a scheduled rotation that Vault denied. The cause is either an outdated policy or a revoked
- * role. An outdated policy still allows reading the rotation records, so if that read fails too, the role was probably
- * revoked.
+ * role. To tell them apart, tries to read the entry's rotation record, which even an outdated policy allows.
  */
 async function deniedTimerHint(session: Session, entry: Pick<Rotation, 'kind' | 'id'>): Promise<string> {
   return (await Journal.peek(session, entry)) === undefined ? REVOKED : OUTDATED_POLICY

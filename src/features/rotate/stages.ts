@@ -1,8 +1,8 @@
 /**
  * Runs a rotation until it finishes or has to wait. The stages are: make > set > test > write > wait > retire.
  *
- * Invariant: the new value is stored in Vault before it is sent to the database or service. The old value is retired
- * only if the entry still contains the new value.
+ * Invariant: the new value is saved at a separate Vault path before `set` sends it to the database or service. The
+ * entry itself is updated later, by `write`. The old value is retired only if the entry still contains the new value.
  */
 import { randomBytes } from 'node:crypto'
 import { generateValue } from '../../core/apply/index.ts'
@@ -137,8 +137,8 @@ export class Stages {
     try {
       return await check(idle ?? old.login)
     } catch (error) {
-      // Without `admin` in the rule, the check logs in with the entry's own password, so a rejection is recorded on the
-      // entry. With `admin`, a rejection concerns the admin's password instead.
+      // If the rule has no `admin`, the check logged in with the entry's password, so a rejected login means that the
+      // entry is stale. A rejected admin login says nothing about the entry.
       if (rule.admin === undefined) return this.#failStale(this.#session, subject, error)
       const isRefusal = error instanceof ProviderError && !(error instanceof RejectedError)
       if (!isEmergency || idle === undefined || !isRefusal) throw error
@@ -168,9 +168,8 @@ export class Stages {
   }
 
   /**
-   * Runs the stages until the rotation finishes or reaches `wait`. Ctrl-C is ignored, because stopping midway could
-   * lock out tasks. With a single database user, tasks cannot log in after the password changes until the new password
-   * is written to the entry.
+   * Runs the stages until the rotation finishes or reaches `wait`. Ignores Ctrl-C, because stopping midway could lock
+   * out tasks: the database might already require the new password while the entry still has the old one.
    */
   async #work(): Promise<void> {
     await withStep(this.#session.observer, 'rotate', async (onProgress) => {
@@ -189,8 +188,8 @@ export class Stages {
     const { subject, change } = await this.#readState(open, session)
     const rotator = await rotatorOf(session, subject)
     if (open.stage === 'set') {
-      // Record "untested" in the entry's own metadata, so that the state survives if the entry is renamed mid-rotation.
-      // The rotation's progress is stored separately and would stay under the old id.
+      // Mark the entry as untested in its metadata before changing the credential. If the entry is renamed
+      // mid-rotation, the metadata moves with it, while the rotation's progress stays under the old id.
       if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
@@ -215,8 +214,8 @@ export class Stages {
   }
 
   /**
-   * Sets the new value in the database or service. If the new value is rejected, it is discarded, so that a retry
-   * starts with a different value.
+   * Sets the new value in the database or service. If the change is rejected and the old value still works, cancels the
+   * rotation. A retry then starts with a different value.
    */
   async #set(session: Session, { entry }: Subject, rotator: Rotator, change: Change): Promise<void> {
     try {

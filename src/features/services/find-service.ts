@@ -1,6 +1,6 @@
 /**
- * Finds a service's credential folder. The plenum.yaml parser is slow to load, so it is only loaded if the hub's files
- * have changed.
+ * Finds a service's credential folder. The plenum.yaml parser is slow to load, so it is skipped if the folder's
+ * `service.json` is up to date with the hub's files.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'

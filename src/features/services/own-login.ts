@@ -1,8 +1,8 @@
 /**
  * Reads a project's secrets with the user's personal token, on a machine that has no credential folder for the project.
  *
- * Invariant: a personal token is the only fallback. This module never uses the embedded server's operator credentials,
- * or the AppRole under `auth` in plenum.yaml.
+ * Invariant: this module never falls back to the embedded server's operator credentials, or to the AppRole under `auth`
+ * in plenum.yaml.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { declaredService } from '../../core/credentials/service-file.ts'

@@ -12,8 +12,8 @@ export interface FoundService {
 }
 
 /**
- * Returns a service that logs in with the role ID and secret ID in a folder. `declared` lists the secrets to read. By
- * default, the list comes from the folder's `service.json`.
+ * Prepares to read a project's secrets with the role ID and secret ID in the `credentials` folder. `declared` lists the
+ * secrets to read. By default, the list comes from the folder's `service.json`.
  */
 export function inFolder(
   credentials: string,

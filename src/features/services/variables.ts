@@ -19,8 +19,8 @@ export interface Variable extends ServiceField {
 const MAX_VARIABLE_BYTES = 64 * 1024
 
 /**
- * Environment variable names that a secret must not set. They control which code a program loads or which servers it
- * trusts. Write access to a secret must not give that control.
+ * Environment variables that control which code a program loads or which servers it trusts. A secret must not set them,
+ * or anyone who can edit the secret could take over the program.
  */
 const RESERVED = [
   /^(?:LD|DYLD|GLIBC|GCONV|BASH|OPENSSL|XDG|NPM_CONFIG|CORECLR|DOTNET|LUA|PYTHON|PERL|VAULT|BAO|PLENUM)_/,

@@ -79,8 +79,8 @@ export class SyncedObjects {
   }
 
   /**
-   * Resolves an ID that is not declared in plenum.yaml but exists in several teams' folders. Picks the entry that sync
-   * has updated before. Call this after `list`.
+   * Several teams' folders can contain the same undeclared ID. For each such ID, picks the path that was synced before.
+   * Call this after `list`.
    */
   async preferFollowed(isFollowed: (address: string, path: string) => Promise<boolean>): Promise<void> {
     if (this.#hub.teams !== 'apart') return
@@ -106,16 +106,16 @@ export class SyncedObjects {
     if (assignment === undefined || project === undefined) return 'silent'
     const isSame = projectNamed(this.#hub, assignment.project) === project
     if (!this.declared.has(address)) return isSame ? 'agree' : 'disagree'
-    // Precedence for choosing the row's project, highest first: a declaration in plenum.yaml, an explicit
-    // command-line rule, a declaration in a team's project file, and a guess.
+    // An explicit command-line rule can overrule a declaration in a team's project file, but not one in plenum.yaml. A
+    // guessed project never overrules a declaration.
     if (!isExplicitRule(assignment)) return 'silent'
     const isTeams = this.#hub.projects.some(({ name, file }) => name === project && file !== undefined)
     return isSame ? 'agree' : isTeams ? 'disagree' : 'silent'
   }
 
   /**
-   * Assigns a row to a project, unless the row's path in Vault is already known. Returns whether the row belongs to a
-   * team.
+   * Assigns a row to a project. A row whose path in Vault is already known keeps its project. Returns false if the row
+   * ends up without a team.
    */
   assign(address: string, assignment: Assignment): boolean {
     this.#assignments.set(address, assignment)

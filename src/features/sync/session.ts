@@ -249,8 +249,8 @@ export class Session {
       prefer: undefined,
       key,
       findDuplicates: false,
-      // Row selection silently skips entries whose value is defined in plenum.yaml. Pass all declared entries as
-      // `external`, so that sync sees those rows and can report them.
+      // Pretend that every declared entry is `external`. The rows of entries with a value in plenum.yaml would
+      // otherwise be filtered out silently, and sync could not report them.
       declared: new Map(
         [...this.#objects.declared].map(([address, { project }]) => [address, { external: true, project }]),
       ),

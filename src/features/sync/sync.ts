@@ -52,8 +52,8 @@ export async function syncOnce(
       const session = openSession(hub, call, { source, client, onNotify: () => undefined })
       try {
         const started = Date.now()
-        // If a response from Vault is lost, retrying is safe: the new sync cycle compares again and continues where the
-        // first one stopped.
+        // Repeat the sync cycle if a response from Vault is lost. Repeating is safe, because each cycle compares
+        // Airflow and Vault before writing.
         const result = await againAfterLostAnswer(() => session.full())
         onEvent({ kind: 'pass', result, durationMs: Date.now() - started })
         return { result, outcomes: [...session.outcomes()] }

@@ -27,7 +27,7 @@ import { connect, usesOwnRole } from '../../core/runtime/connect.ts'
 export interface UndeleteOptions extends OperationOptions {
   /** The sync cycle to undo, identified by the time of its first deletion, or `last` for the last bulk deletion. */
   readonly pass: string
-  /** If set, restores everything deleted since this time (Unix ms) instead of a single sync cycle. */
+  /** If set, `pass` is ignored and everything deleted since this time (Unix ms) is restored. */
   readonly since?: number | undefined
   readonly port?: number | undefined
   readonly isDryRun: boolean
@@ -105,8 +105,8 @@ async function undeleteAll(
   const role = usesOwnRole(hub, 'sync', endpoint) ? connect(hub, { as: 'sync', endpoint }) : undefined
   try {
     const vault = vaultOf(role ?? client, mount, Date.now, signal)
-    // Restore the earliest deletion last. Its time identifies the whole group on the command line, so the same command
-    // line still works if the restore is interrupted.
+    // Restore the entries in reverse order of deletion. Users select a sync cycle by the time of its first deletion.
+    // Undoing that deletion last lets them repeat the same command after an interruption.
     await mapBounded(passes.flat().reverse(), client.pace, (one) =>
       restoreDeletedEntry(one, vault, (path, version) => undeleteSecretVersion(client, mount, path, version, signal)),
     )

@@ -45,8 +45,8 @@ export async function describeSyncService(options: SyncOptions, argv: readonly s
 }
 
 /**
- * Returns whether a URL contains a secret. The check covers parameters such as `sslpassword=`, which only Python
- * drivers use.
+ * Returns whether a URL contains a secret, either as its password or in a query parameter such as `sslpassword=` (used
+ * by Python drivers).
  */
 function hasSecret(url: string): boolean {
   return /:\/\/[^/]*:.*@|[?&][^=&]*(?:pass|pwd|token|secret|%)[^=&]*=/is.test(url)

@@ -1,8 +1,8 @@
 /**
  * Creates a token for Airflow's secrets backend that can read only the connections under test.
  *
- * This token is needed when the command has started the embedded server and holds its root token. The backend reads its
- * token from a file, and the root token must never be written to that file.
+ * When `plenum test` starts the embedded server itself, it uses the server's root token. The backend needs a separate
+ * token because it reads its token from a file, and the root token must not be written there.
  */
 import type { Session } from '../../core/entries/find.ts'
 import {

@@ -137,8 +137,8 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
     const wanted = resolved.get(name)
     if (wanted !== undefined)
       return wanted.kind === 'value' ? !isSame(wanted.value, stored.get(name)) : !stored.has(name)
-    // plenum.yaml can load a whole mapping such as `extra` from one source, such as a file. The mapping's keys then
-    // count as declared, although plenum.yaml does not list them.
+    // A key counts as declared if its parent mapping is declared. For example, `extra: { file: extra.json }` covers
+    // `extra.token`.
     return stored.has(name) && ![...declared.fields.keys()].some((outer) => name.startsWith(`${outer}.`))
   })
 }

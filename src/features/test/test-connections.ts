@@ -1,8 +1,8 @@
 /**
  * Tests whether connections work. Uses Airflow's hooks if Airflow is installed, and Plenum's built-in tests otherwise.
  *
- * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. A test needs the
- * user's consent to run code from the repository, or to use a local file as a credential.
+ * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. Without the user's
+ * consent, a test never runs code from the repository and never uses a local file as a credential.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -167,8 +167,8 @@ async function runHookTests(
   const allowed = found.filter((one) => !answers.has(one))
   const teamOf = ({ entry }: FoundConnection): string | undefined =>
     hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
-  // Airflow's secrets backend needs a Vault server that listens on a port, so use 'change' mode although the test only
-  // reads. A read-only session might use an in-memory copy of the embedded server's data instead.
+  // Use 'change' mode although the test only reads. A read-only session might load the embedded server's data without
+  // listening on a port, and Airflow's secrets backend could then not connect.
   await inSession(hub, { observer, signal }, 'change', (session) =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
       for (const project of new Set(allowed.map(teamOf))) {

@@ -11,7 +11,9 @@ export function listConsents(env: NodeJS.ProcessEnv): ConsentRecord[] {
   return inOrder([...readConsents(configFolder({ env })).values()])
 }
 
-/** Removes and returns the consent records of `folder` and its subfolders. The folder may no longer exist. */
+/**
+ * Removes and returns the consent records of `folder` and its subfolders. Works even if the folder has been deleted.
+ */
 export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv, dryRun = false): ConsentRecord[] {
   const root = realPath(folder)
   const found = [...readConsents(configFolder({ env }))].filter(([, record]) => isInside(root, record.folder))

@@ -30,13 +30,15 @@ interface Connection {
 export interface ConnectedVault extends Connection {
   /** The hub, opened for this environment. */
   readonly hub: OpenHub
-  /** A temporary in-process server. It is set while this process serves the data of a stopped embedded server. */
+  /**
+   * A temporary server inside this process that stands in for the stopped embedded server. Undefined if none is in use.
+   */
   readonly server: Unlisted | undefined
 }
 
 /**
- * Creates an `EnvironmentVault` for each environment. If an environment's embedded server is stopped, its data is
- * opened directly, but only when `isLocal` is true.
+ * Creates an `EnvironmentVault` for each environment. If `isLocal` is true, a temporary server inside this process
+ * stands in for any embedded server that is stopped.
  */
 export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer): Vaults {
   const variables = Object.entries(chosen.env.all()).filter(([name]) => !/^(?:VAULT|BAO|PLENUM_VAULT)_/.test(name))

@@ -30,8 +30,8 @@ const INSTANCE = z.object({
   vaults: z.record(z.string(), z.string()),
   key: z.string(),
   /**
-   * A folder for the temporary sign-in files of later `plenum ui` commands. Those commands exit before the browser has
-   * read the file, so the running instance owns the folder and cleans it up.
+   * The folder in which a second `plenum ui` writes its temporary sign-in file. That command exits before the browser
+   * reads the file, so the running instance cleans up the folder.
    */
   folder: z.string(),
 })

@@ -26,8 +26,8 @@ const MAX_BODY_BYTES = 8192
 const MAX_RUNNING = 8
 
 /**
- * Answers consent prompts automatically: connecting to Vault is allowed, and everything else is denied. This is safe
- * because the web UI's proxy already sends the user's token to that Vault.
+ * Answers consent prompts automatically: connecting to Vault is allowed, and everything else is denied. Connecting adds
+ * no risk, because the web UI's proxy already sends the user's token to the same server.
  */
 const ONLY_VAULT: Consent = {
   obtain: async ({ kind }) => kind === 'server',
@@ -69,7 +69,10 @@ export function localRoutes(vaults: Vaults, timeoutMs: number): LocalRoutes {
   }
 }
 
-/** Checks for reverse proxy headers. Behind a proxy, even a `plenum ui` without `--url` may be serving other users. */
+/**
+ * Checks for reverse proxy headers. A proxy can expose `plenum ui` to other users even if it was started for local use
+ * (without `--url`).
+ */
 function isForwarded({ headers }: IncomingMessage): boolean {
   return Object.keys(headers).some((name) => /^(?:forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
 }

@@ -34,8 +34,8 @@ export async function withLogin<T>(
   const endpoint = await endpointOf(hub)
   const login = await logIn(hub, endpoint, signal).catch(async (error: unknown): Promise<Login> => {
     // The secret ID of the `operator` role may have expired, and only `plenum up` and `plenum run` issue a new one. If
-    // the login is rejected, get root access with the embedded server's unseal key. Other commands do the same when the
-    // server is stopped.
+    // the login is rejected, create an operator token as root. Root access comes from the unseal key, as for any
+    // command that runs while the embedded server is stopped.
     const isRefused = error instanceof CommandError || isRefusal(error)
     if (server === undefined || !isRefused || loginSource(hub, endpoint) !== 'embedded') throw error
     const { name, policies } = roleOf(accessOf(hub.hub, hub.target), { kind: 'operator' })

@@ -12,14 +12,14 @@ import { refusal, type Reply } from './reply.ts'
 import { mayBeCertificateLogin, type ToVault } from './route.ts'
 
 /**
- * Vault's Raft storage allows 1 MiB per entry. The limit on a request body is higher than that, to leave room for JSON
- * escaping.
+ * The size limit of a request body. It exceeds the 1 MiB that Vault's Raft storage allows per entry, to leave room for
+ * JSON escaping.
  */
 const MAX_BODY_BYTES = 4 * 1024 * 1024
 
 /**
  * Maps error codes to HTTP statuses. An oversized response from Vault gets its own status, so that the web UI does not
- * report an outage. One team's data can exceed the limit while everything else still works.
+ * mistake one team's large data for a Vault outage.
  */
 const STATUSES: Readonly<Record<string, number>> = { 'vault-timeout': 504, 'vault-too-large': 413 }
 

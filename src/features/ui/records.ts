@@ -1,6 +1,6 @@
 /**
- * Per-hub state of local `plenum ui` processes. It is stored in the user's configuration folder, where no repository
- * can write:
+ * Per-hub state of local `plenum ui` processes. It is stored in the user's configuration folder, so that a cloned
+ * repository cannot supply forged state files:
  *
  *   ui/<digest of the hub's folder>/<port>.json    a running process, see instances.ts
  *   ui/<digest of the hub's folder>/signed-out     session IDs, one per line

@@ -1,9 +1,8 @@
 /**
  * Routes a request that `plenum ui` receives, or gives the reason for rejecting it. Pure.
  *
- * An unknown `Host` is rejected, because another site can point its own domain name at this machine. Other sites may
- * link to the web UI, as an OIDC provider does, but their requests are never forwarded to Vault. Error responses never
- * echo the request.
+ * An unknown `Host` header is rejected to prevent DNS rebinding. Other sites may link to the web UI, as an OIDC
+ * provider does, but their requests are never forwarded to Vault. Error responses never echo the request.
  */
 import type { IncomingMessage } from 'node:http'
 import type { Relayed } from '../../vault/index.ts'
@@ -74,8 +73,8 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
 
 /**
  * Returns whether this path could be a login to Vault's `cert` auth method. Such a login would use the proxy's client
- * certificate instead of the user's credentials. The method can be mounted at any path and in any namespace, so every
- * login path without a username counts. Only AppRole's login path is exempt.
+ * certificate instead of the user's credentials. The method can be mounted anywhere, so any path that ends in `/login`
+ * is suspect. The exceptions are `auth/approle/login` and paths in the KV mount.
  */
 export function mayBeCertificateLogin(path: string, kvMount: string): boolean {
   const plain = decodeURIComponent(path)

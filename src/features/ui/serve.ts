@@ -33,7 +33,7 @@ export interface ServeUiOptions extends UiAddressOptions {
   /** How long to wait for a response from Vault, in milliseconds. Default 60,000. */
   readonly timeoutMs?: number | undefined
   readonly observer: Observer
-  /** Aborts startup and the creation of a sign-in link. It does not stop the server: call `close` for that. */
+  /** Cancels a pending startup or a pending request for a sign-in link. To stop a running server, call `close`. */
   readonly signal: AbortSignal
 }
 
@@ -83,8 +83,8 @@ export interface UiServer extends ServedUi {
 
 /**
  * Starts serving the web UI.
- * @throws {CommandError} if startup fails. For example, the selected environment's embedded server has never run, or it
- * is stopped while `url` is set.
+ * @throws {CommandError} if startup fails, for example because the selected environment's embedded server has never
+ * run. If `url` is set, that server must also be running now.
  */
 export function serveUi(hub: OpenHub, options: ServeUiOptions): Promise<ServedUi> {
   return startUiServer(hub, options, listenAt)

@@ -1,11 +1,11 @@
 /**
- * Signs the user who ran `plenum ui` in to the web UI. Each environment's Vault wraps a token, and the wrapping tokens
+ * Creates the sign-in link that `plenum ui` opens. Each environment's Vault wraps a token, and the wrapping tokens
  * go in the fragment of a single-use link that is valid for one minute:
  *
  *   /ui/sign-in[?env=<selected>]#wrap=<for the selected environment>[&wrap.<other>=…]
  *
- * The browser gets a private redirect file instead of the link itself, because every user of the machine can read
- * command lines.
+ * Every user of the machine could read the link if it were on the browser's command line. The browser therefore opens a
+ * private file that redirects to the link.
  *
  * Invariant: Plenum never logs in to a remote environment that was not selected with `-e`.
  */

@@ -20,7 +20,7 @@ export interface KnownDefinitions {
    * Airflow's database.
    */
   readonly hasHub: boolean
-  /** True if the query to Vault was needed but skipped, so it is unknown which entries have a value. Default false. */
+  /** True if it is unknown which entries have a value, because Vault was not queried. Default false. */
   readonly isUnchecked?: boolean
   /** The entries that are declared but have no value in Vault. */
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]

@@ -1,5 +1,5 @@
 /**
- * Filters out connections and variables defined in sample files, such as `.env.example`, that Airflow never loads.
+ * Filters out the connections and variables in sample files such as `.env.example`, unless Airflow loads those files.
  * Pure.
  */
 import { resolve } from 'node:path'

@@ -39,7 +39,7 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   if (reason !== null) {
     const hint =
       action === 'conflict'
-        ? "pass --overwrite to replace the target's value, or declare an override in plenum.yaml to keep it"
+        ? "pass --overwrite to replace the target's value; to keep that value, declare an override in plenum.yaml"
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }

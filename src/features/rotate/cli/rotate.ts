@@ -94,7 +94,7 @@ function requireCompatibleFlags(
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }
 
-/** Prints the result of a dry run: why any rotation or test would be skipped, followed by the planned changes. */
+/** Prints the result of a dry run: first the reason for each skipped rotation or test, then the planned changes. */
 function concludePreview(
   rotations: readonly Rotated[],
   checks: readonly LoginCheck[],

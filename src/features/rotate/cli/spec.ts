@@ -6,7 +6,7 @@ export const ROTATE_COMMAND = defineCommand({
   name: 'rotate',
   summary: 'Rotate a password or key and store the new value in Vault',
   description:
-    "Follows the entry's `rotate` rule in plenum.yaml: generates a new value, sets and tests it in the database or service, and writes it to Vault. Retires the old value once all clients have the new one. If interrupted, run it again to resume. Without an id, lists the rotation rules and their due dates.",
+    "Follows the entry's `rotate` rule in plenum.yaml: generates a new value, sets and tests it in the database or service, and writes it to Vault. Retires the old value once all clients have the new one. To resume an interrupted rotation, repeat the command. Without an id, lists the rotation rules and their due dates.",
   arguments: { '[id]': 'conn_id, variable key or PROJECT/SECRET' },
   options: ROTATE_OPTIONS,
   examples: [

@@ -21,8 +21,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
   // Remember whether the old password worked. A rotation with an admin connection can start from a password that the
   // database already rejects. A rollback must not make that password valid.
   const oldWorked = !(salt instanceof ProviderError)
-  // An earlier attempt may have changed the password without receiving the response, so try the new password too. The
-  // old password is tried first, because a failed login can lock the account.
+  // If the old password failed, try the new one: an earlier attempt may have set it without receiving the response.
+  // Trying the new password first would usually cause a failed login, which can lock the account.
   if (admin === undefined && !oldWorked && (await server.accepts(next))) return
   const isIdle = old.login !== next.login
   let since = '0'
@@ -41,8 +41,8 @@ export async function changePassword(server: DatabaseServer, { old, next }: Chan
       isUntouched = false
     }
     const failure = await worksNow(next)
-    // A `busy` error says nothing about the new password: this session may simply have used up the user's connection
-    // limit. The `test` stage checks the password again.
+    // A `busy` error does not mean that the new password is wrong. The session that changed the password is still open,
+    // and may be using the user's last allowed connection. The `test` stage checks the password again.
     if (failure === undefined || failureIn(failure) === 'busy' || !oldWorked) return undefined
     const back = { login: old.login, password: old.value.reveal(), replaces: replacing(next), salt }
     for (const way of isIdle ? [] : await dialect.undo(session, user, back)) {

@@ -8,8 +8,8 @@ import { run } from '../../../base/system/run.ts'
 
 const TIMEOUT_MS = 120_000
 /**
- * In the `test` stage, any exit status outside this list means that the value was rejected. The list has success,
- * EX_TEMPFAIL, and the shell's two statuses for a program that cannot be run.
+ * Exit statuses that do not reject the value in the `test` stage: 0 (success), 75 (EX_TEMPFAIL), and 126 and 127 (the
+ * program could not be run). Any other status rejects the value.
  */
 const NO_VERDICT = [0, 75, 126, 127]
 

@@ -14,8 +14,8 @@ import type { Dialect } from './dialect.ts'
 import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
 
 /**
- * A pooler such as PgBouncer reuses idle server connections, so getting a fresh connection can take many attempts. This
- * limit on attempts is higher than the number of idle connections in a typical pool.
+ * The maximum number of attempts to get a fresh server connection. A pooler such as PgBouncer hands out its idle
+ * connections first, so the limit is higher than the number of idle connections in a typical pool.
  */
 const MAX_POOLED = 200
 
@@ -62,8 +62,8 @@ export class DatabaseServer {
   }
 
   /**
-   * Returns the database setting, if any, that locks out `user` after failed logins. `working` must be a valid
-   * credential of that user. It is used to run the query if there is no admin connection.
+   * Returns the database setting, if any, that locks out `user` after failed logins. If there is no admin connection,
+   * logs in with `working`, which must be a valid credential of `user`.
    */
   async lockout(user: string, working: Credential): Promise<string | undefined> {
     const { admin, dialect } = this

@@ -77,7 +77,7 @@ async function preflight(server: DatabaseServer, { old, login, neededUntil }: In
     if (at <= Date.now()) throw new ProviderError(`${text}: extend or remove the password expiry`)
     if (at <= neededUntil)
       throw new ProviderError(
-        `${text}, before the next rotation: extend or remove the password expiry, or shorten \`every\` in the rotation rule`,
+        `${text}, which is before the next rotation: extend or remove the password expiry, or shorten \`every\` in the rotation rule`,
       )
     notes.push(text)
   }

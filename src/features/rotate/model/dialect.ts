@@ -39,8 +39,8 @@ export interface Dialect {
   /** Checks whether the rotation can proceed, without changing anything. */
   inspect(session: Session, users: Users): Promise<Inspection>
   /**
-   * Returns when the logged-in user's password expires. `changedAt` is the fallback for the time of the last password
-   * change, which the user may not be allowed to read.
+   * Returns when the logged-in user's password expires. If the user cannot read the time of the last password change,
+   * `changedAt` is used instead.
    */
   expiry(session: Session, changedAt: number): Promise<Expiry | undefined>
   /**
@@ -61,9 +61,9 @@ export interface Dialect {
    */
   change(session: Session, user: string | undefined, change: PasswordChange): Promise<Statements>
   /**
-   * Returns several ways to restore the old password, as statements to try in order. The statement most likely to work
-   * comes first. It is repeated at the end, so that it stays in effect if every attempt fails. `salt` is the old
-   * password's SCRAM salt, from a login before the change.
+   * Returns several ways to restore the old password. The caller runs them in order until a test login succeeds. The
+   * most promising way comes both first and last, so the account ends up in that state if no login succeeds. `salt` is
+   * the old password's SCRAM salt, from a login before the change.
    */
   undo(
     session: Session,
@@ -72,8 +72,8 @@ export interface Dialect {
   ): Promise<Statements[]>
   sessions(session: Session, user: string): Promise<number>
   /**
-   * Defined only for databases that may be behind a connection pooler. A pooler can reuse a server connection that was
-   * opened with an earlier password.
+   * Defined only for databases that may be behind a connection pooler. A pooler can reuse a server connection from
+   * before a password change, so a successful login does not prove that the new password works.
    */
   readonly pooling?: {
     now(session: Session): Promise<string>

@@ -14,8 +14,8 @@ export const POSTGRES: Dialect = {
   change: async (_, user, { password }) => ({ sql: [alterRole(user, scramVerifier(password))] }),
   async undo(session, user, { login, password, salt }) {
     const scram = { sql: [alterRole(user, scramVerifier(password, salt))] }
-    // A pooler that stores a SCRAM verifier can log in only if the server has exactly the same verifier, including the
-    // salt.
+    // Reuse the old salt to restore exactly the same SCRAM verifier. A pooler may have a copy of the verifier, and can
+    // log in only if its copy matches the server's.
     if (salt !== undefined) return [scram]
     const md5 = { sql: [alterRole(user, `md5${createHash('md5').update(`${password}${login}`).digest('hex')}`)] }
     const [setting] = await session.query('SHOW password_encryption')
@@ -41,12 +41,12 @@ export const POSTGRES: Dialect = {
 }
 
 /**
- * Returns the SQL that sets the password. The SQL then begins a new transaction, which stops a pooler from handing the
- * server connection to another client.
+ * Returns the SQL that sets the password. It ends with `BEGIN`, because an open transaction stops a pooler from handing
+ * the server connection to another client.
  */
 function alterRole(user: string | undefined, verifier: string): string {
-  // Reset the role first. The user may switch to a shared role at login, and that role is not allowed to change the
-  // user's password.
+  // A user can be configured to assume a shared role at login, and that role cannot change the user's password. `SET
+  // LOCAL ROLE NONE` switches back to the user.
   const role = user === undefined ? 'SET LOCAL ROLE NONE; ALTER ROLE SESSION_USER' : `ALTER ROLE ${quoted(user, '"')}`
   return `${role} PASSWORD '${verifier}'; COMMIT; BEGIN`
 }
@@ -82,7 +82,8 @@ async function inspect(session: Session, { next, isAdmin }: Users): Promise<Insp
 }
 
 /**
- * Builds a SCRAM verifier (RFC 5803). NFKC normalization is the only part of SASLprep that can affect a typed password.
+ * Builds a SCRAM verifier (RFC 5803). Applies NFKC normalization instead of full SASLprep, which is enough for
+ * passwords that can be typed on a keyboard.
  */
 function scramVerifier(password: string, { salt, iterations }: ScramSalt = newSalt()): string {
   const salted = pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, 32, 'sha256')

@@ -26,10 +26,7 @@ export interface OpenRotation {
   readonly since: number
   /** The rotation rule at the time the rotation started, as returned by `ruleText`. */
   readonly rule: string
-  /**
-   * The old and new credentials are stored in a separate Vault secret named `values`. This is the KV version of that
-   * secret for this rotation.
-   */
+  /** The KV version that holds this rotation's old and new credentials, in a separate Vault secret named `values`. */
   readonly values: number
   /**
    * The versions that the rotation wrote to the entry and to the copies shared with other teams. Empty until the new
@@ -37,8 +34,8 @@ export interface OpenRotation {
    */
   readonly written: readonly Written[]
   /**
-   * If the entry was edited during the rotation, this is the edited version that was checked and still has the new
-   * value.
+   * The entry's latest version that is known to contain the new value. Set only if someone edited the entry during the
+   * rotation.
    */
   readonly confirmed?: number | undefined
 }

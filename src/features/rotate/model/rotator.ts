@@ -53,8 +53,8 @@ export interface Verification {
 }
 
 /**
- * Changes and tests a value in one kind of database or service. A rotator implements only the methods that it needs.
- * They throw `ProviderError`.
+ * Changes and tests a value in one kind of database or service. All methods are optional, and throw `ProviderError` on
+ * failure.
  */
 export interface Rotator {
   /** A read-only check before the rotation starts. Throws if the rotation cannot succeed. */

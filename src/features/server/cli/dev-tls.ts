@@ -1,9 +1,10 @@
 /**
  * Generates the TLS files for `plenum server --dev-tls`, using the same names as `vault server -dev-tls`:
- * `vault-ca.pem` for clients, and `vault-cert.pem` and `vault-key.pem` for the server. The files are regenerated on
- * every start and removed when the server stops.
+ * `vault-ca.pem` for clients, and `vault-cert.pem` and `vault-key.pem` for the server. The files are created on every
+ * start and removed when the server stops.
  *
- * Invariants: only the current user can read the key. Existing files are never overwritten or removed.
+ * Invariants: only the current user can read the key. Files that existed before the start are never overwritten or
+ * removed.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'

@@ -3,8 +3,8 @@
  * trailing newline.
  *
  * Invariants:
- * - An existing file is replaced rather than written to, so a symlink planted in a shared folder is not followed (Vault
- *   follows it).
+ * - An existing file is replaced rather than written to. So unlike Vault, the server never follows a symlink that
+ *   someone planted at that path.
  * - The file is not removed if another server has since overwritten it.
  */
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'

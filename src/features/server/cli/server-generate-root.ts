@@ -184,8 +184,8 @@ function noStore(message: string): CommandError {
 }
 
 /**
- * The output file for the root token, with mode 0600. The file is created first, so that a token is generated only if
- * it can be saved.
+ * The output file for the root token, with mode 0600. The file is created before the token, so that a token is
+ * generated only if it can be saved.
  */
 class PrivateFile {
   readonly path: string

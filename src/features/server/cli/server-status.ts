@@ -64,8 +64,8 @@ async function detailsOf(endpoint: Endpoint, tokens: () => TokenProvider): Promi
 }
 
 /**
- * These Vault errors only make the detailed status unavailable. Each maps to the reason that is shown. Any other error
- * fails the command.
+ * After one of these Vault errors, the command omits the detailed status and shows the reason given here. Any other
+ * error fails the command.
  */
 const UNKNOWN: Readonly<Partial<Record<VaultError['code'], Exclude<Details['kind'], 'known'>>>> = {
   'vault-denied': 'denied',

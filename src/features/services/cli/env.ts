@@ -49,8 +49,8 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
 async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
   const { format, out } = options
   const startup = options.credentials ? [] : await previewServerOnDemand(options, screen)
-  // The embedded server may need to apply plenum.yaml or issue credentials before the variables can be read. A dry run
-  // cannot make those changes, so it skips the read in that case.
+  // Skip reading the variables if the embedded server must first apply plenum.yaml or issue credentials. A dry run
+  // cannot perform those steps.
   const names = startup.length > 0 ? undefined : (await readVariables(options, screen)).map(({ name }) => name)
   const what =
     names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'

@@ -1,7 +1,6 @@
 /**
- * `plenum sync`: keeps Vault up to date with Airflow's database until it is stopped. `--once` runs a single sync cycle,
- * and `--dry-run` only shows what that cycle would do. `sync status` and `sync undelete` are implemented in separate
- * files.
+ * `plenum sync`: continuously keeps Vault up to date with Airflow's database. `--once` runs a single sync cycle, and
+ * `--dry-run` only shows what that cycle would do. `sync status` and `sync undelete` are implemented in separate files.
  */
 import { NOTIFY_SQL } from '../../../airflow/db/index.ts'
 import { describeFailure, usageError } from '../../../base/findings/failure.ts'

@@ -1,8 +1,8 @@
 /**
  * Detects bulk deletions that may be unintentional. Pure.
  *
- * Airflow's database can be reset, restored from an older backup or replaced. To sync, this looks as if someone had
- * deleted the rows. Sync suspects such an event when many rows disappear at once, or when few rows remain unchanged.
+ * Airflow's database can be reset, restored from an older backup or replaced. The rows then disappear as if someone had
+ * deleted them. Sync suspects such an event when many rows disappear at once, or when few rows remain unchanged.
  *
  * Invariant: sync applies a bulk deletion only after the user has confirmed that exact set of deletions. Until then
  * nothing is synced, because the remaining rows may be wrong too.
@@ -17,8 +17,8 @@ import type { Step } from './follow.ts'
 export const MAX_UNCONFIRMED_DELETIONS = 5
 
 /**
- * Returns whether the deletions need confirmation. They do if there are more than `MAX_UNCONFIRMED_DELETIONS`. They
- * also do if there are at least two and they affect over three quarters of all entries.
+ * Returns whether the deletions need confirmation. More than `MAX_UNCONFIRMED_DELETIONS` deletions always need it. Two
+ * or more deletions also need it if they affect over three quarters of all entries.
  *
  * `inSync` counts the rows that still match Vault. Such rows suggest that Airflow's database has not been replaced.
  */
@@ -64,8 +64,8 @@ function isInSync({ subject, decision: { kind } }: Step): boolean {
 }
 
 /**
- * Returns whether an earlier sync cycle already blocked this entry's deletion. The deletion stays blocked even if other
- * rows reappear, because only the user can confirm a blocked deletion.
+ * Returns whether an earlier sync cycle put this entry's deletion on hold as part of a bulk deletion. The deletion
+ * still needs the user's confirmation even if the other deleted rows reappear.
  */
 export function isHeld({ subject: { object } }: Step): boolean {
   return object.kind === 'present' && object.record.held === object.version

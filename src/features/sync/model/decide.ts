@@ -27,8 +27,8 @@ export type RowState =
     }
   | { readonly kind: 'absent' }
   /**
-   * The row exists, but sync ignores it. It may be unreadable, not selected, or emptied by `plenum import finish`. Its
-   * ID may also collide with another row's ID.
+   * The row exists, but sync ignores it for one of these reasons: it is unreadable, it was not selected, `plenum import
+   * finish` emptied it, or its ID collides with another row's ID.
    */
   | { readonly kind: 'unusable' }
 
@@ -132,8 +132,8 @@ function withRow(row: PresentRow, object: Present, situation: Situation): Decisi
   const inSync = { kind: 'record', digest: row.digest, version: object.version, conflict: undefined } as const
   if (!isVaultChanged) {
     if (base.digest === GONE) {
-      // The entry was kept in Vault after its row was deleted. The row has now reappeared, probably with the same value
-      // as the entry.
+      // The row was deleted and has now reappeared, while the entry stayed in Vault. Compare their values first: they
+      // probably match, and then no write is needed.
       const kept = digestOfVersion(object.version, situation)
       if (kept.kind === 'look') return kept
       if (kept.digest === row.digest) return inSync

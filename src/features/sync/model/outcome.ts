@@ -16,8 +16,8 @@ export type Outcome =
   | { readonly kind: 'left'; readonly why: SkipReason | 'secret-in-vault' }
   | { readonly kind: 'conflict'; readonly what: SyncConflictKind }
   /**
-   * The row was part of a bulk deletion. The entry stays in Vault until the user confirms or rejects the deletion
-   * (`bulk-deletion.ts`).
+   * The row was part of a bulk deletion that the user has not yet confirmed or rejected (`bulk-deletion.ts`). The entry
+   * is still in Vault.
    */
   | { readonly kind: 'held' }
   /** Another client wrote the entry first. The next sync cycle retries it. */

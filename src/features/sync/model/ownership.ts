@@ -4,7 +4,7 @@
  *
  * A team could try to obtain another team's row. It can create any ID with any metadata in its own folder, and can
  * declare any unused ID in its project file. However, it cannot compute the keyed digests that sync stores in the
- * metadata. Sync therefore trusts that it has written to a path only if the digest matches the stored value.
+ * metadata. A digest that matches the stored value is therefore the only accepted proof that a path was synced before.
  */
 import { isCopy } from '../../../hub/index.ts'
 import type { EntrySyncContext, Subject } from './follow.ts'
@@ -17,8 +17,8 @@ import { type Digest, digestOf, GONE } from './record.ts'
 export interface Ownership {
   readonly isDeclared: boolean
   /**
-   * Compares the project of the Vault entry with the project that options such as `--project ID=PROJECT` assign to the
-   * row. `silent` means that no such option applies to the row.
+   * Whether options such as `--project ID=PROJECT` assign the row to the same project as its Vault entry. `silent`
+   * means that no such option applies to the row.
    */
   readonly rules: 'agree' | 'disagree' | 'silent'
   /** The paths that the same ID would have in other teams' folders. */

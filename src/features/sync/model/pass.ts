@@ -139,8 +139,8 @@ export class Passes {
   }
 
   /**
-   * Clears the cached outcome of each ignored row that can now be synced, so that the next check treats the row as new.
-   * For example, two rows had colliding IDs and one has been deleted. Returns whether any outcome was cleared.
+   * Finds rows that were ignored but can now be synced, for example because a row with a colliding ID was deleted.
+   * Clears their cached outcomes, so that the next check treats them as new. Returns whether any were found.
    */
   #release(candidates: readonly string[], { rows }: AirflowContent): boolean {
     const followed = new Set(candidates)

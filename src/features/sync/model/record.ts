@@ -3,15 +3,14 @@
  *
  * - `sync-digest`, `sync-version`: the digest of the last synced row, and the version that it became.
  * - `sync-claim-<version>-<digest…>`: the row that is about to become that version. Written before the version itself.
- * - `sync-held`: the version whose row was part of a bulk deletion. It is not deleted until the user confirms.
+ * - `sync-held`: the version that sync will delete if the user confirms a bulk deletion.
  *
  * Digests are keyed and specific to one entry, so the metadata does not reveal which entries have the same value. The
  * special digest `gone` means that the row was deleted, and that the associated version was deleted as a result.
  *
- * Invariant: sync claims every version before writing it, so it can recognise the version even if it is killed in
- * between. A claim alone is not enough, because another client may have written that version, so the value must also
- * match the claim. Claims for the same version use different keys, so concurrent instances never overwrite each other's
- * claims.
+ * Invariant: sync claims every version before writing it, so that it can recognise its own writes after a crash. Another
+ * client may write the claimed version first, so sync also checks that the value matches the claim's digest. Claims for
+ * the same version use different keys, so concurrent instances never overwrite each other's claims.
  */
 import { type CustomMetadata, SYNC_CLAIM, SYNC_HELD, SYNC_VERSION } from '../../../hub/index.ts'
 import {
@@ -87,9 +86,9 @@ function parseDigest(text: string | undefined): Digest | undefined {
  * Returns the metadata changes that add a claim: a note that sync is about to write or delete `version`. The changes
  * also remove the claims for superseded versions.
  *
- * Failed writes leave claims behind. Vault allows at most 64 metadata keys, so these claims are removed once there are
- * too many. A write that seemed to fail may still succeed after its claim was removed. Sync then reports the new
- * version as a change made outside sync.
+ * Failed writes leave claims behind, and Vault allows at most 64 metadata keys. Leftover claims are therefore removed
+ * once there are `MAX_PENDING` of them. If a delayed write reaches Vault after its claim was removed, sync reports that
+ * version as someone else's change.
  */
 export function claimChanges(present: CustomMetadata, current: number, { version, digest }: Claim): MetadataChanges {
   const claims = Object.keys(present).flatMap((name) => {

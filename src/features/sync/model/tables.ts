@@ -4,7 +4,7 @@
  * shows which rows changed. Finally, the rows' contents are read.
  *
  * Airflow re-encrypts a value on every save and on key rotation, which changes the raw row. Re-encryption alone does
- * not create a new version in Vault, because the digest in `AirflowRow` is computed from the decrypted content.
+ * not create a new version in Vault, because sync also compares a digest of the decrypted content (see `AirflowRow`).
  */
 import { createHmac } from 'node:crypto'
 import type { AirflowDatabase, RawRow } from '../../../airflow/db/index.ts'

@@ -3,8 +3,8 @@
  * (`record.ts`), and Vault retains the deleted version and its deletion time. No other state is needed, so this also
  * works for entries that earlier Plenum releases deleted.
  *
- * Invariant: before a version is restored, the entry's metadata records that the row was already deleted in Airflow.
- * Otherwise sync would treat the missing row as a new deletion and delete the entry again.
+ * Invariant: sync does not delete a restored entry again, although its row is still missing from Airflow. To ensure
+ * this, the row's deletion is recorded as handled in the entry's metadata before the entry is restored.
  */
 import { type ConcurrencyLimit, mapBounded } from '../../../base/concurrency/index.ts'
 import { MAX_UNCONFIRMED_DELETIONS } from './bulk-deletion.ts'

@@ -26,7 +26,7 @@ export type VaultObject =
       readonly version: number
       /** Whether the latest version is deleted or destroyed. */
       readonly isDeleted: boolean
-      /** When the latest version was deleted, in Unix ms. Undefined if it is not deleted or cannot be restored. */
+      /** When the latest version was deleted, in Unix ms. Set only for a deleted version that can still be restored. */
       readonly deletedAt?: number | undefined
       readonly custom: CustomMetadata
       readonly record: SyncRecord
@@ -45,8 +45,8 @@ export interface SyncVault {
   /** Updates the entry's custom metadata. Returns false if the entry no longer exists. */
   patchMetadata(path: string, changes: MetadataChanges): Promise<boolean>
   /**
-   * Writes a new version with check-and-set. `over` is the expected latest version, and the result is false if it is
-   * out of date. On success, returns metadata that describes the change. The caller must store that metadata.
+   * Writes a new version with check-and-set. Returns false if `over` is no longer the latest version. On success,
+   * returns metadata that describes the change. The caller must store that metadata.
    * @throws {VaultError}
    */
   write(path: string, data: SecretData, over: number): Promise<CustomMetadata | false>

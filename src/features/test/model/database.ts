@@ -21,8 +21,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const POSTGRES_OVERRIDES = { host: 'host', port: 'port', user: 'login', password: 'password', dbname: 'schema' }
 
 /**
- * Maps each key of `extra` to a pattern of the values that the built-in test supports. A value is supported if the test
- * applies it, or if it is known to work. The test reports `ok` only if all values are supported.
+ * Maps each key of `extra` to a pattern of supported values. These are values that the built-in test uses when
+ * connecting, or that are known to work. The test reports `ok` only if all values are supported.
  */
 type Checked = Readonly<Record<string, RegExp>>
 
@@ -62,7 +62,7 @@ const POSTGRES_NOT_APPLIED = words(`
   database autocommit prepare_threshold sqlalchemy_scheme sqlalchemy_query`)
 
 /**
- * A placeholder for a missing password. If the password were empty, the driver would send the user's own password from
+ * A placeholder for a missing password. Given an empty password, the driver would send a password from this machine's
  * PGPASSWORD or ~/.pgpass.
  */
 const NO_PASSWORD = 'the connection has no password'
@@ -112,8 +112,8 @@ function uncheckedOf(extra: JsonObject, checked: Checked): Verdict | undefined {
     .filter(
       ([key, value]) => typeof value === 'object' || !Object.hasOwn(checked, key) || !checked[key]?.test(`${value}`),
     )
-    // Ignore null values in `extra`, as the hook does. The exception is a key such as `host`, where even null overrides
-    // the connection's field.
+    // Ignore null values in `extra`, as the hook does. Keep the keys that override a connection field, such as
+    // `extra.host`, because they take effect even when null.
     .filter(([key, value]) => value !== null || Object.hasOwn(POSTGRES_OVERRIDES, key))
     .map(([key]) => key)
   return keys.length === 0 ? undefined : unverified(`logged in, but the test ignored ${namesOf(keys)}`, USE_AIRFLOW)

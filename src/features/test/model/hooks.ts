@@ -17,8 +17,8 @@ export type HookResult =
 
 /**
  * The hook classes whose `test_connection` method is skipped, with the reason for each. Subclasses that inherit the
- * method are skipped too. There is one exception: for connections of type `http`, HttpHook's test runs with a GET
- * request.
+ * method are skipped too. Although HttpHook is listed, it still tests connections of type `http`, using GET instead of
+ * POST.
  */
 export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
   AzureDataFactoryHook: 'passes without connecting',
@@ -32,7 +32,7 @@ export const SKIPPED_TESTERS: Readonly<Record<string, string>> = {
 }
 
 /**
- * Hooks whose test does not check the credentials, because most servers answer the test's request without
+ * Hooks whose test can pass with wrong credentials. They call an endpoint that most servers offer without
  * authentication.
  */
 const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'KubernetesHook', 'VespaHook'])
@@ -40,14 +40,14 @@ const HOOKS_NOT_CHECKING_LOGIN: ReadonlySet<string> = new Set(['AirbyteHook', 'K
 const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 
 /**
- * Connection types that are safe to test without a secret, because their hooks then connect anonymously. Other hooks
- * would fall back to this machine's cloud identity.
+ * Connection types whose hooks connect anonymously if the connection has no secret. Testing any other type without a
+ * secret is unsafe, because its hook could use this machine's cloud identity.
  */
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
 /**
  * Returns whether to test the connection with its Airflow hook. The hook is skipped if the settings already show that
- * the test cannot pass. It is also skipped for SQLite, where it would create a missing database file.
+ * the test cannot pass. SQLite's hook is always skipped, because it creates the database file if none exists.
  */
 export function isForHook(subject: Subject): boolean {
   const { type, fields } = subject
@@ -75,7 +75,7 @@ const LOCAL_KEY =
  * machine's files or identity.
  *
  * When an Airflow hook runs the test, unknown keys count as unsafe too, because hooks pass them on to their libraries.
- * This does not apply to HttpHook, which only sends unknown keys as headers.
+ * Unknown keys are safe with HttpHook, which just sends them as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
   const known = new Set(formOf(type).extra.map(({ name }) => name))
@@ -170,7 +170,7 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
     failed(
       'login',
       "the server's host key differs from extra.host_key or ~/.ssh/known_hosts",
-      "ask the server's administrator whether the key has changed before you replace it",
+      "before you replace your copy of the host key, ask the server's administrator whether the key has changed",
     ),
   ],
   [/password authentication failed|no password supplied/i, FAILURES.login],

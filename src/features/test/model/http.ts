@@ -186,7 +186,7 @@ export function verdictOfHttpStatus(request: HttpRequest, status: number, anonym
   return anonymous !== undefined && (isDenied(anonymous) || isRedirect(anonymous))
     ? passed(`logged in (HTTP ${status} with credentials, ${anonymous} without)`)
     : unverified(
-        `HTTP ${status}, but the credentials are not verified: a request without them was not rejected either`,
+        `HTTP ${status}, but the credentials are not verified: the server did not reject a request without credentials`,
         OTHER_PATH,
       )
 }
