@@ -13,16 +13,16 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key that says which command supplied the value: `import` or `sync`. Such an entry is either declared
- * `external` or absent from plenum.yaml, so Vault may have the only copy of its value. Plenum therefore keeps the entry
- * even if plenum.yaml does not declare it.
+ * The metadata key for the origin of a value that did not come from plenum.yaml: `import`, `sync` or `ui`. An entry
+ * with this key is either declared `external` or not declared at all. Plenum keeps the entry in both cases, because
+ * Vault may have the only copy of the value.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'
 
 /**
- * The metadata key that says that an entry's versions have been copied, but its `delete_version_after` setting has not.
- * If the copy is interrupted, this key tells the next run to apply that setting.
+ * This metadata key is set after an entry's versions have been copied, until its `delete_version_after` setting is
+ * copied too. After an interruption, the key tells the next run to apply that setting.
  */
 export const TIMER_DUE = 'plenum-timer-due'
 
@@ -41,8 +41,8 @@ export const IMPORT_VERSIONS = 'plenum-import-versions'
 export const HISTORY_OPEN = 'plenum-history-open'
 
 /**
- * The metadata key that lists the fields changed by `plenum set`. That command updates files only in the checkout where
- * it runs, so other checkouts may still have the old values. See `core/replaced/pending-set.ts` for the format.
+ * The metadata key that lists the fields changed by `plenum set`. That command writes a value to Vault and to the local
+ * checkout, but other checkouts may still have the old value. See `core/replaced/pending-set.ts` for the format.
  */
 export const PENDING_SET = 'plenum-set'
 
@@ -75,8 +75,8 @@ interface Ownership {
 }
 
 /**
- * Returns the custom_metadata that identifies an entry as managed by Plenum, except for `plenum-version`. Omits empty
- * values, which Vault rejects.
+ * Returns the custom_metadata that identifies an entry as managed by Plenum. The result does not include
+ * `plenum-version`. Empty values are also left out, because Vault rejects them.
  */
 export function marksOf({ hub, project, owner, source }: Ownership): CustomMetadata {
   const named = owner === undefined || owner === '' ? {} : { [OWNER]: owner }
@@ -93,16 +93,16 @@ export function isMarked(metadata: CustomMetadata): boolean {
 }
 
 /**
- * Checks whether the value came from `plenum import` or `plenum sync`. Plenum keeps such an entry even if plenum.yaml
- * does not declare it, because Vault may have the only copy of the value.
+ * Checks whether the value came from `plenum import`, `plenum sync` or the web UI. Plenum keeps such an entry even if
+ * plenum.yaml does not declare it, because Vault may have the only copy of the value.
  */
 export function isImportedOrSynced(metadata: CustomMetadata): boolean {
   return metadata[SOURCE] !== undefined
 }
 
 /**
- * Checks whether `plenum apply` manages the entry's value. False if the entry was written as an external entry or by
- * another program.
+ * Checks whether `plenum apply` manages the entry's value. False if the value came from an import, a sync, the web UI
+ * or another program.
  */
 export function wasApplied(metadata: CustomMetadata): boolean {
   return metadata[WRITTEN_VERSION] !== undefined && !isImportedOrSynced(metadata)

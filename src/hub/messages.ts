@@ -8,7 +8,10 @@ import { relative } from 'node:path'
 import type { HubMessageCode } from '../base/findings/index.ts'
 import type { Hub, HubMessage, Position, Reference } from './hub.ts'
 
-/** The keys and list indexes from the root of plenum.yaml to a value. Values in project files use the same root. */
+/**
+ * The keys and list indexes from the root of plenum.yaml to a value. For a value in a project file, the path starts
+ * with `projects` and the project's name.
+ */
 export type DocPath = readonly (string | number)[]
 
 export interface Spot {
@@ -30,10 +33,7 @@ export class Findings {
   readonly #locate: (spot: Spot) => Position
   readonly #projectFiles: readonly string[]
 
-  /**
-   * `projectFiles` sets the sort order. Messages about these files come last, in the order in which the files are
-   * listed.
-   */
+  /** Messages about `projectFiles` are sorted after all other messages, in the order in which the files are listed. */
   constructor(locate: (spot: Spot) => Position, projectFiles: readonly string[] = []) {
     this.#locate = locate
     this.#projectFiles = projectFiles

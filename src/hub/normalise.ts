@@ -1,9 +1,10 @@
 /**
- * Converts the user-written form of plenum.yaml (`WrittenHub`) into a `Hub`. Paths become absolute, and each field
- * becomes a reference keyed by its dotted name.
+ * Converts the user-written form of plenum.yaml (`WrittenHub`) into a draft `Hub`. Paths become absolute. An entry's
+ * fields are keyed by dotted name, such as `extra.region`. Every value becomes a `Reference`, and plain values get the
+ * kind `literal`.
  *
- * The resulting draft also records the location of each field, for validation messages. Invalid values, such as a
- * malformed reference in `extra`, are reported here and omitted from the draft.
+ * The draft also records the location of each field, for validation messages. Invalid values, such as a malformed
+ * reference in `extra`, are reported here and omitted from the draft.
  */
 import { dirname, resolve } from 'node:path'
 import { normalizeConnType } from '../airflow/index.ts'
@@ -246,7 +247,10 @@ class EntryReader {
     else if (reading.kind === 'wrong') this.#wrong([...path, ...reading.below], reading.complaint)
   }
 
-  /** Adds the fields of `extra`, flattening nested mappings into dotted names. `extra` itself is never a reference. */
+  /**
+   * Adds the fields of `extra`, flattening nested mappings into dotted names. Only the values inside `extra` can be
+   * references, so `extra: { env: prod }` is a field named `env`.
+   */
   #json(keys: readonly string[], mapping: Mapping, path: DocPath, into: DraftField[]): void {
     for (const [key, raw] of Object.entries(mapping)) {
       const below = [...path, key]

@@ -1,10 +1,10 @@
 /**
  * Merges an entry's override into its declaration. Pure.
  *
- * Connections, their `extra` and service secrets are merged key by key, and `null` removes a key. Deeper levels are not
- * merged, so the keys of two references are never mixed. An override replaces a variable entirely. An override that
- * switches an entry between `external`, `uri` and individual fields also replaces the whole entry. Sharing settings are
- * kept unless the override changes them.
+ * Connections and service secrets are merged key by key, and so is a connection's `extra`. `null` removes a key. Deeper
+ * levels are not merged, so the keys of two references are never mixed. An override replaces a variable entirely. An
+ * override that switches an entry between `external`, `uri` and individual fields also replaces the whole entry.
+ * Sharing settings are kept unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -24,8 +24,8 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const sharing = Object.fromEntries(sharesAnew ? [] : Object.entries(base).filter(isSharing))
   if (section === 'variables') {
     if (Object.keys(sharing).length === 0) return { value: over }
-    // Unwrap the override if the declaration uses the `value` key. For example, with the declaration `{ value: a,
-    // shared: true }`, the override `{ value: b }` sets the variable to `b`.
+    // The declaration has sharing keys, as in `{ value: a, shared: true }`. The override may be written as either `b`
+    // or `{ value: b }`. Both set the variable to `b`.
     const isWrapped = isMapping(over) && Object.keys(over).join() === 'value'
     return { value: { ...(isWrapped ? over : { value: over }), ...sharing } }
   }

@@ -13,7 +13,9 @@ const pipeline = z.strictObject({
   branch: nonEmpty.meta({ description: 'The protected branch from which changes are applied.', examples: ['main'] }),
   mount: nonEmpty
     .optional()
-    .meta({ description: 'The mount path of the JWT auth method, under auth/. Default: the value of system.' }),
+    .meta({
+      description: 'The mount path of the JWT auth method, under auth/. Default: the same as the `system` setting.',
+    }),
   claims: z
     .record(nonEmpty, nonEmpty)
     .optional()

@@ -1,6 +1,6 @@
 /**
- * Describes the roles that Airflow's processes use to read from Vault: which folders are searched with each role, and
- * which entries should be found there. Pure.
+ * Describes the roles that Airflow's processes use to read from Vault. For each role, this module gives the folders
+ * that Airflow searches and the entries that Airflow should find. Pure.
  */
 import { supportsPathLists } from '../airflow/index.ts'
 import type { HubAccess } from './access.ts'
@@ -22,8 +22,8 @@ export function centralReader({ teams }: Pick<Hub, 'teams'>): RolePurpose {
 }
 
 /**
- * Returns the role that Airflow uses to read a project's connections and variables. This does not cover the copies that
- * are shared with other teams.
+ * Returns the role that Airflow uses to read a project's connections and variables. If an entry is shared, other teams
+ * read their copy with a different role.
  */
 export function readerOfProject({ teams }: Pick<Hub, 'teams'>, project: string): RolePurpose {
   return teams === 'apart' ? { kind: 'team', project } : { kind: 'airflow' }

@@ -6,8 +6,8 @@ import type { HubFiles } from './env-layers.ts'
 const MAX_LINKS = 40
 
 /**
- * Links in these folders are not followed. Opening such a link gives direct access to a process's open file, regardless
- * of the target path that the link shows.
+ * Links in these folders are not followed, because their target paths can be misleading. For example, `/dev/fd/3` opens
+ * whichever file the process has open as descriptor 3, even if that file is no longer at the target path.
  */
 const PROCESS_FOLDERS: ReadonlySet<string> = new Set(['/proc', '/dev/fd'])
 

@@ -36,8 +36,9 @@ export interface ResolvedEntry {
   /** Where an import found the values. Default: the sources that `entry` declares. */
   readonly source?: ValueSource | undefined
   /**
-   * The number of older versions that an import copies from the source before it writes this value. A value may appear
-   * twice in that history, so a repeat is not treated as an accidental rollback.
+   * The number of older versions that an import copies from the source before it writes this value. Plenum normally
+   * treats a value that matches an older version as an accidental rollback. Copied versions are exempt, because the
+   * source may have had the same value twice.
    */
   readonly followsHistory?: number | undefined
 }
@@ -189,8 +190,8 @@ function portOf(value: Sensitive<string>): Sensitive<Json> | undefined {
 }
 
 /**
- * Returns the field to store, or undefined for an empty connection field. There are two exceptions: empty values in
- * `extra` are stored, and an empty URI is returned so that it can be reported as invalid.
+ * Returns the field to store. Returns undefined if a top-level connection field, such as `host`, is empty. Empty values
+ * in `extra` are kept. An empty `uri` is also kept, so that it can be reported as invalid.
  */
 function storedField(entry: DeclaredEntry, name: string, value: Sensitive<Json>): ResolvedField | undefined {
   const isTop = entry.kind === 'connection' && splitFieldPath(name).length === 1 && name !== URI_FIELD

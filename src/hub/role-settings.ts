@@ -35,8 +35,9 @@ type Lifetimes = Pick<RoleSettings, 'secret_id_ttl' | 'token_max_ttl' | 'token_t
 const BY_READER = {
   /**
    * Airflow logs in once per process (once per secret on Airflow 3.0 to 3.3.1). It never renews a token, and logs in
-   * again when a token expires. Batch tokens are not stored, so the many logins leave nothing behind. Batch tokens
-   * cannot be revoked, so their lifetime is limited to an hour. Policy changes still affect them immediately.
+   * again when a token expires. It gets batch tokens, which Vault does not store, so the many logins leave nothing
+   * behind. Batch tokens cannot be revoked, so their lifetime is limited to an hour. Policy changes still affect them
+   * immediately.
    *
    * The secret ID does not expire, because Airflow cannot fetch a new one. When its login fails, Airflow silently falls
    * back to environment variables and its database. The secret ID is replaced manually or by `plenum up`.
@@ -61,8 +62,8 @@ const BY_READER = {
    */
   sync: { token_type: 'service', token_ttl: HOUR, token_max_ttl: HOUR, secret_id_ttl: 0 },
   /**
-   * An operator's token can be renewed for at most one working day. The secret ID expires, because it is issued to a
-   * person and is likely to be forgotten on a disk.
+   * An operator's token can be renewed for at most one working day. The secret ID expires, because people tend to leave
+   * secret IDs on a disk and forget them.
    */
   operator: { token_type: 'service', token_ttl: HOUR, token_max_ttl: 8 * HOUR, secret_id_ttl: 30 * DAY },
 } as const
@@ -94,7 +95,8 @@ export function tokenSettings(kind: RolePurpose['kind'], policies: readonly stri
     // Airflow's Vault provider looks up its token at every login and fails without this policy. Keep it for newer
     // versions too: the provider may be downgraded, and `4.8` in plenum.yaml may mean 4.8.0.
     token_no_default_policy: false,
-    // 0 means unlimited uses. Even looking up the token would count as a use, and batch tokens do not support a limit.
+    // 0 means unlimited uses. A limit is impractical: even looking up the token counts as a use, and batch tokens do
+    // not support a limit.
     token_num_uses: 0,
     token_period: 0,
     token_policies: policies,

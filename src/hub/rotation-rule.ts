@@ -1,5 +1,5 @@
 /**
- * Parses an entry's `rotate` key. Checks that involve other keys are in `rules/rotation.ts`. Pure.
+ * Parses an entry's `rotate` key. `rules/rotation.ts` has the checks that involve other keys. Pure.
  *
  * In a service secret or a variable, a key named `rotate` may be ordinary data. It counts as a rotation rule only if it
  * contains `by` or `every`. In a variable, it must also be next to a reference key such as `generate`.
@@ -23,7 +23,9 @@ const RULE = z.strictObject({
   field: name.optional().meta({ description: "The field to rotate. Default: password, or the entry's only field." }),
   admin: name
     .optional()
-    .meta({ description: 'The id of the connection used to change the passwords of the listed users.' }),
+    .meta({
+      description: 'The id of the connection that Plenum logs in with to change the passwords of the users in `users`.',
+    }),
   users: z
     .array(name)
     .min(1)

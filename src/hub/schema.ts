@@ -70,8 +70,8 @@ const file = z
     examples: [{ file: './key.pem' }, { file: { path: './keytab', encoding: 'base64' } }],
   })
 /**
- * The shorthand `{ file: …, encoding: … }`. It is not allowed in values that accept arbitrary mappings, such as
- * `extra`, because it could be data there.
+ * The shorthand `{ file: …, encoding: … }`. It is not available in values that accept any mapping, such as `extra`,
+ * where `file` and `encoding` could be the user's own keys.
  */
 const shortFile = z.strictObject({ file: nonEmpty, ...fileForm }).meta({
   id: 'fileWithEncoding',
@@ -192,7 +192,7 @@ const connection = z
 
 const variable = z.union([z.strictObject({ external }), ...anyValue.options]).meta({
   description:
-    'An Airflow variable. Strings are stored as is. Numbers, booleans, lists and mappings are stored as JSON, for use with `deserialize_json=True`. Secrets must be references. Use { literal: … } for a mapping that looks like a reference, or to mark a value as not secret. With `teams: apart`, share the variable with { value: …, shared: true } or share_with.',
+    'An Airflow variable. Strings are stored as is. Numbers, booleans, lists and mappings are stored as JSON, for use with `deserialize_json=True`. Secrets must be references. Use { literal: … } for a mapping that looks like a reference, or to mark a value as not secret. With `teams: apart`, share the variable with { value: …, shared: true } or { value: …, share_with: [PROJECT] }.',
 })
 
 const rotatedSecret = z.object({ rotate: ROTATE.refine(isRotationRule) }).catchall(z.union(references))
@@ -253,12 +253,12 @@ const vaultTarget = z
       }),
     airflow_address: nonEmpty.optional().meta({
       description:
-        'The URL that Airflow uses, such as a DNS name or load balancer in front of all nodes. Default: the value of address.',
+        'The URL that Airflow uses, such as a DNS name or load balancer in front of all nodes. Default: the same as the `address` setting.',
       examples: ['https://vault.example.com:8200'],
     }),
     airflow_credentials_dir: nonEmpty.optional().meta({
       description:
-        "Absolute path on Airflow's machines that contains the folders with Airflow's role IDs and secret IDs. Copy or mount those folders there. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
+        "Where Airflow's machines keep the folders with Airflow's role IDs and secret IDs. Must be an absolute path. Copy or mount those folders there. Airflow's settings refer to files under this path. Default: .plenum/credentials/ENVIRONMENT on this machine.",
       examples: ['/etc/plenum'],
     }),
     namespace: nonEmpty.optional().meta({ description: 'Vault namespace, if the server supports namespaces.' }),
@@ -370,7 +370,9 @@ const hub = z
         ),
       })
       .default(VAULT_DEFAULTS)
-      .meta({ description: 'Where entries are stored in Vault. Write paths without the mount and without data/.' }),
+      .meta({
+        description: 'Where entries are stored in Vault. Do not include the mount or data/ in the folder paths.',
+      }),
     teams: TEAMS,
     store: nonEmpty.optional().meta({
       description:

@@ -14,8 +14,8 @@ export const SESSION = { token_ttl: 3600, token_max_ttl: 28_800, token_type: 'se
 
 /**
  * The auth mount and policy of the administrator accounts that `plenum cluster harden` creates. The hub's other users
- * are on a separate mount, which the `operator` role can modify. On a shared mount, an operator could take over an
- * administrator's account.
+ * are on a separate mount, which the `operator` role can modify. If administrators were on that mount too, an operator
+ * could take over their accounts.
  */
 export const ADMINISTRATORS = { mount: 'userpass', policy: 'cluster-admin' } as const
 

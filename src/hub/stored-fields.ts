@@ -7,7 +7,7 @@ import type { DeclaredEntry } from './hub.ts'
 
 /**
  * Returns the entry's fields by dotted name, such as `extra.region`. If a connection is stored as a URI, the URI is
- * split into fields. The same applies if `extra` is stored as a JSON string.
+ * split into fields. If `extra` is stored as a JSON string, that string is also split into fields.
  */
 export function fieldsOf(
   { kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>,

@@ -13,7 +13,7 @@ export const TEAMS: z.ZodOptional<z.ZodType<WrittenHub['teams']>> = z
 
 export const VAULT_NAME: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
   description:
-    "Name used for the project's Vault folders, roles and credentials. To rename a project without changing them, set vault_name to the old project name.",
+    "Name used for the project's Vault folders, roles and credentials. To rename a project but keep its name in Vault, set vault_name to the old project name.",
 })
 
 const patterns = (description: string, example: string): z.ZodDefault<z.ZodArray<z.ZodString>> =>
@@ -28,7 +28,10 @@ const allow = z.strictObject({
     'Files and folders. Relative paths are resolved from the folder that contains plenum.yaml.',
     'keys/trading',
   ),
-  vault: patterns("Vault paths and folders, relative to the mount and outside the hub's folders.", 'company/trading'),
+  vault: patterns(
+    "Vault paths and folders that the project's references may read. They are relative to the mount and must be outside the hub's folders.",
+    'company/trading',
+  ),
 })
 
 export const ALLOW_KEYS: readonly string[] = Object.keys(allow.shape)

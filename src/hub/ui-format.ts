@@ -24,13 +24,13 @@ export interface UiHub {
    */
   readonly layout?: UiLayout
   /**
-   * The origins that serve `POST /local/<env>/<action>`. This is a list rather than a flag, because hub.json may be
-   * copied to another web server that lacks these routes.
+   * The origins that serve `POST /local/<env>/<action>`. The UI uses these routes only if its own origin is listed. A
+   * simple flag would be wrong once hub.json is copied to a web server that lacks the routes.
    */
   readonly localOrigins?: readonly string[]
   /**
-   * Set right after a local `plenum ui` starts, while it writes the index of entries to each environment that uses the
-   * embedded server.
+   * True while a local `plenum ui` is writing the index of entries to Vault. It does so at startup, for each
+   * environment that uses the embedded server.
    */
   readonly isPublishing?: true
 }
@@ -88,8 +88,8 @@ export interface UiEnvironment {
 }
 
 /**
- * The header that carries `UiEnvironment.id`. A browser tab may still be open from an earlier run of `plenum ui`. The
- * header keeps that tab's token from reaching a different Vault.
+ * The header in which the browser sends `UiEnvironment.id`. `plenum ui` rejects a request with an unknown id. A tab
+ * left open from an earlier run therefore cannot send its token to a different Vault.
  */
 export const VAULT_ID_HEADER = 'x-plenum-vault'
 

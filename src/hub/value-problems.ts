@@ -47,8 +47,8 @@ export function problemsOfFields(
 }
 
 /**
- * Checks the format of an entry's resolved values. If `answers` is passed, checks only those values, which the user
- * entered for `prompt` references.
+ * Checks the format of an entry's resolved values. `answers` holds what the user entered for `prompt` references. If
+ * `answers` is passed, only the answers are checked.
  */
 export function problemsOfResolved(
   { entry, fields }: ResolvedEntry,

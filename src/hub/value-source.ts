@@ -10,7 +10,8 @@ import { layersOf, type ResolveOptions, type ValueSource } from './resolve.ts'
 export const SAMPLE: RegExp = /(?:^|[-_.])(?:example|sample|template|dist)(?:$|[-_.])/
 
 /**
- * A stricter version of `SAMPLE` for `file` references, so that `example.com.key` is not mistaken for a sample file.
+ * Like `SAMPLE`, but matches only file extensions. Used for `file` references, so that `example.com.key` is not
+ * mistaken for a sample file.
  */
 const SAMPLE_EXTENSION = /\.(?:example|sample|template|dist)(?:\.(?:json|pem|txt|key))?$/
 

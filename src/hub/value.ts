@@ -3,8 +3,10 @@
  * specifies where the value comes from. No other module distinguishes between the two.
  *
  * `extra` and variables accept any JSON. In those places, a mapping is a reference only if its sole key names a kind of
- * reference. `{ literal: … }` marks its content as neither a reference nor a secret. Everywhere else, a mapping must be
- * a reference. Where a string is expected, the mapping may also be `{ literal: … }`.
+ * reference. `{ literal: … }` marks its content as neither a reference nor a secret.
+ *
+ * In a string field, a mapping must be a reference or `{ literal: … }`. In all remaining fields, a mapping must be a
+ * reference.
  */
 import { resolve } from 'node:path'
 import type { Json } from '../base/sensitive/index.ts'
@@ -19,9 +21,9 @@ type ReferenceKind = Exclude<Reference['kind'], 'literal'>
 export const REFERENCE_KINDS: readonly ReferenceKind[] = ['env', 'file', 'generate', 'prompt', 'vault']
 
 /**
- * The kind of field that a value appears in, which determines the allowed references. `json` also allows any literal.
- * `credential` is for Vault credentials and a connection's `uri`. It allows only references that can be resolved
- * without Vault.
+ * The kind of field that a value appears in, which determines the allowed references. A `json` field accepts any
+ * reference or literal. A `credential` field (a Vault credential or a connection's `uri`) accepts only `env` and `file`
+ * references, which can be resolved without Vault.
  */
 export type ValueContext = 'text' | 'port' | 'json' | 'credential'
 
@@ -89,7 +91,8 @@ export function isMapping(value: Json | undefined): value is Mapping {
 }
 
 /**
- * Returns a copy of `plain` with `value` set at the given key path. If `value` is undefined, the last key is removed.
+ * Returns a copy of `plain` with `value` set at the given key path. If `value` is undefined, the key at that path is
+ * removed.
  */
 export function withValue(
   plain: Json | undefined,
@@ -113,8 +116,8 @@ export function valueAt(plain: Json | undefined, path: DocPath): Json | undefine
 }
 
 /**
- * Searches a literal value for a mapping that looks like a reference, and returns the path of the first match. Such a
- * mapping is never resolved.
+ * Searches a literal value for a mapping that looks like a reference, and returns the path of the first match. Plenum
+ * does not resolve references inside a literal value.
  */
 export function findReference(value: Json): DocPath | undefined {
   if (Array.isArray(value)) return findBelow(value.map((item: Json, index) => [index, item] as const))
@@ -255,14 +258,15 @@ function unknownKind(keys: readonly string[], place: ValueContext): ValueReading
     return wrong([key], '`external` applies to a whole connection, variable or secret, not to a single field')
   }
   if (key === 'literal') return wrong([key], '{ literal: … } is not allowed here: write the value directly')
-  // Do not include the key in the message: the user may have written the secret itself instead of a reference.
+  // Do not include the key in the message. YAML parses an unquoted password such as `{abc}` as a mapping, so the key
+  // may be a secret.
   return wrong([], `unknown kind of reference: expected one of ${kinds}`, didYouMean(key, ALLOWED[place]))
 }
 
 /**
- * Detects a misspelled keyword, and returns the correct spelling. For example, `{ evn: DB_PASSWORD }` gives `env`. The
- * value must also fit the keyword. Without this check, such a typo in `extra` or a variable would silently be stored as
- * data.
+ * Detects a misspelled keyword, and returns the correct spelling. For example, `{ evn: DB_PASSWORD }` gives `env`. `{
+ * evn: 1 }` gives nothing, because 1 does not look like a variable name. Without this check, such a typo in `extra` or
+ * a variable would silently be stored as data.
  */
 export function misspelledKeyword(mapping: Mapping): string | undefined {
   const [only, ...more] = Object.entries(mapping).filter(([key]) => key !== 'value')

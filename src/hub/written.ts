@@ -45,8 +45,8 @@ export interface WrittenConnection extends WrittenSharing {
 export type WrittenSecret = Readonly<Record<string, Json>>
 
 /**
- * A project as written in plenum.yaml. Variables and `extra` values can be references or literals of any shape, which
- * `readValue` distinguishes.
+ * A project as written in plenum.yaml. Each variable or `extra` value is either a reference or a literal of any shape.
+ * `readValue` tells the two apart.
  */
 export interface WrittenProject {
   readonly owner?: string | undefined

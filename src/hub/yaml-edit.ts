@@ -95,7 +95,7 @@ function removed(text: string, { map, item, above }: YamlPosition): string {
   const hasOwnLine = text.slice(lineStart, start).trim() === '' && /^[ \t]*[\r\n]/.test(text.slice(end + comma.length))
   const before = text.slice(0, start).trimEnd()
   const previous = map.items[map.items.indexOf(item) - 1]
-  // When removing the last key, also remove the preceding comma, unless there is a comment between them.
+  // When removing the last key, also remove the preceding comma, unless there is a comment next to that comma.
   if (comma === '' && previous !== undefined && before.slice(endOf(text, previous)).trim() === ',')
     return splice(text, before.length - 1, end, '')
   if (isAlone && before.endsWith('{')) return before + text.slice(end + comma.length).replace(/^\s*\}/, '}')

@@ -3,8 +3,8 @@
  * quotes, styles, line endings and the end of the file are preserved.
  *
  * New keys are inserted at positions reported by the parser, and the document is never re-serialized. Existing text
- * changes in only two cases. An empty `{}` (or `null`) is removed if it must become a block. A flow mapping may be
- * wrapped onto more lines if it gets too long.
+ * changes in only two cases. An empty `{}` (or `null`) may be replaced by an indented block with the new keys. A flow
+ * mapping may be wrapped onto more lines if it gets too long.
  *
  * An alias or an unusual layout can make a safe edit impossible. This module rejects some of these cases. The caller
  * detects the rest by parsing the result again (see `declare.ts`).
@@ -169,8 +169,8 @@ class Inserter {
   }
 
   /**
-   * Returns the offset of the line break that ends a node. This is usually the next one after `offset`. A block scalar
-   * includes its final line break, so a line break directly before `offset` takes precedence.
+   * Returns the offset of the line break that ends a node. `offset` is the end of the node, so the line break usually
+   * follows it. A block scalar includes its final line break, which is then just before `offset`.
    */
   #lineEndAfter(offset: number): number {
     const next = this.#text[offset - 1] === '\n' ? offset - 1 : this.#text.indexOf('\n', offset)

@@ -4,8 +4,8 @@
  * Only `core/` depends on all the other folders. `http/` only translates requests and responses, and each engine and
  * auth method sees only its own storage. The README.md in this folder describes each part.
  *
- * By default the server binds to loopback and serves plain HTTP. It has no replication or clustering: Plenum configures
- * a real Vault cluster and does not replace one.
+ * By default the server binds to loopback and serves plain HTTP. It has no replication or clustering. For those
+ * features, use Plenum with a real Vault cluster.
  */
 import {
   type AuditEnvironment,
@@ -57,7 +57,7 @@ export interface ServerOptions {
    * to less than 768 hours, `default` gets the same value.
    */
   readonly leaseTtl?: { readonly default?: number | undefined; readonly max?: number | undefined } | undefined
-  /** The path of the caller's PID file, as reported by `sys/config/state/sanitized`. Default: none. */
+  /** The path of the caller's PID file, for `sys/config/state/sanitized` to report. Default: none. */
   readonly pidFile?: string | undefined
   /**
    * Runs before the listeners open, for example to initialise and unseal the core or to make in-process requests. If it
@@ -96,9 +96,9 @@ export interface EmbeddedServer extends LocalServer {
   readonly addresses: readonly string[]
   readonly core: Core
   /**
-   * Reloads the certificate, key and client CA of each open TLS listener. Open listeners are matched to `listeners` by
-   * address, and no other settings are reloaded. Only new connections are affected. If the new values are invalid, the
-   * listener keeps its old ones.
+   * Reloads the certificate, key and client CA of each open TLS listener. The new values come from the item in
+   * `listeners` that has the same address. No other settings are reloaded, and only new connections are affected. If
+   * the new values are invalid, the listener keeps its old ones.
    */
   renewTls(listeners: readonly Listener[]): readonly TlsRenewal[]
   /** Finishes requests in progress, then seals and closes the store. */

@@ -1,4 +1,7 @@
-/** Checks that an agent's durations are valid and that each port belongs to exactly one read-only role. */
+/**
+ * Checks each environment's `agent` settings. The durations must be valid, only read-only roles may have a port, and no
+ * two roles may share a port.
+ */
 import { durationMs } from '../../base/text/index.ts'
 import { purposesOf, shortRoleName } from '../access.ts'
 import type { RuleContext } from './rule.ts'

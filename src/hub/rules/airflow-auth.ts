@@ -43,7 +43,8 @@ function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, 
 function checkLoginMethod(login: PlatformLogin | undefined, path: DocPath, context: RuleContext): void {
   const { document, findings } = context
   if (login === undefined) {
-    // Report a missing login method only if the mapping is empty. A misspelt key is reported separately.
+    // Report a missing login method only if the mapping is empty. If it has a misspelt key instead, that key already
+    // gets its own error.
     if (isEmpty(valueAt(document.plain ?? null, path)))
       findings.error({ path, on: 'key' }, { ...NO_LOGIN_METHOD, text: `${path[3]} does not specify a login method` })
   } else if (document.has([...path, 'kubernetes']) && document.has([...path, 'jwt']))
@@ -113,7 +114,7 @@ export function mountComplaint(mount: string): Complaint | undefined {
 
 const NO_LOGIN_METHOD: Omit<Complaint, 'text'> = {
   code: 'hub-airflow-auth',
-  hint: 'add kubernetes or jwt, or remove the key to make Airflow log in with AppRole',
+  hint: 'add kubernetes or jwt, or remove this empty setting to make Airflow log in with AppRole',
 }
 const TWO_LOGIN_METHODS: Complaint = {
   code: 'hub-airflow-auth',

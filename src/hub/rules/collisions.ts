@@ -6,7 +6,7 @@
  * at `{base}/{team}/{key}`. If both `x` and `x/y` existed, `x` would be both an entry and a team.
  *
  * Ids such as `db` and `DB` are two entries in Vault. However, they map to the same `AIRFLOW_CONN_DB` variable, and to
- * the same row in MySQL. Entries with `external: true` may still differ only in case: if existing DAGs use both
+ * the same row in MySQL. Such ids are allowed only for entries with `external: true`: if existing DAGs use both
  * spellings, Vault needs an entry for each.
  */
 import { objectPath } from '../layout.ts'

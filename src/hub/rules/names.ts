@@ -4,7 +4,7 @@
  * Policy and role names include the hub and project names, which leads to these restrictions:
  *
  * - Vault ignores case in policy and role names, so two projects that differ only in case would share a role.
- * - A role name ends with the project name, and Vault requires it to end with a letter, a digit or `_`.
+ * - Vault requires a role name to end with a letter, a digit or `_`, and the project name is its last part.
  * - A hub name that contains `-project-` could collide with another hub's policy names.
  */
 import type { Complaint, Spot } from '../messages.ts'
@@ -14,7 +14,7 @@ import { metadataTextProblem } from '../metadata-limits.ts'
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/
 
-/** Checks whether a project name is valid. Imports also use this for projects that are not declared yet. */
+/** Checks whether a project name is valid. `plenum import` also uses this for projects that are not declared yet. */
 export function isProjectName(name: string): boolean {
   return NAME.test(name) && !/[.-]$/.test(name)
 }

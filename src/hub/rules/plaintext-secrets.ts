@@ -3,8 +3,8 @@
  * of service secrets are not checked here, because `schema.ts` already rejects literals for them. Values in `{ literal:
  * … }` are exempt, because the author has declared them not secret.
  *
- * A value that is almost certainly a secret is an error. This applies if Airflow masks values with that name, or if the
- * value contains a private key or a URL with a password.
+ * A value that is almost certainly a secret is an error. This applies if the value has a name that Airflow treats as
+ * sensitive, or if the value contains a private key or a URL with a password.
  *
  * A value that only looks like a secret is a warning, so that better detection in a later release does not make a valid
  * file invalid.
@@ -40,7 +40,7 @@ interface PlaintextSecretFinding {
 }
 
 /**
- * Finds a plaintext secret in the field, and prefers a certain match to a possible match. One finding is enough,
+ * Finds a plaintext secret in the field, and prefers a definite secret to a suspected one. One finding is enough,
  * because the whole field must be changed anyway.
  */
 function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json): PlaintextSecretFinding | undefined {
@@ -58,8 +58,8 @@ function secretIn({ entry, path }: DraftEntry, field: DraftField, literal: Json)
   if (found === undefined) return undefined
   const below = isVariable && typeof literal === 'string' ? [] : found.path
   const at = [...path, ...(isVariable ? [] : [name]), ...below]
-  // The hint suggests a reference such as `{ env: NAME }`, so report the problem at a key that accepts references. They
-  // are not allowed inside a list or inside a variable's value.
+  // Choose the key at which the hint suggests a reference such as `{ env: NAME }`. References are not allowed inside a
+  // list or inside a variable's value, so go no deeper than the field itself.
   const place = at.length < field.path.length ? at : field.path
   return { path: at, isCertain: certain !== undefined, complaint: complaintOf(found, place, isMasked(found)) }
 }

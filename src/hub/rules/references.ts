@@ -2,8 +2,8 @@
  * Checks that references are allowed and can be resolved: variables are set, files are readable and Vault paths are
  * well-formed.
  *
- * The credentials of environments are not checked, because production credentials need not be available during
- * development.
+ * The Vault credentials under `environments` are not checked, because production credentials need not be available
+ * during development.
  *
  * Invariant: messages never contain a value. Values are checked only for presence, encoding and size, and for being a
  * valid port or URI where one is required.
@@ -44,8 +44,8 @@ export function checkReferences(context: RuleContext): void {
 /**
  * Checks one reference, and returns false if it refers to an unset environment variable.
  *
- * A reference that the project may not use is an error only for commands that need the value. If it were always an
- * error, a team could block `plenum revoke` by adding one to its project file.
+ * A forbidden reference is an error only for commands that need its value. If it were always an error, a team could
+ * block `plenum revoke` by adding a forbidden reference to its project file.
  */
 function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
@@ -133,8 +133,8 @@ function checkFile(
 }
 
 /**
- * Resolves a path relative to the project file. This only serves to detect a common mistake: paths must be relative to
- * plenum.yaml, even in a project file.
+ * Resolves a path as if it were relative to the project file. Paths are actually relative to plenum.yaml, but users
+ * often get this wrong. The result is used only to detect that mistake.
  */
 function resolveFromProjectFile({ folder, projects }: Hub, { entry }: DraftEntry, path: string): string | undefined {
   const own = projects.find(({ name }) => name === entry.project)?.file
@@ -179,8 +179,8 @@ function checkValue(
 }
 
 /**
- * Vault's default size limit for one value, in bytes. It applies both to `max_json_string_value_length` and to entries
- * in integrated storage.
+ * Vault's default size limit for one value, in bytes. Two limits have this default: `max_json_string_value_length` and
+ * the maximum entry size of integrated storage.
  */
 const MAX_VALUE_SIZE = 1024 * 1024
 
@@ -232,7 +232,7 @@ function checkVaultReference(
     return findings.error(spot, {
       code: 'hub-reference',
       text: 'an entry cannot reference its own Vault path',
-      hint: 'if the value is set outside Plenum, use `external: true`; to keep the value that is already in Vault, you can also use `generate`',
+      hint: 'use `external: true` if the value is set outside Plenum, or use `generate`, which keeps any value that is already in Vault',
     })
   }
   const { mount } = draft.hub.vault

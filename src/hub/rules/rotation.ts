@@ -1,6 +1,6 @@
 /**
- * Checks rotation rules. A rotated value must be stored only in Vault. If it came from a file or environment variable,
- * `plenum apply` would restore the old value.
+ * Checks rotation rules. A rotated value must not come from a file or environment variable, because `plenum apply`
+ * would restore the old value from there.
  *
  * A project file may not set `rotate.command` or `rotate.admin`. Rotations run in the scheduled job of the hub's
  * operator, so these keys would let a team act with that job's permissions.
@@ -26,8 +26,8 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
 
 function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): RotationProblem {
   const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
-  // Use `covers`, not `isOverridden`. An override of `uri` replaces every field of the connection, but leaves the
-  // rotation rule in place.
+  // Skip a rule that comes from an environment's override. `isOverridden` cannot be used for this test: it also returns
+  // true if only `uri` is overridden, and the rule then still comes from the project file.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
   // A rotation sends these fields to the database host, which the team controls. If one of the fields referenced
   // another project's secret, the team could capture that secret.

@@ -9,7 +9,10 @@ import { plaintextSecretError } from '../plaintext-secret.ts'
 import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
 import type { RuleContext } from './rule.ts'
 
-/** The fields that a URI connection may have. `description` is allowed because a URI cannot contain one. */
+/**
+ * The fields that a URI connection may have. A URI has no place for a description, so `description` is allowed as a
+ * separate field.
+ */
 const FIELDS_ALLOWED_WITH_URI: readonly string[] = [URI_FIELD, 'description']
 
 export function checkUris({ draft, findings }: RuleContext): void {

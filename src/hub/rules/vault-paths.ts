@@ -2,8 +2,8 @@
  * Checks the mount and the three folders under `vault` in plenum.yaml. Each must be a valid path, and the folders must
  * not overlap.
  *
- * A common mistake is to include the mount or `data/` in a folder path. Vault clients add both themselves, so Plenum
- * and Airflow would use different paths.
+ * A common mistake is to include the mount or `data/` in a folder path. Vault clients already add these two prefixes,
+ * so Plenum and Airflow would use different paths.
  *
  * If folders overlapped, a connection and a variable could share a path. A policy for one folder would also grant
  * access to the other folder.
@@ -52,8 +52,8 @@ export function checkVaultPaths({ draft, findings }: RuleContext): void {
 export function formComplaint(path: string): Complaint | undefined {
   const trimmed = path.replace(/^\/+|\/+$/g, '')
   if (trimmed !== path) {
-    // Suggest the trimmed path only if it is valid. An invalid path may be a secret that was entered in the wrong
-    // place.
+    // The hint prints the trimmed path, so add the hint only if that path is valid. An invalid path may be a secret
+    // that was entered in the wrong place.
     const hint = formComplaint(trimmed) === undefined ? `use ${trimmed} instead` : undefined
     return { code: 'hub-vault-path', text: 'a Vault path must not start or end with a slash', hint }
   }

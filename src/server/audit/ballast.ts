@@ -2,8 +2,8 @@
  * The ballast is a file that reserves space on an audit log's disk. When the disk fills up, the file shrinks piece by
  * piece, so that audit entries can still be written while the operator frees space.
  *
- * The ballast releases only as much space as an entry needs. If another process is filling the disk, that process
- * cannot take the whole reserve at once.
+ * The ballast releases only as much space as an entry needs. If it released everything at once, another process that is
+ * filling the disk could take the whole reserve.
  *
  * The ballast must not fill the disk itself. A ballast of N bytes grows only if another N bytes would remain free.
  *
@@ -105,8 +105,8 @@ export function ballastFile(folder: string, random: (bytes: number) => Buffer): 
   const path = join(folder, BALLAST_NAME)
 
   /**
-   * Returns the file's disk usage in bytes, or undefined if the file does not exist. A sparse file uses less than its
-   * length.
+   * Returns the file's disk usage in bytes, or undefined if the file does not exist. Counts the allocated blocks,
+   * because the length of a sparse file overstates its disk usage.
    */
   function taken(): number | undefined {
     const found = lstatSync(path, { throwIfNoEntry: false })

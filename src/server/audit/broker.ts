@@ -184,9 +184,9 @@ export class AuditBroker {
   }
 
   /**
-   * Stores the request and response entries in one write, for a request without side effects. The response must still
-   * wait for the write.
-   * @throws {LogicalError} `internal`, if no device stored them.
+   * Stores the request and response entries in one write, for a request without side effects. The caller must await
+   * this write before it sends the response.
+   * @throws {LogicalError} `internal`, if no device stored the entries.
    */
   exchange(
     request: AuditedRequest,

@@ -27,7 +27,7 @@ export interface DiskReserveOptions {
   readonly report: (notice: Notice) => void
   /** Returns the free bytes on a folder's disk. Defaults to querying the operating system. */
   readonly free?: (folder: string) => number
-  /** Creates a placeholder file that reserves disk space in a folder. By default, no space is reserved. */
+  /** Creates a placeholder file that reserves disk space in a folder. If `hold` is omitted, no space is reserved. */
   readonly hold?: ((folder: string, bytes: number) => Ballast) | undefined
 }
 
@@ -47,8 +47,8 @@ export interface DiskReserve {
 }
 
 /**
- * The minimum time between two checks of the free space. In this interval, the server writes far less than the reserved
- * space.
+ * The minimum time between two checks of the free space. This is often enough, because the server writes far too little
+ * in one interval to use up the reserved space.
  */
 const CHECK_INTERVAL_MS = 1000
 
@@ -125,7 +125,8 @@ export function createDiskReserve(
   return {
     look() {
       const time = now()
-      // If the clock was set back, check the free space now. Otherwise, no check would run until the clock caught up.
+      // Skip the check if the last one was recent. If the clock was set back, check now instead of waiting for the
+      // clock to catch up.
       if (time >= looked && time - looked < CHECK_INTERVAL_MS) return
       looked = time
       const { room, notice, left } = look()

@@ -62,8 +62,8 @@ export interface EntryOptions {
 }
 
 /**
- * Creates the line formatter for one device. The formatter caches the JSON for each token, mount and list of policies
- * until that object is garbage-collected.
+ * Creates the line formatter for one device. The formatter caches the JSON of tokens, mounts and policy lists. Each
+ * cache entry lasts until its token, mount or list is garbage-collected.
  */
 export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options

@@ -2,7 +2,7 @@
  * The file audit device: appends to one regular file.
  *
  * The file has the configured mode (0600 by default) regardless of the umask, and is never executable. A symlink, pipe
- * or device at the path is rejected. The server allows logs only in certain folders, and a link could lead elsewhere.
+ * or device at the path is rejected. A symlink could point outside the folders in which the server allows logs.
  *
  * Before each batch of writes, the device checks whether the file was deleted, rotated or replaced. If so, it reopens
  * the path, and creates a new file if needed.
@@ -53,8 +53,8 @@ export function createFileDevice({ path, mode = DEFAULT_MODE, reserve }: FileDev
   let fresh = false
 
   function reopen(): void {
-    // Open the new file before closing the old one. If opening fails and the old file is still at the path, logging to
-    // the old file continues.
+    // Open the new file before closing the old one. If opening fails, the device keeps writing to the old file, unless
+    // that file was moved or deleted.
     const next = openLog(path, name, mode & READ_WRITE_BITS, withRoom)
     const last = file
     file = next

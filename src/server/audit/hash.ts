@@ -42,8 +42,8 @@ const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
   const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
-  // Caches the hashed JSON of each object, so cached objects must never change. Two kinds of object qualify: documents
-  // from the engines' caches, and the large fields that `prepare` has hashed.
+  // Maps an object to its hashed JSON. This is safe only for objects that never change: documents from the engines'
+  // caches, and the large fields that `prepare` has hashed.
   const known = new WeakMap<object, string>()
 
   function text(value: string): string {

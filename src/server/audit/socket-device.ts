@@ -85,8 +85,8 @@ function stream(to: NetConnectOpts): Channel {
       reject(failed)
     })
   })
-  // `send` reports a failure to connect. This empty handler only keeps an unhandled rejection from crashing the process
-  // in the meantime.
+  // Connecting may fail before `send` awaits `opened` and reports the error. Without this empty handler, the unhandled
+  // rejection would crash the process.
   opened.catch(() => undefined)
   // Data from the collector is ignored, but the socket must be read to notice when the collector closes it.
   socket.on('end', () => {

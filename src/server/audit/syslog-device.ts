@@ -4,8 +4,9 @@
  * On nearly every system, `/dev/log` is a Unix datagram socket, which Node cannot write to. The device therefore pipes
  * each batch of lines to the `logger` program from util-linux. That program is present wherever syslog is.
  *
- * Invariant: a delivery succeeds only if `logger` exits with status 0 and writes nothing to stderr. When a line is too
- * long or the log is unavailable, `logger` reports the problem on stderr but still exits with status 0.
+ * Invariant: a delivery succeeds only if `logger` exits with status 0 and writes nothing to stderr. The status alone is
+ * not enough. When a line is too long or the log is unavailable, `logger` reports the problem on stderr but still exits
+ * with status 0.
  */
 import { createBatchSink } from './batch-sink.ts'
 import type { AuditSink } from './line-sink.ts'

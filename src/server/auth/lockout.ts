@@ -6,8 +6,8 @@
  * progress are rejected too (`core/login.ts`).
  *
  * The counters are in memory only, so sealing resets them. Above 100,000 names, those with the oldest failures are
- * evicted. Flooding the table with made-up names cannot end a lockout early. Each attempt runs a slow password hash, so
- * the lockout expires before the table is full.
+ * evicted. An attacker could try to evict a locked-out user by sending made-up names. However, each attempt runs a slow
+ * password hash, so the lockout expires before the table is full.
  */
 import { LRUCache } from 'lru-cache'
 import type { LoginName } from '../logical/index.ts'
@@ -61,8 +61,8 @@ function locks(failures: Failures | undefined, config: UserLockoutConfig, now: n
 
 function countAfter(before: Failures | undefined, config: UserLockoutConfig, now: number): number {
   const { threshold, counterReset } = config
-  // If the count is already at the threshold, the user was locked out and that lockout has expired. Start counting
-  // again.
+  // This function is never called during a lockout. A count at the threshold therefore belongs to an expired lockout,
+  // so start again at 1.
   if (before === undefined || before.count >= threshold || now - before.last >= counterReset * 1000) return 1
   return before.count + 1
 }

@@ -44,8 +44,8 @@ export interface Barrier {
   setRotation(rotation: Rotation): Promise<void>
   readonly activeKey: ActiveKey
   /**
-   * Re-encrypts the keyring with a new root key and keeps a copy of the new key. The writes in `alongside` are added,
-   * unchanged, to the same commit. After the commit, the old root key no longer works.
+   * Re-encrypts the keyring with a new root key. The barrier keeps its own copy of `rootKey` in memory. The writes in
+   * `alongside` are added, unchanged, to the same commit. After the commit, the old root key no longer works.
    */
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void>
   /** Encrypts data that is not stored in the barrier (batch tokens). Decryption needs the same context. */
@@ -56,7 +56,7 @@ export interface Barrier {
    */
   decrypt(context: string, bytes: Uint8Array): Buffer | undefined
   /**
-   * Encrypts data that is exported and restored together with the whole store. Decryption needs the same root key and
+   * Encrypts data with the root key, for example the checksums of a snapshot. Decryption needs the same root key and
    * context.
    */
   encryptUnderRoot(context: string, plain: Uint8Array): Buffer

@@ -7,8 +7,8 @@
 import { LRUCache } from 'lru-cache'
 
 /**
- * The approximate size limit of the cache, in bytes. Secrets engines also cache parsed entries. This cache saves a
- * decryption when an engine's cache misses.
+ * The approximate size limit of this cache, in bytes. Secrets engines have their own caches of parsed entries. After a
+ * miss there, a hit in this cache avoids decrypting the entry again.
  */
 const CACHE_BYTES = 16 * 1024 * 1024
 const MAX_BYTES = 1024 * 1024

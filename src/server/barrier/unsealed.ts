@@ -166,7 +166,10 @@ export class Unsealed {
     if (isRotationDue(this.#keyring, this.#used, this.#options.now())) await this.rotate()
   }
 
-  /** Re-encrypts the keyring with a copy of the new root key, in the same commit as the `alongside` writes. */
+  /**
+   * Re-encrypts the keyring with the new root key, in the same commit as the `alongside` writes. Copies `rootKey`, so
+   * the caller can wipe its own buffer.
+   */
   changeRootKey(rootKey: Buffer, alongside: readonly Write[]): Promise<void> {
     return this.#change(() => this.#keyring, { rootKey: keyCopy(rootKey), alongside })
   }

@@ -111,7 +111,7 @@ export class Section {
       .flatMap(({ key: label, value }) =>
         this.#objects(value, `${key} "${label}" needs a block`).map((block) => ({
           label,
-          // In JSON the block's position is just after its label, which is close enough for error messages.
+          // Errors about the block point at its start. In JSON, that is just after the label, which is close enough.
           section: new Section(block, `${key} "${label}"`, this.#problems),
         })),
       )

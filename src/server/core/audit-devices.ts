@@ -5,12 +5,12 @@
  * to open, the server stays sealed. A missing disk therefore cannot make the server run unaudited. If only some fail,
  * the server reports them and retries them for every entry, as in Vault.
  *
- * Files and Unix sockets must be inside the audit folders configured at startup. The `prefix` option must also be
- * allowed at startup. Without these limits, a caller could write arbitrary content to arbitrary files (security
- * statement S13).
+ * Files and Unix sockets must be inside the audit folders configured at startup. A device may use the `prefix` option
+ * only if the startup configuration allows it. Without these limits, a caller could write arbitrary content to
+ * arbitrary files (security statement S13).
  *
- * Relative paths are resolved against the first audit folder each time. They keep working if that folder is moved along
- * with the store.
+ * Relative paths are stored as written, and are resolved against the first audit folder when they are used. They
+ * therefore keep working if that folder is moved along with the store.
  */
 import { basename, dirname, isAbsolute, relative, resolve } from 'node:path'
 import {
@@ -292,7 +292,7 @@ function confinePath(option: string, path: string, folders: readonly string[], k
   const located = locate(path, folders)
   if (basename(located) === BALLAST_NAME)
     throw invalidRequest(
-      `${option} must use a different file name: the server uses this name to reserve disk space for audit logs`,
+      `${option} must use a different file name: ${BALLAST_NAME} is the file that reserves disk space for audit logs`,
     )
   const folder = dirname(located)
   const inside = (allowed: string): boolean => {

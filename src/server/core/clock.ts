@@ -23,7 +23,8 @@ export function createSteadyClock(wall: () => number, elapsed: () => number): ()
     const wallNow = wall()
     const elapsedNow = elapsed()
     const step = wallNow - seenWall - (elapsedNow - seenElapsed)
-    // When the system clock jumps back, increase the offset to compensate. When it jumps forward, reduce the offset.
+    // `ahead` is how far this clock is ahead of the system clock. It grows when the system clock jumps back, and
+    // shrinks when the system clock jumps forward.
     if (Math.abs(step) >= STEP_MS) ahead = Math.max(0, Math.round(ahead - step))
     seenWall = wallNow
     seenElapsed = elapsedNow

@@ -2,8 +2,9 @@
  * The server core. It owns the storage, the barrier and the seal. While the server is unsealed, it also owns a
  * `Session` with the mounts and tokens.
  *
- * The core only wires the server's modules together, except for `http`. All requests enter through `handle`, and go on
- * to `handle.ts` and the pipeline. Endpoints that work while sealed are in `status.ts`.
+ * The core's job is to wire the server's modules together. The `http` module stays outside and calls the core. All
+ * requests enter through `handle`, and go on to `handle.ts` and the pipeline. Endpoints that work while sealed are in
+ * `status.ts`.
  */
 import { randomFillSync } from 'node:crypto'
 import { createBarrier, keySpace } from '../barrier/index.ts'
@@ -234,7 +235,7 @@ export function createCore(options: CoreOptions): Core {
     beforeCommit,
     content,
   }: InitializeOptions): Promise<{ keys: readonly Buffer[]; rootToken: string }> {
-    // Initialization uses a separate barrier and buffers its writes. One final commit makes them all permanent.
+    // Initialize through a temporary barrier and buffer all writes. One final commit makes the writes permanent.
     const staged = stageStorage(storage)
     const newBarrier = createBarrier({ lower: staged, random, now })
     const newSeal = createSeal({ lower: staged, barrier: newBarrier, random })

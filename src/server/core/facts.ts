@@ -90,8 +90,8 @@ function hostFacts(): JsonObject {
 }
 
 /**
- * Appends the current version to the store's version history if it differs from the last recorded version. The history
- * is ordered oldest first.
+ * Appends the current version to the store's version history, unless the history already ends with that version. The
+ * history is ordered oldest first.
  */
 export async function noteVersion(versions: Setting<readonly InstalledVersion[]>, installed: number): Promise<void> {
   if (versions.get().at(-1)?.version === VAULT_VERSION) return

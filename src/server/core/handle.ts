@@ -1,7 +1,7 @@
 /**
- * Runs one request through the pipeline. First rejects a request that is invalid for any caller, such as one for an
- * unknown namespace. Then builds the request's state (`Exchange`). Also tracks in-flight requests, response statuses
- * and slow requests.
+ * Builds a request's state (`Exchange`) and runs the request through the pipeline. Requests that no caller may make,
+ * such as those for an unknown namespace, are rejected first. This file also tracks in-flight requests, response
+ * statuses and slow requests.
  */
 import { randomUUID } from 'node:crypto'
 import type { JsonObject } from '../../base/json/index.ts'

@@ -79,7 +79,8 @@ export function dataOf(outcome: Outcome): JsonObject | undefined {
     case 'list':
       return Object.assign(Object.create(null) as JsonObject, outcome.more, { keys: [...outcome.keys] })
     case 'raw':
-      // Return the body as a single string, so that the audit log hashes all of it (security statement S11).
+      // The audit log hashes only string values. Keep the body as one string, so that all of it is hashed (security
+      // statement S11).
       return {
         http_content_type: outcome.contentType ?? 'application/json',
         http_raw_body: outcome.body,

@@ -67,8 +67,8 @@ function health(request: CoreRequest, host: StatusHost): CoreReply {
 }
 
 /**
- * Default status codes of `sys/health`, which a load balancer can override with query parameters. A single node is
- * never a standby, but the standby codes are still validated.
+ * Default status codes of `sys/health`, which a load balancer can override with query parameters. This server is never
+ * a standby, but it still rejects an invalid value for a parameter such as `standbycode`.
  */
 const HEALTH_CODES = {
   activecode: 200,

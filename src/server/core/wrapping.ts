@@ -2,7 +2,7 @@
  * Response wrapping: stores the response under a wrapping token and returns only that token.
  *
  * Invariant: if the client requests wrapping, every response is wrapped except errors and empty responses (204, an
- * empty 404). The request has been fully executed and recorded before its response is wrapped.
+ * empty 404). The request has been fully executed before its response is wrapped.
  */
 import { stringField } from '../logical/fields.ts'
 import { badWrappingToken, invalidRequest } from '../logical/index.ts'

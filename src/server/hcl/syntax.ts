@@ -31,8 +31,8 @@ export interface SyntaxObject {
 }
 
 /**
- * Thrown when the input is neither valid HCL1 nor valid JSON. The position is always in `line` and `column`. The
- * message repeats the position only where Vault's message does.
+ * Thrown when the input is neither valid HCL1 nor valid JSON. `line` and `column` always hold the position. The message
+ * includes the position only if Vault's message for the same error includes it.
  */
 export class HclSyntaxError extends Error {
   readonly code = 'hcl-syntax'

@@ -166,8 +166,8 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
 /**
  * Waits for the core's response, or returns 504 after the request timeout.
  *
- * A request that timed out may still complete, so an automatic retry could run it twice. That is why the status is 504:
- * Airflow retries 500, 502 and 503.
+ * A request that timed out may still complete, so an automatic retry could run it twice. Airflow retries 500, 502 and
+ * 503, but not 504.
  */
 async function withRequestTimeout(
   answer: Promise<CoreReply>,

@@ -1,8 +1,9 @@
 /**
  * Pure functions for CORS (security statement S49). CORS is disabled until `sys/config/cors` lists the allowed origins.
  *
- * Credentials are never allowed, so browsers send no cookies. The origin `null` is rejected, because all sandboxed
- * pages share it. A request without an Origin header does not come from a web page, so it is allowed.
+ * The server never sets `Access-Control-Allow-Credentials`, so browsers send no cookies. The origin `null` is rejected,
+ * because all sandboxed pages share it. A request without an Origin header does not come from a web page, so it is
+ * allowed.
  */
 import type { CoreReply, CorsConfig } from '../core/index.ts'
 import { NO_ERRORS, refusal } from './request.ts'

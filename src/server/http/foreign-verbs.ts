@@ -4,8 +4,8 @@
  *
  * Only connections that send one of these verbs are affected. Node reports where its parser stopped. This file then
  * detaches the socket and passes it to the server again as a new stream. In that stream, the foreign verb is replaced
- * by a verb that Node supports but no Vault client sends. Only the first request on that stream is treated as the
- * foreign verb.
+ * by a verb that Node supports but no Vault client sends. After parsing, the original verb is restored, but only for
+ * the first request on that stream.
  *
  * Invariants:
  * - Node decides message boundaries. A verb counts as foreign only if it starts where the parser says a message began.
@@ -97,7 +97,10 @@ class TakenConnection extends Duplex {
     this.wire.off('timeout', this.#onTimeout)
   }
 
-  /** Closes this connection as if the peer had disconnected, but leaves the socket open for the next connection. */
+  /**
+   * Closes this stream as if the peer had disconnected. The underlying socket stays open, so that the next
+   * `TakenConnection` can use it.
+   */
   retire(): void {
     this.#ownsWire = false
     this.destroy()
@@ -229,8 +232,8 @@ export function acceptForeignVerbs(
 /**
  * The callback in the `waiting` map for a connection that has been replaced.
  *
- * It is defined at module level to avoid a memory leak. A socket's first connection stays in the map for as long as the
- * socket lives. A closure would capture the next connection, which would keep every later connection alive.
+ * An inline closure would leak memory, because it would capture the next connection. Each connection would then keep
+ * the next one alive, and the whole chain would last as long as the socket.
  */
 const NOOP = (): void => undefined
 
@@ -284,7 +287,10 @@ function listenersOf(socket: Duplex): Listeners {
   return EVENTS.map((event) => [event, socket.listeners(event) as (() => void)[]] as const)
 }
 
-/** Returns the listeners in `all` that are not in `own`, so that the TLS layer's listeners stay attached. */
+/**
+ * Returns the listeners in `all` that are not in `own`. `own` holds the listeners that must stay on the socket, such as
+ * the TLS layer's.
+ */
 function listenersExcept(own: Listeners, all: Listeners): Listeners {
   return all.map(([event, listeners], index) => {
     const kept = own[index]?.[1] ?? []

@@ -3,11 +3,11 @@
  * HTTP/1.1.
  *
  * Invariants:
- * - Each connection has a limit on requests in progress and on buffered body bytes. A reset request still counts,
- *   because a reset frees the stream but does not stop the work.
+ * - Each connection has a limit on requests in progress and on buffered body bytes. A request still counts after the
+ *   client resets its stream, because the reset does not stop the work.
  * - A connection that repeatedly resets streams or exceeds the request limit is closed (CVE-2023-44487).
- * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The client then gets the same
- *   length of time to read the response.
+ * - The timeouts for receiving and handling a request are the same as for HTTP/1.1. The request timeout also limits
+ *   how long the client may take to read the response.
  * - nghttp2 validates the framing. A wrong length, a header that HTTP/2 forbids or a CR in a value closes the stream or
  *   connection before this file sees the request (security statement S47).
  *

@@ -10,7 +10,10 @@ export interface Field {
   readonly type: FieldType
   /** A one-sentence description of the field. */
   readonly about: string
-  /** Where the field is read from. `both` means body and query. Default: the body of write requests. */
+  /**
+   * Where the field is read from. `both` means body and query. If omitted, the field is read from the body of a write
+   * request.
+   */
   readonly in?: 'path' | 'query' | 'both'
   readonly deprecated?: true
 }

@@ -2,7 +2,7 @@
  * Latency statistics: the total count and sum since startup, and a summary of a recent time window.
  *
  * Recording a duration takes constant time and allocates nothing. The window is split into two halves, and each half
- * has a histogram. Each bucket is 5% wider than the previous one, so quantiles are accurate to 2.5%.
+ * has a histogram. Each histogram bucket is 5% wider than the previous one, so quantiles are accurate to 2.5%.
  */
 
 /** Latency statistics. All values except counts are in ms. */

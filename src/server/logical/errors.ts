@@ -1,9 +1,11 @@
 /**
  * The errors that an engine, an auth method or the request pipeline can return, with their HTTP status.
  *
- * Vault formats errors in two ways. A *response* error is shown as is. An error *value* is wrapped as `1 error
- * occurred:\n\t* text\n\n`. `channel` selects the format. Messages are sent to clients and written to the audit log in
- * plaintext, so they must never contain a submitted value (security statement S10).
+ * Vault formats errors in two ways, and `channel` selects one of them. A `bare` message is sent as is. A `wrapped`
+ * message is sent as `1 error occurred:\n\t* text\n\n`.
+ *
+ * Messages are sent to clients and written to the audit log in plaintext, so they must never contain a submitted value
+ * (security statement S10).
  */
 const STATUS = {
   'invalid-request': 400,

@@ -2,8 +2,9 @@
  * The contract between the request pipeline and the backends that it routes to: engines, auth methods and the system
  * backend. The term "logical" comes from OpenBao.
  *
- * Invariant: backends make no access decisions. Before `handle` is called, the pipeline has checked the token, the
- * policy and the audit device. These checks cannot be bypassed. A backend sees paths relative to its mount.
+ * Invariant: backends make no access decisions. Before `handle` is called, the pipeline has checked the token and the
+ * policy. The pipeline also audits the request. These steps cannot be bypassed. A backend sees paths relative to its
+ * mount.
  */
 import type { JsonObject, JsonValue } from '../../base/json/json.ts'
 import type { Description } from './declared-fields.ts'

@@ -3,8 +3,8 @@ import type { JsonObject } from '../../base/json/json.ts'
 import { intField, stringField } from './fields.ts'
 
 /**
- * Reads the `after` and `limit` fields. A returned limit of 0 means no limit. A negative limit is returned as 0, and so
- * is `max`, which clients send to request as many keys as their policy allows.
+ * Reads the `after` and `limit` fields. If `limit` is negative or `max`, it is returned as 0, which means no limit.
+ * Clients send `max` to request as many keys as their policy allows.
  */
 export function pageFields(data: JsonObject): { readonly after: string; readonly limit: number } {
   const limit = data['limit'] === 'max' ? 0 : (intField(data, 'limit') ?? 0)

@@ -81,7 +81,7 @@ export interface Acl {
   authorize(request: AccessRequest): Decision
   /**
    * Returns the capabilities on a path, in Vault's order. The result is just `deny` if there are no capabilities, and
-   * just `root` for the root policy. The path is matched in the same way as the path of a list request.
+   * just `root` for the root policy. As in a list request, the path `a/` can also match a rule for `a`.
    */
   capabilitiesOn(path: string): ReadonlySet<Capability | 'root'>
   /**
@@ -89,7 +89,10 @@ export interface Acl {
    * enough.
    */
   canSee(mount: string): boolean
-  /** Returns all rules for display, with paths in policy syntax and sorted capabilities. Root has no rules. */
+  /**
+   * Returns all rules for display, with paths in policy syntax and sorted capabilities. Both lists are empty for the
+   * root policy.
+   */
   rules(): { readonly exact: readonly ShownRule[]; readonly patterns: readonly ShownRule[] }
 }
 
@@ -258,8 +261,8 @@ class RuleAcl implements Acl {
   }
 
   /**
-   * Finds the rule that decides a request. The lookup order stops a list request from bypassing a more specific deny
-   * (security statement S5).
+   * Finds the rule that decides a request. A request to list `a/` tries the exact rules for `a/` and `a` before any
+   * pattern. A broad pattern therefore cannot override a deny on `a` (security statement S5).
    */
   #find(path: string, isList: boolean): CompiledRule | undefined {
     const withoutSlash = isList && path.endsWith('/') ? path.slice(0, -1) : undefined

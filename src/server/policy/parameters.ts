@@ -5,9 +5,9 @@
  * case-sensitively. `allowed_parameters` and `denied_parameters` ignore case. Only top-level keys are checked, which
  * for KV v2 means `data` and `options`.
  *
- * Every value is matched as a whole. A list or a comma-separated string is also matched element by element. It is
- * denied if any element is denied, and allowed if every element is allowed. Vault 1.20 and later do the same, whereas
- * OpenBao checks only the whole value.
+ * A list or a comma-separated string is matched in two ways: as a whole, like any other value, and element by element.
+ * It is denied if any element is denied, and allowed if every element is allowed. Vault 1.20 and later do the same,
+ * whereas OpenBao checks only the whole value.
  */
 import { ExactNumber, type JsonObject, type JsonValue, RawJson } from '../../base/json/json.ts'
 import type { ParameterRules } from './policy.ts'

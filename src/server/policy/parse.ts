@@ -47,8 +47,8 @@ export function parsePolicy(name: string, source: string): Policy {
 }
 
 /**
- * Trims and lower-cases a policy name, so ` Root` is `root` (security statement S3). All comparisons and storage keys
- * use this form.
+ * Trims and lower-cases a policy name, so ` Admin` becomes `admin` (security statement S3). Policies are stored and
+ * looked up under the normalized name.
  */
 export function normalizePolicyName(name: string): string {
   return name.trim().toLowerCase()

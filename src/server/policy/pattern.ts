@@ -2,7 +2,8 @@
  * Path patterns of policy rules. They are parsed once here, so no other file interprets `*` or `+`.
  *
  * `*` is a wildcard only as the last character, and `+` is a wildcard only as a whole segment. In a path such as
- * `a/+b`, the segment `+b` is matched literally. As in Vault, that path is still classified as a wildcard pattern.
+ * `a/+b`, the segment `+b` is matched literally. As in Vault, that path still has the precedence of a wildcard pattern,
+ * not of an exact path.
  */
 import { byteLength } from '../../base/json/byte-length.ts'
 export type Segment = { readonly literal: string } | { readonly any: true }

@@ -1,5 +1,6 @@
 /**
- * Types for a parsed policy. `parse.ts` creates it and `acl.ts` compiles it. No other code interprets policy source.
+ * Types for a parsed policy. `parse.ts` creates a `Policy`, and `acl.ts` compiles it. No other code interprets policy
+ * source.
  */
 import type { JsonValue } from '../../base/json/json.ts'
 import type { PathPattern } from './pattern.ts'

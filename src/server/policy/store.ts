@@ -45,7 +45,10 @@ interface PolicyStoreOptions {
 }
 
 const PREFIX = 'acl/'
-/** The maximum length of an encoded policy name, so that the key fits in every storage backend. */
+/**
+ * The maximum length of an encoded policy name. The name is part of a storage key, which must fit in every storage
+ * backend.
+ */
 const MAX_NAME_BYTES = 256
 /**
  * The maximum number of items in each of two caches. One cache holds parsed policies. The other holds the compiled ACLs

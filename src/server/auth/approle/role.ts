@@ -7,8 +7,8 @@
  *     role-id/<h + HMAC of the role ID>  the role's name
  *     salt                               the salt for both HMACs, 32 raw bytes
  *
- * `key` is the role's own HMAC key for its secret IDs. If a role is deleted and recreated, it therefore does not accept
- * its old secret IDs.
+ * `key` is the role's own HMAC key for its secret IDs. A role that is deleted and recreated gets a new key, so it does
+ * not accept its old secret IDs.
  */
 import { parseCidrs } from '../../logical/cidr.ts'
 import { goDuration } from '../../logical/duration.ts'

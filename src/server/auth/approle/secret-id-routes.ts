@@ -46,7 +46,7 @@ export function secretIdRoutes({ roles, secretIds, now, random, leaseTtl }: Secr
     }
   }
 
-  /** Looks up the secret ID in the request. Returns `undefined` if the role has no such secret ID. */
+  /** Finds the record for the request's `secret_id`. Returns `undefined` if the role has no such secret ID. */
   function findByText(request: LogicalRequest, parameters: PathParameters): FoundSecretId | undefined {
     const text = required(request, 'secret_id')
     return secretIds.find(findRole(parameters, internalError), text)

@@ -136,8 +136,9 @@ export class SecretIdStore {
   }
 
   /**
-   * Deletes the secret IDs in a folder for which `shouldRemove` returns true. Each is locked from the check until the
-   * deletion. Otherwise, a concurrent request could register the same secret ID again and have it deleted.
+   * Deletes each secret ID in `folder` if `shouldRemove` returns true for it. The check and the deletion run under one
+   * lock. Without the lock, a request could register the same secret ID again in between, and the new record would be
+   * deleted.
    */
   async #removeFrom(folder: string, shouldRemove: (secretId: SecretId) => boolean): Promise<void> {
     for (const names of this.#options.storage.pieces(folderPrefix(folder), PARALLEL)) {

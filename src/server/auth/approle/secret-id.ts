@@ -1,10 +1,10 @@
 /**
  * Secret IDs: the storage format, validation of creation requests, and API representation. Pure.
  *
- *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret ID>, both keyed with the role's key
+ *     secret-id/<h + HMAC of the role's name>/<h + HMAC of the secret ID>, both with the role's HMAC key
  *         { "version": 1, "accessor", "numUses", "ttl", "creationTime", "expirationTime", "lastUpdatedTime",
  *           "metadata", "cidrs", "tokenCidrs" }       times in Unix milliseconds, ttl in seconds, numUses 0: no limit
- *     accessor/<h + HMAC of the accessor under the mount's salt>     the last two segments of the key above
+ *     accessor/<h + HMAC of the accessor under the mount's salt>     the last two segments of the path above
  *
  * The secret ID itself is returned once and never stored.
  */

@@ -2,7 +2,8 @@
  * Stores token roles.
  *
  * Invariant: changes to a role run one at a time, so nothing can modify the role between validation and commit. The
- * cache is updated after each commit. Storage keys can safely contain the role name, because the barrier encrypts them.
+ * cache is updated after each commit. Storage keys can safely contain the role name, because the barrier encrypts
+ * storage keys.
  */
 import { LRUCache } from 'lru-cache'
 import { KeyedMutex } from '../../../base/concurrency/index.ts'

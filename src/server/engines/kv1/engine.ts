@@ -137,14 +137,14 @@ async function remove(secrets: SecretStore, path: string): Promise<LogicalRespon
 }
 
 /**
- * Returns the lease duration in seconds from the secret's `ttl` field, or from its `lease` field if the secret has no
+ * Returns the secret's lease duration, in seconds. Reads the `ttl` field, or the `lease` field if the secret has no
  * `ttl`.
  */
 function ownDuration(data: JsonObject): number | undefined {
   try {
     return signedDurationField(data, Object.hasOwn(data, 'ttl') ? 'ttl' : 'lease')
   } catch (error) {
-    // A secret can have any fields, so a `ttl` that is not a valid duration is treated as ordinary data.
+    // The user's `ttl` field may have nothing to do with leases, so an invalid duration is not an error.
     if (error instanceof LogicalError) return undefined
     throw error
   }

@@ -2,7 +2,10 @@
 import type { LogicalRequest } from '../../logical/index.ts'
 import type { KeyMetadata, Transition } from './versions.ts'
 
-/** Records the caller as the author of a change to a secret. A change that has no effect is returned as is. */
+/**
+ * Records the caller as the author of a change to a secret. Records nothing if `transition` leaves the secret
+ * unchanged.
+ */
 export function attributed(
   { caller, operation }: LogicalRequest,
   before: KeyMetadata | undefined,

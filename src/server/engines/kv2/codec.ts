@@ -8,14 +8,14 @@
  *                                     "max_versions":0,"cas_required":false,"delete_version_after":0,
  *                                     "custom_metadata":null | [["key","value"], ...],
  *                                     "versions":[[version, created, deletion | null, destroyed, revision, by], ...],
- *                                     "by":{"actor":…}}       either `by` may be missing
+ *                                     "by":{"actor":…}}       `by` is optional, here and in `versions`
  *
  *     mark/<path>              +--------+---------------------+
  *                              | 1      | R, 8 bytes          |     big-endian
  *                              +--------+---------------------+
  *
  *     data/<path>/<version>    +--------+---------------------+---------------------------+
- *                              | 1      | its revision        | the document, JSON, UTF-8 |
+ *                              | 1      | version's revision  | the document, JSON, UTF-8 |
  *                              +--------+---------------------+---------------------------+
  *
  * The first byte, or `format`, is the format version. The last segment of a data key is always the version number, so

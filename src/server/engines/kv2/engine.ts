@@ -160,8 +160,8 @@ function run(
 }
 
 /**
- * The `vault kv` subcommand to suggest when a client uses a KV version 1 path. `patch` is omitted, because it gets an
- * error without a suggestion.
+ * The `vault kv` subcommand to suggest when a client uses a KV version 1 path. `patch` is omitted, because the error
+ * for a patch request suggests no subcommand.
  */
 const VERBS: Readonly<Record<Exclude<Operation, 'patch'>, string>> = {
   create: 'put',

@@ -154,7 +154,10 @@ export class KeyStore {
     return state
   }
 
-  /** Reads a key's metadata. Returns `undefined` if its revision differs from the separately stored revision marker. */
+  /**
+   * Reads a key's metadata. Returns `undefined` if the revision in the metadata differs from the separately stored
+   * revision marker.
+   */
   #metadata(path: string): KeyMetadata | 'absent' | undefined {
     const bytes = this.#storage.get(metaKey(path))
     const mark = this.#storage.get(markKey(path))

@@ -12,7 +12,10 @@ export interface MountConfig {
   /** 0 means that the key's own setting applies. */
   readonly maxVersions: number
   readonly casRequired: boolean
-  /** 0 means that the key's own setting applies. A negative value disables automatic deletion for all keys. */
+  /**
+   * Seconds until a version is deleted automatically. With 0, each key's own setting applies. A negative value disables
+   * automatic deletion for all keys.
+   */
   readonly deleteVersionAfter: number
 }
 
@@ -194,8 +197,8 @@ function deletionTime(from: number, config: MountConfig, key: KeySettings): numb
 }
 
 /**
- * Returns the next value of a secret's change counter. For a new secret, the counter starts at the current time.
- * Deleting and recreating a secret therefore does not repeat old values.
+ * Returns a secret's next revision number. A new secret uses the current time as its first revision. A secret that is
+ * deleted and recreated therefore does not reuse its old revision numbers.
  */
 function nextRevision(meta: KeyMetadata | undefined, now: number): number {
   return meta === undefined ? Math.max(1, now) : meta.revision + 1

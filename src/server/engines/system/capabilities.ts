@@ -53,7 +53,7 @@ export function capabilityRoutes(host: SystemHost): Route[] {
     route(
       'capabilities-accessor',
       {
-        about: 'Looks up a token by its accessor and returns its capabilities on the given paths.',
+        about: "Looks up a token by its accessor and returns the token's capabilities on the given paths.",
         fields: { accessor: ACCESSOR },
       },
       ({ data }) => known(host.tokenByAccessor(stringField(data, 'accessor') ?? ''), 'invalid accessor'),

@@ -2,7 +2,9 @@
  * `sys/plenum/status`: reports the server's status. Vault does not have this endpoint.
  *
  * The response reveals file paths on the host. The endpoint therefore requires a token with the `read` capability, and
- * requests to it are audited. The counters reset when the server is unsealed.
+ * requests to it are audited.
+ *
+ * The counters in the response reset when the server is unsealed.
  */
 import type { JsonObject, LogicalResponse, Route } from '../../logical/index.ts'
 import { formatInstant } from '../../logical/duration.ts'

@@ -59,7 +59,7 @@ export function rekeyRoutes(rekey: RekeyPort): Route[] {
     },
     {
       pattern: /rekey\/verify/,
-      about: 'Submits one new unseal key to confirm that its holder has it, or restarts the verification.',
+      about: 'Submits one new unseal key to confirm that it was received, or restarts the verification.',
       fields: SHARE_FIELDS,
       operations: {
         read: () => raw(verificationOf(rekey.verification())),

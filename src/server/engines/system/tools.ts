@@ -70,8 +70,8 @@ export function toolRoutes(tools: ToolsPort): Route[] {
 }
 
 /**
- * Generates random bytes. The seal provides no entropy, so the platform's generator is used whichever `source` is
- * requested.
+ * Generates random bytes with the platform's generator. As in Vault, `source` may also be `seal` or `all`, but this
+ * server has no other source of entropy.
  */
 function random(tools: ToolsPort, { data }: LogicalRequest, parameters: PathParameters): LogicalResponse {
   const bytes =
