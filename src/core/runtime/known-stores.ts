@@ -15,8 +15,8 @@ import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
   /**
-   * The name of the hub. If a different hub later uses the same folder, the name prevents a false report of a missing
-   * store.
+   * The name of the hub. A different hub may later use the same folder. Comparing names keeps Plenum from reporting the
+   * old hub's store as missing.
    */
   readonly hub: string
   /** The folder that contains the hub's stores. */

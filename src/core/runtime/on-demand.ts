@@ -4,8 +4,8 @@
  * The `started-by` file next to the store records which command starts the server for Airflow: `run` (on demand) or
  * `up` (permanently). If the file is missing, plenum.yaml decides.
  *
- * Invariant: once Airflow may have been given the server's address, `run` is never recorded. Airflow would then expect
- * the server to stay up.
+ * Invariant: `run` is recorded only if no earlier command has written the server's address to Airflow's settings. Once
+ * Airflow has the address, it expects the server to stay up.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

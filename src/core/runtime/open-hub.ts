@@ -191,9 +191,8 @@ export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | 
 
 /**
  * Finds the folder of an environment's embedded server. Works even if plenum.yaml has errors, so that the user can
- * always stop the server. `-e` defaults to `dev`. If the hub has no environment of that name, the first environment is
- * used instead.
- * @throws {CommandError} if the environment does not exist, or the user has not allowed this hub folder to use the
+ * always stop the server. If `dev` (the default) is selected but does not exist, the hub's first environment is used.
+ * @throws {CommandError} for any other unknown environment, or if the user has not allowed this hub folder to use the
  * store
  */
 export function findRun(options: HubOptions): RunFolder {
@@ -203,13 +202,14 @@ export function findRun(options: HubOptions): RunFolder {
   const hub = peekHub(found, options)
   const config = configFolder({ env: envSourceOf(options).all() })
   const declared = locateStores({ hub: hub ?? found, config }).folder
-  // If the `store` setting has changed or cannot be read, a server may still be running in the last known folder.
+  // Also consider the store's last known folder. A server may still be running there if plenum.yaml is now unreadable
+  // or its `store` setting has changed.
   const last = readKnownStores(config, { folder })?.folder
   const isStranded = last !== undefined && (hub === undefined || !homesIn(declared).some(hasStore))
   const store = last?.startsWith(config.namedStores) === true ? basename(last) : undefined
   const owner = { hub: isStranded ? { folder, store } : (hub ?? found), config }
-  // Fail if the user has not yet approved the store's location. Falling back to an empty `.plenum` folder would miss a
-  // running server.
+  // Fail if the user has not approved the store's location. Without approval, Plenum would look in `.plenum` instead,
+  // and would not find the running server.
   if (hub?.environments.get(environment)?.kind !== 'remote') requireStoreConsent(owner)
   const data = locateStores(owner).folder
   const { first } = findStores(data, hub === undefined ? [] : embeddedOf(hub))
@@ -269,7 +269,7 @@ function readLink(path: string): string | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true ? readlinkSync(path) : undefined
   } catch (error) {
-    // Treat an inaccessible path as an ordinary file rather than a symlink. This is safe, because reading it fails too.
+    // Report an inaccessible path as "not a symlink". This is safe, because any attempt to read the path will fail too.
     if (isBadPath(error)) return undefined
     throw error
   }

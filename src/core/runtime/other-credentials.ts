@@ -1,8 +1,9 @@
 /**
- * Cleans up after a store that several environments shared is copied for one of them. The copy still contains the
- * secret IDs that Plenum issued for the other environments, so this module destroys those IDs. Otherwise a secret ID
- * for `dev` could read the secrets of `staging`. Manually issued secret IDs are kept, because their environment is
- * unknown.
+ * Destroys other environments' secret IDs in a copied store.
+ *
+ * Older releases kept all environments in one store. When `staging` gets its own copy of that store, the copy still
+ * accepts the secret IDs of `dev`. A `dev` client could use them to read the secrets of `staging`. Manually issued
+ * secret IDs are kept, because their environment is unknown.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, namePrefix } from '../../hub/index.ts'

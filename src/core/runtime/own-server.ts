@@ -5,7 +5,7 @@
  * - The ID in PLENUM_VAULT_CLUSTER_ID.
  * - The ID recorded with the credentials that are about to be sent.
  * - The ID reported by a declared address or by the running embedded server.
- * - If neither of those responds, an ID recorded for any role.
+ * - An ID recorded for any role, but only if no declared address or embedded server responds.
  *
  * If the cluster IDs cannot be compared, Plenum uses VAULT_TOKEN to read a role ID from the server. It compares that
  * role ID with the one on this machine. If that is not possible either, `acceptUnknown` decides.
@@ -31,8 +31,8 @@ export interface RoleFolder {
 
 export interface ServerCheck {
   /**
-   * The role whose credentials are about to be sent. If omitted, the folders of all the environment's roles are
-   * checked.
+   * The role whose credentials are about to be sent. The server is checked against the IDs saved with those
+   * credentials. Default: all of the environment's roles.
    */
   readonly role?: RoleFolder | undefined
   /**
@@ -56,8 +56,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
   if (reported !== undefined && (reported === given || (check.role !== undefined && recorded.includes(reported))))
     return
   const declared = await declaredIds(hub, endpoint)
-  // If the Vault declared in plenum.yaml responds, trust the cluster ID that it reports over the IDs saved with other
-  // roles' credentials.
+  // Ignore the cluster IDs saved with other roles' credentials if the Vault in plenum.yaml has just reported its ID.
   const isOutranked = check.role === undefined && declared.length > 0
   const known = [given, ...declared, ...(isOutranked ? [] : recorded)].filter((id) => id !== undefined)
   if (reported !== undefined && known.includes(reported)) return
@@ -66,8 +65,8 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
       `VAULT_ADDR points to a Vault that does not belong to environment ${environment}`,
       'unset VAULT_ADDR',
     )
-  // A stopped embedded server reports no cluster ID, but it does not count as unknown. A store on disk shows that the
-  // environment's Vault is on this machine.
+  // `acceptUnknown` does not apply if an embedded store exists on disk. The environment's Vault is then known to be on
+  // this machine, even if the server is stopped and reports no cluster ID.
   const isUnknown = known.length === 0 && !(target.kind === 'embedded' && existsSync(hub.run.vault))
   if ((await showsRoleId(hub, endpoint, roles)) ?? (isUnknown && check.acceptUnknown === true)) return
   const confirm = reported === undefined ? '' : `set PLENUM_VAULT_CLUSTER_ID=${reported} or `
@@ -79,7 +78,10 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
 
 /**
  * Throws if the endpoint is the Vault of another environment. For example, if VAULT_ADDR points to dev, a command with
- * `-e prod` must not write prod's values there. This check applies to personal tokens and accepts every other server.
+ * `-e prod` must not write prod's values there.
+ *
+ * Plenum runs this check before it sends a user's own token. Unlike in `requireOwnServer`, a server that belongs to no
+ * environment is accepted.
  * @throws the same errors as `requireOwnServer`
  */
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
@@ -98,8 +100,8 @@ export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): 
 }
 
 /**
- * Returns whether the server reports the cluster ID of one of the `others`. The other environments are contacted only
- * if the reported ID differs from this environment's cluster ID.
+ * Returns whether the server reports another environment's cluster ID. Contacts the other environments only if the
+ * reported ID differs from this environment's ID.
  */
 async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: Endpoint): Promise<boolean> {
   const idsOf = async (one: OpenHub) => [...(await declaredIds(one, endpoint)), ...recordedIds(roleFolders(one))]
@@ -117,7 +119,8 @@ async function declaredIds(hub: OpenHub, { connection }: Endpoint): Promise<stri
   const { target, run, consent } = hub
   if (target.kind === 'embedded') return [readServerFile(run)?.storeId].filter((id) => id !== undefined)
   const addresses = [target.address, ...target.otherAddresses]
-  // The request has no token, but a client certificate is also a credential and must not be sent without consent.
+  // Omit the client certificate if the user has not approved connections to these addresses. The request carries no
+  // token, but the certificate is a credential too.
   const isAnonymous = consent?.isWithheld(vaultRequest(hub, addresses)) === true
   return clusterIdsAt(
     addresses,

@@ -3,8 +3,8 @@
  * the port in Airflow's settings. The default is 8200 for the hub's first environment, and a free port above 8200 for
  * the others.
  *
- * Invariant: the address in Airflow's settings changes only on request. If another program is using the port of that
- * address, the server does not start.
+ * Invariant: the port in Airflow's settings changes only if the user asks. If another program is using that port, the
+ * server does not start.
  */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -29,8 +29,8 @@ const STABLE_PORT_RANGE = { first: 14_000, count: 16_000 } as const
 let offset = isMainThread ? process.pid % STABLE_PORT_RANGE.count : randomInt(STABLE_PORT_RANGE.count)
 
 /**
- * Returns the port for a server that is about to start. If the environment has so far shared a server with another
- * environment, warns that the address will change.
+ * Returns the port for a server that is about to start. Warns about the new address if the environment is moving from a
+ * shared server to its own.
  */
 export async function settlePort(hub: OpenHub, named: number | undefined, observer: Observer): Promise<number> {
   const port = await portFor(hub, named)

@@ -54,8 +54,9 @@ export const NEVER: number = Number.MAX_SAFE_INTEGER
  * Reads the saved session, even if it has expired. Commands can then report the expiry instead of silently using other
  * credentials.
  *
- * The exception is an expired administrator session, which is ignored. `cluster harden` and `cluster login` leave such
- * sessions behind. Scripts on the same machine must still be able to log in with the `auth` settings in plenum.yaml.
+ * An expired administrator session is ignored, however. `cluster harden` and `cluster login` leave such sessions
+ * behind. Reporting their expiry would break scripts on the same machine that rely on the `auth` settings in
+ * plenum.yaml.
  * @throws {CommandError}
  */
 export function readSession(user: User, place: SessionLocation): SavedSession | undefined {

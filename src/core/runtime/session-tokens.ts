@@ -11,7 +11,7 @@ import { type Endpoint, openClient } from './endpoint.ts'
 import type { OpenHub } from './open-hub.ts'
 import { NEVER, readSession, type SavedSession, saveSession } from './saved-session.ts'
 
-/** How often the token is renewed. Frequent renewal leaves the session with almost its full TTL when a command ends. */
+/** How often the token is renewed. The interval is short, so that most of the TTL remains when a command ends. */
 const RENEW_AFTER_MS = 300_000
 
 /**

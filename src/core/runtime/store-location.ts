@@ -31,8 +31,8 @@ export type StoreLocation =
   | { readonly kind: 'local'; readonly folder: string }
   | {
       /**
-       * `unmoved` means that `store` was added to a hub whose data is still in `.plenum`. `untrusted` means that this
-       * folder has no consent to use the named store.
+       * `unmoved`: plenum.yaml now sets `store`, but the data is still in `.plenum`. `untrusted`: the user has not
+       * allowed this hub folder to use the named store.
        */
       readonly kind: 'named' | 'unmoved' | 'untrusted'
       readonly folder: string

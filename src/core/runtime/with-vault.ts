@@ -28,8 +28,8 @@ export interface VaultWork<T> {
   /** Cancels waiting for another command that is using a stopped server's store. */
   readonly signal?: AbortSignal | undefined
   /**
-   * If set, a missing embedded store is an error. By default, an empty store is created. `unless-new` still creates the
-   * store if the hub looks brand new: it was created by `plenum init` and has no remote Vault.
+   * By default, Plenum creates an empty embedded store if none exists. With `always`, a missing store is an error.
+   * `unless-new` is like `always`, except for a new hub: one that `plenum init` created and that has no remote Vault.
    */
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
@@ -118,7 +118,8 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
 }
 
 /**
- * Requires the embedded server to be running. If the server is meant to run only on demand, warns instead of throwing.
+ * Checks that the embedded server is running. A stopped server is an error, or a warning if the server normally starts
+ * on demand.
  *
  * Without this check, Plenum would test Airflow's lookups against a temporary server. The tests would pass, even though
  * Airflow has no server to connect to.

@@ -1,6 +1,6 @@
 /**
- * Tracks the entries that a command changes. When the command finishes, they are added to each project's list of
- * changed entries, which the web UI reads. This takes two requests per project, regardless of the number of entries.
+ * Tracks the entries that a command changes. Each project has a list of changed entries, which the web UI reads. The
+ * lists are updated when the command finishes, with two requests per project regardless of the number of entries.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'

@@ -44,8 +44,8 @@ export function loginSecret(name: string): string {
 }
 
 /**
- * Returns the manifests, keyed by file name. The volume claim is in a separate file, so that deleting the job's other
- * objects keeps its data.
+ * Returns the manifests, keyed by file name. The volume claim has its own file, so that the user can delete the job
+ * without losing the data on the volume.
  */
 export function cronJobFiles(job: CronJob): Record<string, string> {
   const { name, namespace, summary, every, hub, account, output } = job
@@ -101,8 +101,8 @@ function podOf({ name, image, args, env, hub, account, output }: CronJob): Json 
     restartPolicy: 'Never',
     ...(account && { serviceAccountName: name }),
     automountServiceAccountToken: false,
-    // `fsGroup` gives the group access to every mounted volume. Omit it if the pod mounts the hub's folder, which
-    // contains private files.
+    // Set `fsGroup` only if the pod uses a ConfigMap copy of the hub. `fsGroup` opens every mounted volume to the
+    // group, and the real hub folder contains private files.
     ...(output && hub && { securityContext: { fsGroup: GROUP, fsGroupChangePolicy: 'OnRootMismatch' } }),
     containers: [container],
     volumes: volumes.map((one) => ({ name: one.name, ...one.source })),
@@ -145,8 +145,8 @@ export function copyIn(manifest: string): ((path: string) => Buffer | undefined)
 }
 
 /**
- * Converts a path to a ConfigMap key, which allows no slashes and few special characters. The index prefix keeps
- * converted keys unique.
+ * Converts a path to a ConfigMap key. Keys allow few special characters, so `a/b.yaml` becomes `<index>-a_b.yaml`. The
+ * index keeps the keys unique.
  */
 function keyOf(path: string, index: number): string {
   return /^[a-z][\w.-]*$/i.test(path) ? path : `${index}-${path.replaceAll(/[^\w.-]/g, '_').slice(-200)}`

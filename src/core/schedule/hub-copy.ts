@@ -12,8 +12,8 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { HUB_FOLDER } from './cron-job.ts'
 
 /**
- * `kubectl apply` copies each object into an annotation that is limited to 256 KiB. This limit leaves room for JSON and
- * base64 overhead.
+ * The maximum total size of the copied files, in bytes. `kubectl apply` stores the whole ConfigMap in an annotation,
+ * which must fit in 256 KiB after JSON and base64 encoding.
  */
 const MAX_SIZE = 180_000
 

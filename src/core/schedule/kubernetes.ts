@@ -24,8 +24,8 @@ import type { Timer } from './timer.ts'
 /** What a scheduled command needs in its pod besides plenum.yaml. */
 export interface PodNeeds {
   /**
-   * Set if the job must mount the hub's folder and cannot use a ConfigMap copy. The value is the reason, which a
-   * message prints after "because".
+   * Why the job must mount the hub's folder, phrased to follow the word "because". Undefined if the job can use a
+   * ConfigMap copy.
    */
   readonly folder?: string | undefined
   /** The folder that the job writes to, as passed on the command line. Default: none. */
@@ -210,7 +210,7 @@ function accountOf(
     warn(
       observer,
       `Airflow also runs in namespace ${namespace}, and anyone who can create pods there can use the job's access to Vault`,
-      "use a separate namespace for the job: by default, the chart's workers and triggerer can create pods",
+      "use a separate namespace for the job: by default, the chart's workers and triggerer can create pods in Airflow's namespace",
     )
   return platform && loginOfAccount(platform, { namespace, name })
 }

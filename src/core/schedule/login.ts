@@ -25,8 +25,8 @@ export interface TimerLogin {
    * Sets up the timer's access to Vault. Runs before the timer's files are written. `account` is set for a CronJob that
    * logs in with a service account.
    *
-   * In a dry run (`preview` is set), the function must change nothing. It must instead return whether credentials would
-   * be on this machine after a real run.
+   * In a dry run (`preview` is set), the function must change nothing. It returns true if a real run would leave this
+   * machine with the timer's credentials.
    */
   readonly setUp?: (account: PlatformLogin | undefined, preview: Preview | undefined) => Promise<boolean>
 }

@@ -3,7 +3,8 @@ export const SCHEDULERS = ['systemd', 'cron', 'kubernetes'] as const
 export type Scheduler = (typeof SCHEDULERS)[number]
 
 /**
- * The schedule for each period. Jobs run at 04:17, to avoid the hour that is skipped when daylight saving time starts.
+ * The schedule for each period. Daily, weekly and monthly jobs run at 04:17, to avoid the hour that is skipped when
+ * daylight saving time starts.
  */
 export const PERIODS = {
   hour: { calendar: '*-*-* *:17:00', cron: '17 * * * *' },

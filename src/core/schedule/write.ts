@@ -22,7 +22,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 export interface WrittenSchedule {
   readonly name: string
   readonly files: readonly string[]
-  /** The paths of the backups that were made before existing files were overwritten with different contents. */
+  /** Plenum saves a copy of each existing file that it changes. These are the paths of the copies. */
   readonly kept: readonly string[]
   /** A warning about credentials that the timer still needs. */
   readonly warning?: string | undefined

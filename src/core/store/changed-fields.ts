@@ -10,8 +10,8 @@ import { joinFieldPath } from '../../hub/field-path.ts'
 import type { SecretData } from '../../vault/kv-mount.ts'
 
 /**
- * Returns the names of the fields that differ. If `before` is undefined, returns all fields of `after`, which may be a
- * merge patch.
+ * Returns the names of the fields that differ. If `before` is undefined, returns every field name in `after`. In that
+ * case, `after` may be a merge patch.
  */
 export function changedFields(before: SecretData | undefined, after: SecretData): string[] {
   const [old, now] = [fieldsOf(before?.reveal() ?? {}), fieldsOf(after.reveal())]

@@ -4,10 +4,11 @@
  *
  * Invariant: a copy that was changed outside Plenum is never overwritten.
  *
- * Custom metadata labels a path as a copy. The label is written before the data, so that a half-written copy is never
- * mistaken for a source entry. With a user's token the data must come first, because users cannot write metadata to an
- * empty path. If the command is interrupted before the label is written, the next `plenum apply` recognises the copy by
- * its value.
+ * Custom metadata labels a path as a copy. Plenum normally writes the label before the data, so that a half-written
+ * copy is not mistaken for a source entry.
+ *
+ * With a user's token the order is reversed, because users cannot write metadata to an empty path. An interruption can
+ * then leave a copy without a label. The next `plenum apply` recognises such a copy by its value.
  */
 import {
   copyMarks,
@@ -41,8 +42,8 @@ export async function syncCopies(
 ): Promise<string[]> {
   if (copies.length === 0) return []
   const [source, targets] = await Promise.all([kv.readValue(path), Promise.all(copies.map((one) => kv.readValue(one)))])
-  // If the source entry or a copy is at the wrong path, the entry has moved or is about to move. Leave the move to
-  // `plenum apply`.
+  // The source's path may hold a copy, or a copy's path may hold a source entry. Either means that the entry has moved
+  // or is about to move. Leave the move to `plenum apply`.
   const misplaced = [source, ...targets].filter((one) => one.isLive && (one === source) === isCopy(one.marks))
   if (misplaced.length > 0 && !(source.isLive && !isCopy(source.marks))) return misplaced.map((one) => one.path)
   const original = { hub, path }
@@ -70,8 +71,8 @@ export async function syncCopies(
 }
 
 /**
- * Returns a function that applies a shared entry's change to one team's copy of that entry. The function reads no
- * secret values. It resolves to false if the copy was changed outside Plenum. After a failure, call it again to resume.
+ * Returns a function that repeats a change to a shared entry on one team's copy, without reading any secret value. The
+ * function resolves to false if the copy was changed outside Plenum. If the function fails, call it again to resume.
  */
 export function copyUpdate(kv: KvMount, original: Original, path: string, change: CopyChange): () => Promise<boolean> {
   let written: KvVersion | undefined
@@ -79,7 +80,7 @@ export function copyUpdate(kv: KvMount, original: Original, path: string, change
     if (written === undefined) {
       const copy = await kv.readState(path)
       const isOurs = isAsWritten(copy, original.hub)
-      // A patch or undelete depends on the copy's existing value, so the copy must be complete.
+      // A patch or undelete builds on the copy's existing value, so neither can be applied to a half-written copy.
       const isRelative = change.kind === 'patch' || change.kind === 'undelete'
       if (isRelative ? !isOurs || isUnfinished(copy.marks) : !isOurs && copy.isLive) return false
       if (!('data' in change)) {

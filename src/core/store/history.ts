@@ -5,8 +5,8 @@
  *
  * Invariant: the settings are written first, because Vault applies them when a version is written.
  *
- * There is one exception. A value that was written before `delete_version_after` was set never expires. For such a
- * value, `delete_version_after` is written last, so that the copy does not expire either.
+ * There is one exception. If the source's value is older than its `delete_version_after` setting, the value never
+ * expires. Plenum then writes that setting last, so that the copy does not expire either.
  */
 import { plural } from '../../base/text/plural.ts'
 import { type Origin, originOf } from '../../hub/change-records.ts'
@@ -48,13 +48,13 @@ interface HistoryWrite extends History {
   /** The number of versions that an interrupted run has already written. */
   readonly done?: number
   /**
-   * The number of versions that the target must keep, if more than `versions.length`. The target's `max_versions` is
-   * raised to this number if necessary.
+   * How many versions the target must be able to keep. Its `max_versions` is raised if necessary. Default:
+   * `versions.length`.
    */
   readonly room?: number
   /**
-   * Set if the caller writes the newest version itself. The caller must then call `writeHistory` again to apply a
-   * deferred `delete_version_after`.
+   * Set if the caller writes the newest version itself. The caller must call `writeHistory` again afterwards, because
+   * `delete_version_after` sometimes has to be set after the newest version is written.
    */
   readonly isPartial?: boolean
   /**
@@ -63,11 +63,11 @@ interface HistoryWrite extends History {
    */
   readonly openingMarks?: ((present: CustomMetadata) => CustomMetadata) | undefined
   /**
-   * Called if the token lacks permission to write the entry's settings. User and pipeline tokens always lack it. Throw
+   * Called if the token lacks permission to write the entry's settings, as user and pipeline tokens always do. Throw
    * from this callback to abort before anything is written.
    *
-   * `isNeeded` is true if continuing would lose a setting or a version. This assumes that the mount has the default
-   * `max_versions`.
+   * `isNeeded` is true if continuing would lose a setting or a version. To predict lost versions, Plenum assumes that
+   * the mount has the default `max_versions`.
    */
   readonly onDenied?: ((error: unknown, isNeeded: boolean) => void) | undefined
   /**
@@ -91,7 +91,7 @@ export async function readHistory(
   const { versions, settings, isUntimed } = state
   const older: (typeof newest)[] = []
   for (const version of versions.filter((one) => one < newest.version)) {
-    // Expiry depends on Vault's clock, so read the version to find out whether it is still available.
+    // Try to read each version. This machine cannot tell whether a version has expired, because Vault's clock decides.
     const { data } = await kv.readValue(newest.path, version)
     if (data !== undefined) older.push({ ...newest, version, data })
   }
@@ -197,8 +197,8 @@ export async function historyLoss(
 }
 
 /**
- * Writes the target's settings if they need to change. Returns the settings that the target should inherit from the
- * source.
+ * Updates the target's settings if necessary. Returns the settings inherited from the source, even if they could not be
+ * written.
  */
 async function writeSettings(kv: KvMount, target: KvState, history: HistoryWrite): Promise<SecretSettings> {
   const { versions, room = versions.length, mountKeeps = 1, onDenied } = history

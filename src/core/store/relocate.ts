@@ -43,7 +43,8 @@ export async function relocate(
     ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
     if (!isSameData(data, target.data)) {
-      // Preserve the version's author, because a team's copy may later become the entry's source of truth.
+      // Record the original author on the team's copy too. If the entry later moves to that team, the copy becomes the
+      // source entry.
       const origin = originOf(await kv.readState(from), source.version)
       written = await writeCopy(kv, original, target, {
         kind: 'put',

@@ -82,16 +82,16 @@ export function writeMarks(
     const marks = withRecordsOf(choose(withoutRecords(present)), { ...present, ...unsaved })
     const patch = patchBetween(present, marks)
     if (Object.keys(patch).every(isChangeRecord)) await saveRecords(kv, { ...seen, marks: present, unsaved })
-    // Users can only patch custom metadata and pipelines can only replace it, so try a patch first and fall back to a
-    // replace.
+    // Try a patch first, then fall back to replacing the metadata. A user's token may patch but not replace, and a
+    // pipeline's token may replace but not patch.
     else if (!(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch))))) await kv.putMarks(path, marks)
     return { ...seen, marks }
   })
 }
 
 /**
- * Records pending changes for `plenum history` in the entry's custom metadata, and leaves the other keys unchanged. Set
- * `isFresh` if the caller has just read the metadata.
+ * Writes the unsaved `plenum history` records to the entry's custom metadata. Other keys stay unchanged. Set `isFresh`
+ * if the caller has just read the metadata.
  */
 export async function saveRecords(
   kv: KvMount,
@@ -177,8 +177,8 @@ export function undelete(kv: KvMount, seen: Expected, version: number = seen.ver
 }
 
 /**
- * Reads the entry's state and throws a conflict if it differs from `seen`. Vault's check-and-set is not enough, because
- * it applies only to data writes and does not detect a deletion.
+ * Throws a conflict if the entry's current state differs from `seen`. Vault's check-and-set is not enough: it guards
+ * only data writes, and does not detect a deletion.
  */
 export async function requireUnchanged(kv: KvMount, seen: Expected): Promise<KvState> {
   const now = await kv.readState(seen.path)

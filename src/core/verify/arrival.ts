@@ -51,7 +51,10 @@ export interface ArrivalOptions
   extends Pick<VerifyOptions, 'hub' | 'access' | 'concurrency' | 'onProgress' | 'signal'> {
   /** Creates a client that logs in as the role. Called once per role. `verifyImportedEntries` closes the client. */
   readonly clientFor: (role: HubRole) => VaultClient
-  /** Returns true if `clientFor` falls back to the user's credentials for this role. Default: false for every role. */
+  /**
+   * Returns true for a role that cannot log in from this machine. For such a role, `clientFor` uses the user's
+   * credentials. Default: false for every role.
+   */
   readonly isUntried?: ((role: HubRole) => boolean) | undefined
   readonly objects: readonly ExpectedObject[]
   readonly key: FingerprintKey

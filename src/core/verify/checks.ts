@@ -46,8 +46,8 @@ export interface Check {
   /** The service secret that should be found. */
   readonly secret: { readonly mount: string; readonly entry: DeclaredEntry } | undefined
   /**
-   * Set if the path is in the folder of the team that the role belongs to. An entry at that path is not necessarily a
-   * leak, because two teams can have unrelated entries with the same ID.
+   * Set if a team's role is reading from that team's own folder. An entry found there is not necessarily a leak,
+   * because two teams can have unrelated entries with the same ID.
    */
   readonly own?: { readonly mount: string; readonly path: string }
 }
@@ -55,8 +55,8 @@ export interface Check {
 /**
  * Returns the checks for each role. The role logs in during its first check.
  *
- * If `only` names a project, the checks are limited to that project's roles. One extra check confirms that the role
- * shared by all tasks cannot read the project's secrets.
+ * If `only` names a project, the result covers that project's roles and the `airflow` role. All tasks share the
+ * `airflow` role, so it must be unable to read the project's service secrets.
  */
 export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMap<HubRole, readonly Check[]> {
   const checks = new Map<HubRole, readonly Check[]>()
@@ -112,8 +112,8 @@ function isolationChecks(hub: Hub, role: HubRole): Check[] {
 }
 
 /**
- * Returns the checks for a team's pipeline role. All teams used to share one policy, and one check confirms that this
- * legacy policy has been deleted. That check belongs here because pipeline roles have permission to read the policy.
+ * Returns the checks for a team's pipeline role. One check confirms that the legacy policy, which all teams used to
+ * share, has been deleted. The pipeline role runs this check because it has permission to read that policy.
  */
 function pipelineChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const check = checkOf(role)
@@ -234,8 +234,8 @@ async function answerTo(
 }
 
 /**
- * Returns whether `plenum apply` wrote the entry. There are two such cases: a team's copy of a shared entry, and an
- * entry that is waiting to be moved to its new owner's folder.
+ * Returns whether `plenum apply` wrote an entry that was found in another team's folder. If so, the entry is either a
+ * copy of a shared entry, or is waiting to be moved to its new owner's folder.
  */
 function isPlacedByApply(marks: CustomMetadata): boolean {
   return isMarked(marks) && !isImportedOrSynced(marks)

@@ -2,9 +2,9 @@
  * Performs one lookup the way Airflow does: sends the VaultBackend's request with Airflow's role, and parses the
  * response as the provider would.
  *
- * Provider versions up to 4.7.1 parse entries differently from later versions, so Plenum tries both parsers. The parser
- * for the version in plenum.yaml decides whether the lookup succeeds. A failure in the second parser is a warning,
- * because the provider may be upgraded later.
+ * The provider changed its parser after version 4.7.1, so Plenum tries both parsers. The lookup succeeds if the
+ * provider version in plenum.yaml can parse the entry. If only the other parser fails, Plenum warns, because the
+ * provider may be upgraded later.
  */
 import {
   type AirflowReading,

@@ -1,10 +1,9 @@
 /**
- * Compares Plenum's lookups with the same lookups through the secrets backend of a real Airflow installation. This
- * module builds the input for the Python program (`real-backend-program.ts`) and parses its output. The caller starts
- * Python.
+ * Repeats Plenum's lookups in a real Airflow installation and compares the results. This module builds the input for
+ * the Python program (`real-backend-program.ts`) and parses its output. The caller starts Python.
  *
- * Airflow builds the backend from its own configuration, so this also tests the settings, the command that reads the
- * kwargs file, the network path to Vault, and the login.
+ * Airflow builds the secrets backend from its own configuration. The lookups therefore also test Airflow's settings,
+ * the command that reads the kwargs file, the network path to Vault, and the login.
  */
 import { type AirflowSettings, environmentName } from '../../airflow/index.ts'
 import { withInlineKwargs } from '../../airflow/settings.ts'
@@ -54,7 +53,8 @@ export interface AirflowBackendInfo {
    */
   readonly variables: readonly string[]
   /**
-   * The `_secret` settings whose secret the backend cannot find. Airflow falls back to the defaults for those options.
+   * Settings such as `fernet_key_secret` that refer to a missing secret. Airflow uses the option's default value
+   * instead.
    */
   readonly lostOptions: readonly string[]
 }
@@ -78,8 +78,8 @@ export interface RealBackendRequest {
 }
 
 /**
- * Builds the Python program's standard input. It contains the digest key, so it must never be written to a file or
- * passed as an argument.
+ * Builds the Python program's standard input. The result contains the digest key, so never write it to a file or pass
+ * it as an argument.
  */
 export function realBackendInput({
   lookups,

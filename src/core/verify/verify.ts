@@ -5,7 +5,7 @@
  * Invariant: the requests never use Plenum's own permissions, and they never write. Apart from logins, there is one
  * request per lookup, as in VaultBackend.
  *
- * Only `plenum plan` compares values with plenum.yaml. Verification therefore works without resolving any references.
+ * Verification does not compare values with plenum.yaml (`plenum plan` does), so it has no references to resolve.
  */
 import { providerOf } from '../../airflow/index.ts'
 import { type ConcurrencyLimit, mapBounded } from '../../base/concurrency/index.ts'
@@ -82,7 +82,7 @@ interface RoleLoginResult {
   readonly role: HubRole
   readonly first: IsolationFinding
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
-  /** Says where the role can log in. Set if it cannot log in from this machine. */
+  /** If the role cannot log in from this machine, describes where it can. */
   readonly elsewhere?: string
 }
 
@@ -107,8 +107,8 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
 
 async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options: VerifyOptions): Promise<VerifyReport> {
   const { hub, project, concurrency, signal } = options
-  // Team isolation always needs a digest key, because the teams' copies of a shared entry are compared with their
-  // source by digest.
+  // If teams are isolated, create a digest key even if the caller passed none. Plenum needs digests to compare each
+  // shared entry with the teams' copies.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
@@ -154,8 +154,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     })
     return count({ ...shown, outcome })
   })
-  // Add the `plenum restore` hints only after every role has done its lookups. A hint needs the version number of the
-  // source entry, and some roles can see only their team's copy.
+  // A `plenum restore` hint needs the source entry's version number, but some roles see only their team's copy. So add
+  // the hints last, after a role with access to the source entry has looked it up.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
     const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
     return hint === undefined ? one : { ...one, restoreHint: hint }
@@ -172,8 +172,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 }
 
 /**
- * Compares each team's lookup of a shared entry with the source entry, and fails the lookup if they differ. In that
- * case, either the team's copy is outdated or another entry hides the copy from Airflow.
+ * Fails a team's lookup of a shared entry if the value differs from the source entry's value. This happens if the
+ * team's copy is outdated, or if another entry hides the copy from Airflow.
  */
 function comparedWithOriginals(
   lookups: readonly LookupFinding[],
@@ -192,7 +192,7 @@ function comparedWithOriginals(
     const advice =
       hiddenBy === undefined
         ? "run `plenum apply` to update the team's copy. If the copy was changed outside Plenum, `plenum apply` explains what to do"
-        : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete it in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
+        : `the role's team has its own entry at ${hiddenBy}. Save that entry under another ID, then delete the original in the web UI or with \`vault kv delete -mount=${hub.vault.mount} ${hiddenBy}\``
     const text = `role ${one.role} reads a value for ${fields.join(', ')} that differs from the shared entry: ${advice}`
     return fields.length === 0 ? one : { ...one, outcome: { kind: 'failed', text } }
   })

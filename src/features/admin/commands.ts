@@ -12,8 +12,10 @@ import { type AdminSetup, rulesOf } from './setup.ts'
 import { requireUnusedFolders } from './shared-folders.ts'
 
 /**
- * Returns the setup script, which is safe to rerun if interrupted. `plenum plan` finds the hub's other policies through
- * the `operator` policy, so the script updates that policy only after the others.
+ * Returns the setup script, which is safe to rerun if interrupted.
+ *
+ * The script updates the `operator` policy last. `plenum plan` finds the hub's other policies through that policy, so
+ * after an interruption it can still find those that were not deleted yet.
  */
 export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminSetup): string {
   const { hub } = open
@@ -29,8 +31,8 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
   const gone = ofKind(deleted, 'policy').map((one) => [idOf(one.address), rulesOf(one)] as const)
   const again =
     'Nothing was changed: this hub is already set up. Ask its operator to run `plenum admin` with their token.'
-  // Check that no other hub has roles with these names. Otherwise this hub's `operator` role could issue credentials
-  // for the other hub's roles.
+  // The `operator` policy allows issuing credentials for the roles of scheduled jobs, by name. So the script must check
+  // that no other hub has roles with those names.
   const timers = timerRoles(open).flatMap(({ name, policy }) =>
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )

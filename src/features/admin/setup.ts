@@ -81,8 +81,8 @@ function firstSetup(open: OpenHub, parts: readonly OptionalPart[]): AdminSetup {
 
 /**
  * Builds the administrator's setup from a plan. A removed team keeps its policy and role until its entries have moved.
- * Until then, `plenum plan` needs the policy to find the team's folders, and tasks may still read the entries with the
- * role.
+ * Until then, `plenum plan` needs the policy to find the team's folders, and tasks may still need the role to read the
+ * entries.
  */
 function setupOf({ hub }: OpenHub, plan: Plan): AdminSetup {
   const { changes: all = [], desired = [], stored = [] } = plan.administrator ?? {}

@@ -37,7 +37,7 @@ export function requireUnusedFolders(hub: Hub): string {
     `if [ "\${${OVERRIDE}:-}" != 1 ] && printf '%s\\n' "$mounts" | cut -d' ' -f1 | grep -qxF ${shellQuote(`${mount}/`)} &&`,
     `  ! has_entries ${listed(ownFolder(hub))}; then`,
     ...foldersOf(hub).map((folder) => {
-      const text = `Nothing was changed: ${mount}/${folder}/ already contains entries, which the hub could read, overwrite and destroy. If they belong to another team, ${OWN_FOLDERS}. ${overrideHint}`
+      const text = `Nothing was changed: ${mount}/${folder}/ already contains entries, and this setup would let the hub read, overwrite and destroy them. If they belong to another team, ${OWN_FOLDERS}. ${overrideHint}`
       return `  ! has_entries ${listed(folder)} ||\n    stop ${shellQuote(text)}`
     }),
     'fi',

@@ -197,8 +197,9 @@ function expression(value: Json): string {
 }
 
 /**
- * Quotes a string for HCL, which lacks JSON's `\\b` and `\\f` escapes. `$` and `%` are written as Unicode escapes,
- * because `$$${` is ambiguous.
+ * Quotes a string for HCL. JSON quoting would not work, because HCL has no `\b` or `\f` escape.
+ *
+ * A `$` or `%` before `{` becomes a Unicode escape. HCL's usual escape, `$${`, is ambiguous after another `$`.
  */
 function quoted(text: string): string {
   const escaped = text.replaceAll(/["\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|[$%](?=[$%]*\{)|#(?=#(?:vso)?\[)/gu, (one) => {

@@ -89,12 +89,12 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const changes = await planVaultChanges(planned, options)
   if (options.overwrite !== true) requireOwnRoles(planned.survey.early, planned.hub, changes)
   const vault = changes.map(({ address }) => address)
-  // Skip findings about Airflow's own settings: `plenum doctor` reports them, and connecting Airflow to Vault may
-  // remove them.
+  // Skip findings about secrets in Airflow's own settings. `plenum doctor` already reports these findings, and they may
+  // no longer apply once Airflow is connected to Vault.
   const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
   const isIdle = edits.length + vault.length === 0
-  // Skip verification for a Helm project that needs no changes. This may be a fresh clone of an adopted project, which
-  // has no credentials to verify with. `plenum verify --kubectl` can check the release instead.
+  // Skip verification for a Helm project that needs no changes. The project may be a fresh clone, which has no Vault
+  // credentials. The user can run `plenum verify --kubectl` instead.
   const proves = options.skip?.includes('proof') !== true && !(isIdle && planned.survey.release !== undefined)
   // Loading the DAGs executes their code, so the user must agree to it. A run with no changes has no confirmation
   // prompt, so it loads the DAGs only if the user passed --airflow.
@@ -116,8 +116,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
     const isNew = isUnannounced(planned.hub)
-    // Add .plenum to .dockerignore before creating the folder, so that it stays out of images even if a later step
-    // fails. `--undo` still reverts these edits.
+    // Update .dockerignore before `.plenum` is created, so that `.plenum` stays out of images even if a later step
+    // fails. `--undo` reverts this edit like any other.
     writeFiles(edits.filter(isIgnoreFile))
     await importValues(planned, vault, options)
     recordHowItStarts(planned, isNew, options)

@@ -114,10 +114,11 @@ function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
 }
 
 /**
- * Refuses to overwrite Vault roles that another deployment uses, because its pods would be locked out.
+ * Refuses to overwrite another deployment's Vault roles, which would lock out that deployment's pods.
  *
- * If plenum.yaml is only now getting a login method for pods, existing roles cannot belong to this environment. They
- * belong to another hub with the same name, or to another environment that reaches this Vault at a different address.
+ * The check applies when this run adds `airflow_auth` to plenum.yaml. The environment has no roles for pods yet, so any
+ * existing roles are someone else's. They belong to another hub with the same name, or to another environment that
+ * reaches this Vault at a different address.
  * @throws {CommandError}
  */
 export function requireOwnRoles(before: OpenHub, after: OpenHub, changes: Plan['changes']): void {
@@ -172,8 +173,8 @@ export interface AuthMethodProblem {
 }
 
 /**
- * Returns the first auth method that must be set up before its roles can be written. If the token lacks permission to
- * check a method, the check is left to the planning step.
+ * Returns the first auth method that still needs to be set up. Skips methods that the token is not allowed to inspect,
+ * because planning checks them later.
  */
 export async function findAuthMethodProblem(
   hub: OpenHub,

@@ -76,8 +76,8 @@ export function requireWirable(
       ['plenum airflow config patch', `${RERUN_ADOPT} --wired`],
     )
   const last = files.at(-1) ?? ''
-  // Editing a shared values file would connect other releases to this Vault too. The edit is safe only if the file
-  // already points to Vault, because the other releases then already have to override those settings.
+  // Editing a shared values file would connect other releases to this Vault too. The edit is allowed if the file
+  // already has Vault settings, because any release that needs different settings must be overriding them.
   if (chart.shared.includes(last) && !leadsToHub(project.draft.read(last), undefined))
     throw new NotWirable(
       `other releases also use ${last} and would be connected to this Vault too. Specify the values files for this release`,

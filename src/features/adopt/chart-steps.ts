@@ -63,13 +63,13 @@ function* options({ hub: { hub }, release, facts }: Wired): Generator<Item> {
       yield [
         'notes',
         'wiring',
-        `${hidden}. Plenum could not compare the two values, because the release was not found in the cluster. If the release will use a new database, set ${off}`,
+        `${hidden}. Plenum could not compare Vault's value with the release's value, because the release was not found in the cluster. If the release will use a new database, set ${off}`,
       ]
     else
       yield [
         'left',
         'wiring',
-        `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${hub.airflow.options.get(option)}. \`plenum adopt\` can then set ${off}`,
+        `${hidden}. The cluster and Vault have different values. Store the cluster's value in ${hub.airflow.options.get(option)}. Then run \`plenum adopt\` again, which will set ${off}`,
         `${RERUN_ADOPT} --kubectl`,
       ]
   }
@@ -107,7 +107,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding }: 
     yield [
       'left',
       'value',
-      `Every team's workers receive ${someOf(exposed)} as environment variables. When every release can read these entries from Vault, remove the variables from the chart values. To keep the variables instead, exclude the entries`,
+      `Every team's workers receive ${someOf(exposed)} as environment variables. Remove the variables from the chart values once all releases can read these entries from Vault. To keep the variables instead, exclude the entries from the adoption`,
       [RERUN_ADOPT, ...exposed.map((id) => `--except ${shellQuote(id)}`)].join(' '),
     ]
 }
@@ -161,7 +161,7 @@ function* teams({ hub: { hub }, pods, release, code }: Wired): Generator<Item> {
     yield [
       'notes',
       'deployment',
-      "The teams' workers use new service accounts. If a cloud role trusts the current worker account by name, make it trust the new accounts too",
+      "The teams' workers use new service accounts. If a cloud IAM role trusts the existing workers' service account by name, make the role trust the new accounts too",
     ]
   if (valueAt(release.values, ['allowPodLaunching']) !== false)
     yield [

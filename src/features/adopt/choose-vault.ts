@@ -67,7 +67,7 @@ export async function chooseVault(
   const canBeService = deployment.kind === 'compose' || vault !== 'service'
   if ((vault ?? listen) !== undefined && (target.kind === 'remote' || !hasContainers || !canBeService))
     throw usageError(
-      '--vault and --listen require a Docker Compose or Astro project whose Vault server is run by Plenum; Astro does not support --vault service',
+      '--vault and --listen require a Docker Compose or Astro project, and cannot be used with a remote Vault; --vault service requires Docker Compose',
       'omit these options',
     )
   const declare = (old: string): string => {

@@ -112,8 +112,8 @@ function restoreKeys(project: Project, old: ReadonlyMap<string, TextFile>, isFre
 }
 
 /**
- * Finds the commit that added plenum.yaml. Returns the previous contents of each file modified in that commit, keyed by
- * absolute path.
+ * Finds the commit that added plenum.yaml and the files that it modified. Returns their contents before that commit,
+ * keyed by absolute path.
  */
 function filesBeforeAdoption({ folder, env }: Project): Map<string, TextFile> {
   const read = (command: GitCommand, ...args: string[]) => git(command, args, { cwd: folder, env: env.all() }).stdout

@@ -44,8 +44,8 @@ export function compareLookups(
     ),
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
-  // Two kinds of entry are expected to be found only after adoption: entries already declared in plenum.yaml, and
-  // entries that the edited code needs.
+  // A lookup that fails now and would succeed after adoption normally counts as a change. Allow it if plenum.yaml
+  // already declares the entry, or if the edited code needs the entry.
   const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,

@@ -137,8 +137,8 @@ export async function connectChart(
         : [],
     )
     changeValues(draft, deployment, switches)
-    // If an earlier version of Plenum wrote the settings, leave them unchanged, because they still work with the Secret
-    // in the cluster.
+    // Earlier versions of Plenum passed the backend kwargs to pods in a Kubernetes Secret. That setup still works, so
+    // leave it unchanged.
     const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
     if (isOld && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))

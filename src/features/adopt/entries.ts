@@ -23,7 +23,7 @@ export interface EntryInput {
   readonly code: readonly CodeFile[]
   readonly processes: readonly AirflowProcess[]
   readonly containers: readonly Container[]
-  /** Whether adopt may remove values from their files, and may introduce new entries when it edits code. */
+  /** Whether adopt may move values out of their files. If false, code edits cannot introduce new entries either. */
   readonly moves: boolean
   readonly editsCode: boolean
   /** Plain environment variables to exclude from the import. */
@@ -82,7 +82,8 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   ].filter((name) => !refused.has(name))
   const leaving = new Set(first.entries.flatMap((entry) => (entry.kind === 'secret' ? [] : namesOf(entry))))
   const moved = moves ? unreadNames([...new Set(names)], code, containers, leaving) : []
-  // Values that become part of a connection or variable are not stored again in the project's service secret.
+  // Ordinary environment variables normally go into the project's service secret. Leave out those that become part of a
+  // connection or an Airflow variable.
   const rest = moved.length === 0 ? first : select(moved)
   const parts = readings.flatMap(({ found }) => found).filter(({ kind, id }) => kind === 'name' && moved.includes(id))
   const assign = projectAssigner(teams.rules)
@@ -100,8 +101,8 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
 }
 
 /**
- * Returns a note for each environment variable that is stored as several entries because its ID is spelt in several
- * ways, such as `my_db` and `MY_DB`.
+ * If the code looks up both `my_db` and `MY_DB`, one environment variable becomes two entries in Vault. Returns a note
+ * for each such variable.
  */
 export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Survey): Remark[] {
   const fromVariables = entries.filter((entry) => entry.kind !== 'secret' && namesOf(entry).length > 0)
@@ -120,8 +121,8 @@ function namesOf({ origins }: ImportedEntry): string[] {
 }
 
 /**
- * Filters `names` to the environment variables that will be unused after adoption. Takes into account the code edits
- * and the removal of the variables in `leaving`.
+ * Returns the environment variables in `names` that nothing will read after adoption. `code` is the edited code, and
+ * `leaving` lists the variables that adopt removes.
  */
 function unreadNames(
   names: readonly string[],
@@ -144,8 +145,8 @@ function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptio
   const found = readings.flatMap((one) => one.found)
   const all = [...early.hub.entries.filter((entry) => !valueless.includes(entry)), ...found]
   const of = (wanted: string): Set<string> => new Set(all.flatMap(({ kind, id }) => (kind === wanted ? id : [])))
-  // Code that reads AIRFLOW_VAR_X can be rewritten to read the Airflow variable `x`. If `x` was imported from
-  // AIRFLOW_VAR_X, both have the same value, so the existing ID is not a conflict.
+  // Adopt can rewrite code that reads AIRFLOW_VAR_X to read the Airflow variable `x`. If `x` itself comes from
+  // AIRFLOW_VAR_X, the code still gets the same value. So do not count the ID `x` as taken.
   const plain = new Set([...of('name')].map((name) => name.toLowerCase()))
   const isMeant = (id: string): boolean =>
     !plain.has(id) && found.some((one) => one.id === id && one.environmentName?.startsWith('AIRFLOW_VAR_') === true)

@@ -22,8 +22,8 @@ import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
 
 /**
- * Drafts the removal of imported values from their files. Some connections and variables must also stay in a file.
- * Returns their IDs, and adds notes that tell the user why.
+ * Drafts the removal of imported values from their files. Returns the IDs of the connections and variables that cannot
+ * be removed, and adds notes that tell the user why.
  */
 export function removeLeftovers(
   project: Project,

@@ -11,7 +11,7 @@ import { run } from '../../base/system/run.ts'
 export interface LoadedDags {
   readonly ids: readonly string[]
   /**
-   * The files that fail to import, relative to the project. Their errors are omitted, because they may contain a
+   * The files that fail to import, relative to the project. Error messages are omitted, because a message may contain a
    * secret.
    */
   readonly broken: readonly string[]

@@ -152,8 +152,8 @@ function others(tree: FolderFiles): Deployment[] {
   return paths.flatMap((path): Deployment[] => {
     const one = { home: posix.dirname(path), files: [path] }
     if (posix.basename(path) !== 'airflow.cfg') return []
-    // Skip an airflow.cfg used in a container, because the new settings would refer to a path that exists only on this
-    // machine.
+    // Skip airflow.cfg if a container uses it. Plenum's settings would refer to a path on this machine, which the
+    // container cannot see.
     if (isCopied || has(path, /^dags_folder *= *\/(?:opt|usr\/local)\/airflow\//m)) return []
     return [{ kind: 'cfg', ...one, home: /^(?:airflow|config)$/.test(one.home) ? '.' : one.home }]
   })

@@ -31,8 +31,8 @@ function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | un
     const isNewId = RENAMED_FROM in marks && oldest.createdAt > since
     return !isNewId && (newest.deletedAt ?? Infinity) > since ? 'removed' : undefined
   }
-  // Renaming an entry writes a new version without changing the value. Use the time when the value was first written,
-  // which the rename saved.
+  // Renaming an entry writes a new version without changing the value. So prefer the original write time, which is
+  // saved in the version's change record.
   const { version, createdAt } = newest
   const written = readChangeRecord(marks, { action: 'write', version, at: createdAt })?.origin?.at ?? createdAt
   return version > 1 && written > since ? 'replaced' : undefined

@@ -1,8 +1,8 @@
 /**
  * Plans all steps of `plenum adopt` in memory: the entries for Vault, and the draft of every file.
  *
- * Invariant: every lookup in every Airflow service has the same result before and after the adoption. If a plan
- * violates this, Plenum plans again without the affected values. If that is not enough, it plans again without
+ * Invariant: every lookup in every Airflow service has the same result before and after the adoption. If a lookup would
+ * change, Plenum plans again and leaves that value where it is. If that is not enough, it plans again without
  * connecting Airflow to Vault.
  */
 import { acceptedEntries } from './model/accepted.ts'
@@ -48,8 +48,8 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   readonly refusal: NotEditable | undefined
   readonly unready: AuthMethodProblem | undefined
   /**
-   * The IDs that still need `plenum apply`. Set only for charts. In other projects the user runs `plenum up` next,
-   * which writes these entries.
+   * The IDs of the entries that `plenum apply` still has to write. Set only for Helm projects. In other projects, the
+   * user's next command is `plenum up`, which writes the entries anyway.
    */
   readonly unapplied: readonly string[]
   readonly before: readonly Process[]
@@ -125,8 +125,8 @@ async function attempt(
   const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
-  // Connecting a Helm chart to Vault is the last planning step. If that step fails, its error is saved in `limits`, and
-  // the next planning attempt skips the step.
+  // A Helm chart is connected to Vault at the end of planning. If an earlier attempt failed to connect it
+  // (`limits.refusal`), do not try again.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
   // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
@@ -151,7 +151,8 @@ async function attempt(
   project.takeCode(code, edits)
   for (const { path, line, why } of edits.left)
     draft.remarks.push({ where: `${path}:${line}`, text: why, isDetail: true })
-  // Once a project is adopted, extra variables in one user's `.env` are not added to the shared plenum.yaml.
+  // After a project is adopted, declare no new service secrets. Extra variables in one user's `.env` do not belong in
+  // the shared plenum.yaml.
   const known = wasWired ? survey.hub.current?.hub.entries.map(({ id }) => id) : undefined
   const own = chosen.selection.entries.filter(({ kind, id }) => kind !== 'secret' || (known?.includes(id) ?? true))
   const distinct = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
@@ -203,7 +204,8 @@ async function attempt(
     undefinedIds: missing,
     hub: declared.hub,
     hubFiles: [project.at(HUB_FILE), ...declared.changed.map(({ file }) => file)],
-    // The declarations are written together with the other files, so that an undo reverts them too.
+    // Keep the import from writing plenum.yaml and the project files. Adopt writes them with its other edits, so that
+    // `--undo` reverts them too.
     opened: { ...opened, hub: { ...opened.hub, declaring: () => ({ ...declared, changed: [] }) } },
   }
   return { planned, changes }

@@ -98,8 +98,8 @@ function podsOfChart(project: Project, stores: Stores): Process[] {
 }
 
 /**
- * Returns the environment of an Airflow without containers, assuming that it starts from this shell with the project's
- * env files.
+ * Returns Airflow's environment variables for a project that uses no containers. Assumes that the user loads the
+ * project's env files and starts Airflow from this shell.
  */
 function plainEnvironment(project: Project): Environment {
   const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()

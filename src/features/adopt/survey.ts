@@ -127,7 +127,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
     isInstalled: installed !== undefined,
   })
   const exports = database.state === 'exported' ? EXPORTS.map((file) => join(path, file)) : []
-  // For a chart, read only the values files. An `.env` next to them contains a developer's local values.
+  // For a chart, read only the values files. Any `.env` next to them holds a developer's local values, which the
+  // release does not use.
   const given = (isChart ? deployment.files : [deployment.home]).map((one) => join(path, one))
   const sources = await readLocalSources(isChart ? 'helm' : 'folder', given, { ...asGiven, exports }, signal)
   const rows = database.state === 'read' ? [database.reading] : []
@@ -187,8 +188,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
         target.kind === 'remote'
           ? { address: target.airflowAddress ?? target.address, vault: early.hub.vault }
           : undefined,
-      // The values in Airflow's previous secrets backend are unknown. If the hub's Vault has the same entry, assume
-      // that the two values match.
+      // Plenum has not read the values in Airflow's previous secrets backend. If an entry is also in the hub's Vault,
+      // assume that it has the same value in both.
       otherBackend: new Map(
         seededIds(
           facts,
@@ -219,9 +220,11 @@ function seededIds(
 }
 
 /**
- * Returns the entries assumed to be in Airflow's database. This includes the entries in exports and in
- * airflow_settings.yaml, because those files are meant to be loaded into the database. Later items in the result take
- * precedence. An export made for adopt overrides the other files, and actual database rows override everything.
+ * Returns the entries assumed to be in Airflow's database. Export files and airflow_settings.yaml count, because they
+ * are meant to be loaded into the database.
+ *
+ * Later items take precedence. The order is: entries from any of those files, entries that the user exported for
+ * `plenum adopt`, and actual database rows.
  */
 function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundEntry[] {
   const found = files.flatMap((one) => (one.source === 'env-file' || one.source === 'compose' ? [] : one.found))
@@ -268,8 +271,8 @@ export async function readEntryOrNothing(
 }
 
 /**
- * Rejects VAULT_ADDR if plenum.yaml uses the embedded server. VAULT_ADDR usually points to a dev server. When a dev
- * server stops, it loses the secrets and the data that `plenum adopt --undo` needs.
+ * Rejects VAULT_ADDR if plenum.yaml uses the embedded server. Adopt would write to the Vault at that address, which is
+ * usually a dev server. The secrets and the data for `--undo` would be lost when that server stops.
  */
 export function requireOwnVault({ target, env }: OpenHub): void {
   if (target.kind === 'remote' || (env.get('VAULT_ADDR') ?? '') === '') return

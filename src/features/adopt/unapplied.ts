@@ -9,7 +9,7 @@ import { readEntryOrNothing, type Survey, type SurveyOptions } from './survey.ts
 
 /**
  * Returns the IDs that Airflow's pods would fail to find in Vault. Skips the entries in `imported`, because this run is
- * about to write them, including each team's copy.
+ * about to write both those entries and the teams' copies of them.
  */
 export async function unappliedIds(
   hub: OpenHub,

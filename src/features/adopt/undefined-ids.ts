@@ -17,7 +17,9 @@ export interface UndefinedEntry {
   readonly isNeeded: boolean
   /** The script that creates the entry in Airflow's database, if any. */
   readonly script: string | undefined
-  /** Whether a file takes the value from an environment variable that is not set on this machine. */
+  /**
+   * True if a file defines this entry through an environment variable, but that variable is not set on this machine.
+   */
   readonly isUnset: boolean
 }
 

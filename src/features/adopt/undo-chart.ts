@@ -24,7 +24,7 @@ export function conflictsInValues(records: readonly UndoRecord[], read: (path: s
       if (result.left.length > 0)
         return {
           where: file.shown,
-          text: `this file was edited after the adoption (${places}), so no files were restored. Use git to recover an earlier version`,
+          text: `this file was edited after the adoption (at ${places}), so no files were restored. Use git to recover an earlier version`,
         }
       text = result.text
     }

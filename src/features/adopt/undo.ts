@@ -43,8 +43,8 @@ export interface UndoneAdoption {
 }
 
 /**
- * Returns the label that ties undo records to one folder. The records contain absolute file paths, so a copy of the
- * project must not use them.
+ * Returns the label that ties undo records to one folder. The records contain absolute paths. Without the label, an
+ * undo in a copy of the project would change the original's files.
  */
 export function recordLabel(folder: string): string {
   return `adopt ${resolve(folder)}`

@@ -193,8 +193,8 @@ function* values(
       `These entries were not imported, because Airflow would get a different value than it does now: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
       [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
     ]
-  // If a file and Vault have different values, Airflow gets Vault's value only under `plenum run`. Plenum does not know
-  // how the user starts Airflow, so the user must choose the value.
+  // If a file and Vault have different values, Airflow gets Vault's value under `plenum run` and the file's value
+  // otherwise. Plenum does not know how Airflow is started, so the user must choose which value to keep.
   const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
   const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
   const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
@@ -229,7 +229,8 @@ function* values(
   if (lacking.length === 0) return
   const ids = someOf(lacking.map(({ id }) => id))
   const { environment } = connection ?? survey.early
-  // Plenum read only the embedded store. The Vault that runs under docker compose may have more values.
+  // The project uses a Vault compose service, but Plenum read only the embedded store. The missing values may be in
+  // that service.
   if (connection?.isInUse === true)
     yield [
       'notes',
@@ -313,7 +314,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
     yield [
       'notes',
       'undefined',
-      'Some files contain connections or variables but were not read. If this Airflow uses the values in one of them, import that file',
+      'Some files contain connections or variables but were not read. Import each file whose values this Airflow uses',
       ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
     ]
   const groups: readonly (readonly [string, (one: UndefinedEntry) => boolean])[] = [
@@ -353,7 +354,7 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
     yield [
       'notes',
       'tests',
-      `Tests set environment variables that the code no longer reads (${someOf(setting)}). Update the tests to set ${ids} as AIRFLOW_VAR_* or AIRFLOW_CONN_*`,
+      `Tests set environment variables that the code no longer reads (${someOf(setting)}). Update the tests to set AIRFLOW_VAR_* or AIRFLOW_CONN_* variables for ${ids}`,
     ]
   if (edits.needs.length > 0)
     yield [

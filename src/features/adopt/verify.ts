@@ -46,8 +46,8 @@ type AdoptionVerifyOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
 export async function loadBefore(planned: Planned, options: AdoptionVerifyOptions): Promise<LoadedDags | undefined> {
   const { before, hub } = planned
   if (options.airflow === undefined) return undefined
-  // After only `plenum init` and `plenum add`, Airflow has no Vault credentials yet. The Vault backend would fail to
-  // start, so load the DAGs without Vault.
+  // Airflow may have no Vault credentials yet, because `plenum init` and `plenum add` do not issue any. The Vault
+  // backend would then fail to start, so load the DAGs without Vault.
   const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
   const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
   if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
@@ -96,8 +96,8 @@ export async function verifyAdoption(
 }
 
 /**
- * Returns the DAGs that no longer load. Also saves their file names on disk, because a later run cannot tell which DAGs
- * loaded before the adoption.
+ * Returns the DAGs that no longer load. Saves the names of the broken files, so that later runs can report them too. A
+ * later run has no other way to know what loaded before the adoption.
  */
 function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
   const list = join(run.path, BROKEN_LIST)

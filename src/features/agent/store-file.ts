@@ -2,8 +2,8 @@
  * Saves the agent's cache to a file. The encryption key is derived from the machine ID and from a file in the user's
  * configuration folder.
  *
- * Disk errors never stop the agent. If the cache file cannot be updated, the agent deletes it. An outdated file could
- * contain revoked values.
+ * Disk errors never stop the agent. If the cache file cannot be updated, the agent deletes it, because an outdated file
+ * could contain revoked values.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { accessSync, constants, existsSync, readFileSync, rmSync } from 'node:fs'
@@ -54,8 +54,8 @@ export class StoreFile {
     if (!existsSync(this.#path)) return []
     let opened: CachedResponse[] | string
     try {
-      // Ignore a cache file in a read-only folder. The previous run had no way to update the file, so it may contain
-      // revoked values.
+      // Ignore a cache file in a read-only folder. The file may contain revoked values, because the previous run could
+      // not update it.
       accessSync(dirname(this.#path), constants.W_OK)
       opened = openStore(readFileSync(this.#path), this.#key(), moment())
     } catch (error) {

@@ -16,7 +16,7 @@ const EFFECTS =
 
 /**
  * Warns about secrets engines that change other systems, and returns the steps to take after the restore. `engines`
- * lists the engines of the current Vault, if it is running.
+ * lists the running Vault's engines, if available.
  */
 export async function warnOfActiveEngines(
   { backup, snapshot }: Fetched,

@@ -61,7 +61,7 @@ export async function beginRestore(
 
 /**
  * Returns the contents of the marker file for a full restore. Includes any revocations saved by an earlier, unfinished
- * restore. If the current store is unreadable, only warns: the damage may be why the user is restoring.
+ * restore. An unreadable store causes only a warning, because the user may be restoring in order to replace it.
  */
 export async function planRestore(
   hub: OpenHub,
@@ -81,8 +81,8 @@ export async function planRestore(
     })),
   )
   const local = await unlessUnreadable("this machine's revocation log", options, async () => readLocalLog(hub))
-  // If an earlier full restore did not finish, the store already contains a backup's data. Its revocation log then
-  // lacks every event after that backup.
+  // An earlier, unfinished restore may already have replaced the store with a backup. The store's revocation log would
+  // then lack every event after that backup.
   const isCurrent = replaced?.isSameStore === true && (earlier === undefined || earlier.entries !== undefined)
   const restore: UnfinishedRestore = {
     name,
@@ -95,8 +95,8 @@ export async function planRestore(
 }
 
 /**
- * Writes the marker file that shows that a single entry is being restored. Returns a function that reverts the file.
- * Call that function if the restore ends up writing nothing.
+ * Writes the marker file before a single entry is restored. Returns a function that reverts the marker file. Call that
+ * function if the restore ends up writing nothing.
  */
 export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () => void {
   const earlier = readUnfinishedRestore(hub)

@@ -62,8 +62,7 @@ export async function finishRestore(
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
   const work = async (session: Session): Promise<void> => {
-    // First copy in the digests of revoked values that Vault had before the restore. Reapplying a revocation then adds
-    // to those digests.
+    // Merge the old store's digests of revoked values first, because reapplying the revocations adds more digests.
     if (digests !== undefined && options.leaveOpen !== true) await mergeReplacedDigests(session, digests)
     outcome.shutOut = await replayRevocations(session, all, options)
     isCompared = true
@@ -74,7 +73,7 @@ export async function finishRestore(
     )
       warn(
         observer,
-        'the restored Vault has no record of values written after the backup; even if such a value was revoked, `plenum apply` will accept it again',
+        'the restored Vault does not recognise values that were written after the backup and then revoked, so `plenum apply` will accept them again',
         'make sure that no .env file or pipeline still contains a revoked value',
       )
     const names = rotatedNames(session, restore)
@@ -138,8 +137,8 @@ function eventsDatedAfter({ events }: UnfinishedRestore, { takenAt }: Backup): R
 }
 
 /**
- * Copies the digests of revoked values from the old store into the restored Vault. The backup has no digest for a value
- * that was written later. Without that digest, a stale `.env` could bring the revoked value back.
+ * Copies the digests of revoked values from the old store into the restored Vault. A value may have been both written
+ * and revoked after the backup. Without its digest, Plenum would accept that value again from a stale `.env`.
  */
 async function mergeReplacedDigests(session: Session, digests: RevokedRecords): Promise<void> {
   for (const path of await mergeRevokedRecords(session, digests))

@@ -1,7 +1,7 @@
 /**
  * Stores the keys that a restore generated when it initialised empty nodes, so that a second run can finish the
- * restore. The keys are encrypted with a digest of the decrypted snapshot, and are useless once the nodes have
- * installed that snapshot.
+ * restore. The stored keys stop working once the nodes have installed the snapshot. The file is encrypted, and a digest
+ * of the plaintext snapshot serves as its encryption key.
  *
  *   .plenum/restoring-<env>     1:<nonce>:<tag>:<root token and shares by line, AES-256-GCM>, all in base64
  */

@@ -17,8 +17,8 @@ export async function warnIfGone(
   observer: Observer,
 ): Promise<void> {
   if (last === undefined || last.place.replace(/\/$/, '') !== place.address.replace(/\/$/, '')) return
-  // A newer backup is also fine. A restore rolls back Vault's backup status, so `last` may be an old backup that
-  // retention has since deleted.
+  // Do not warn if the destination has `last` or a newer backup. A restore rolls back the backup status in Vault, so
+  // `last` may be an old backup that retention has since deleted.
   if (own.some((one) => one.name === last.name || newestFirst(Date.now())(one, last) < 0)) return
   // An unreadable description file is reported by a separate warning.
   if ((await place.list(last.name)).has(`${last.name}.json`)) return

@@ -43,8 +43,8 @@ interface Installable extends Fetched {
 const ELECTION_MS = 20_000
 
 /**
- * Initialises the nodes, because only initialised nodes accept a snapshot. The nodes keep the initial share count and
- * threshold until they restart, so both must match the backup.
+ * Initialises the nodes, because only initialised nodes accept a snapshot. Uses the backup's share count and threshold,
+ * because the nodes keep the values set here until they restart, even after a restore.
  */
 export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<InitialKeys> {
   const split = { shares: seal.shares || 1, threshold: seal.threshold || 1, recovery: seal.type !== 'shamir' }
@@ -54,9 +54,9 @@ export function initialiseFor(cluster: FoundCluster, { seal }: Backup): Promise<
 /**
  * Uploads the snapshot and waits until it is applied.
  *
- * The usual sign of success is that the nodes start to reject the current token. But the token may be valid in the
- * snapshot too, so there is a second sign: the timestamp of Plenum's backup status in Vault changes. `markedAt` is that
- * timestamp before the upload.
+ * The snapshot replaces all tokens, so Plenum normally knows that it is applied when the current token stops working.
+ * But that token may be in the snapshot too. So Plenum also watches for a change in the timestamp of its backup status
+ * in Vault. `markedAt` is that timestamp before the upload.
  */
 export async function install(
   cluster: FoundCluster,
@@ -122,8 +122,8 @@ export async function serveInstalled(cluster: FoundCluster, backup: Backup, shar
 }
 
 /**
- * Waits until the restored nodes elect a leader. If Plenum does not know all the nodes, it may never see the leader. It
- * then waits at most as long as an election takes.
+ * Waits until the restored nodes elect a leader. If Plenum knows only some of the nodes, the leader may not be among
+ * them. In that case, the wait is limited to the length of an election.
  */
 async function awaitOwnLeader(cluster: FoundCluster, { name }: Backup): Promise<void> {
   const waitMs = cluster.hasAllNodes ? cluster.waitMs : Math.min(cluster.waitMs, ELECTION_MS)

@@ -64,9 +64,10 @@ export function copyWithout(snapshot: RaftSnapshot, isLeftOut: (key: string) => 
 }
 
 /**
- * Returns a copy of the snapshot that tests the server's seal key but can never be restored. The server first verifies
- * the sealed checksums, which requires the right seal key. It then rejects the copy, because the plaintext checksums
- * list only the dummy file `SEAL_CHECK_PASSED`.
+ * Returns a deliberately invalid copy of the snapshot, for testing a server's seal key without restoring anything.
+ *
+ * The server first verifies the sealed checksums, which requires the right seal key. Next it checks the plaintext
+ * checksums. That check always fails, because they list only the dummy file `SEAL_CHECK_PASSED`.
  */
 export function copyForSealCheck({ meta, state, sealedSums }: RaftSnapshot): Promise<Buffer> {
   const sums = Buffer.from(`${'0'.repeat(64)}  ${SEAL_CHECK_PASSED}\n`)

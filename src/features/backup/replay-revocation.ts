@@ -19,8 +19,8 @@ import { personRemoval } from '../people/index.ts'
 import { revocationSteps } from '../revoke/index.ts'
 
 /**
- * Returns the steps that repeat the event, or none if its target does not exist in the restored Vault. The steps never
- * change files, or anything outside the hub.
+ * Returns the steps that repeat a revocation or removal. The list is empty if the target does not exist in the restored
+ * Vault. The steps change no files, and nothing outside the hub.
  */
 export async function revocationReplaySteps(session: Session, event: Revocation): Promise<AccessStep[]> {
   try {
@@ -66,8 +66,8 @@ async function entryRemoval(session: Session, name: string): Promise<AccessStep[
 }
 
 /**
- * Searches every team's folder for copies of a removed entry. plenum.yaml no longer declares the entry, so it cannot
- * tell which teams have a copy.
+ * Searches every team's folder for copies of a removed entry. The entry is no longer in plenum.yaml, so Plenum does not
+ * know which teams have a copy.
  */
 async function storedCopies({ hub, client, mount, signal }: Session, { kind, id }: Entry): Promise<string[]> {
   const paths = kind === 'secret' ? [] : teamFolders(hub).map((team) => objectPath(hub.vault, kind, id, team))

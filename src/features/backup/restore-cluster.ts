@@ -41,7 +41,7 @@ import { sealKeyFile } from '../../core/cluster/description.ts'
 
 const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
 const RESUMED_RESTORE_NOTE =
-  'the restore was interrupted earlier: if `plenum cluster status` shows a node that does not catch up, restart all nodes'
+  'this run resumed an interrupted restore: if `plenum cluster status` shows a node that does not catch up, restart all nodes'
 
 export async function isInitialised(hub: OpenHub, options: RestoreBackupOptions): Promise<boolean> {
   return (await readNodeStates(await findCluster(hub, options))).some(({ state }) => state !== 'uninitialised')
@@ -136,11 +136,11 @@ async function requireSealKeyId({ described }: FoundCluster, { backup, snapshot 
 }
 
 /**
- * Counts the nodes that received the snapshot during an interrupted restore. Unseals the other nodes with the keys that
- * were generated when they were initialised.
+ * Counts the nodes that received the snapshot during an interrupted restore. Unseals the other nodes with their initial
+ * keys.
  *
- * If the leader crashed during the restore, it may be the only node with the snapshot. It cannot communicate with the
- * other nodes until they receive the snapshot too.
+ * If the leader crashed during the restore, it may be the only node with the snapshot. A node that has the snapshot
+ * cannot communicate with nodes that lack it.
  */
 async function nodesWithSnapshot(
   cluster: FoundCluster,

@@ -157,7 +157,8 @@ async function finishCopies(session: Session, entry: Entry): Promise<string[]> {
   const { client, hub } = session
   const left = await syncCopies(authoredMount(session, client), hub.name, await withStoredCopies(session, entry))
   return left.map(
-    (path) => `the team's copy at ${visible(path)} was not updated, because someone else changed it or the entry is being moved`,
+    (path) =>
+      `the team's copy at ${visible(path)} was not updated, because someone else changed it or the entry is being moved`,
   )
 }
 

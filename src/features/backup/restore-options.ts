@@ -64,8 +64,8 @@ export interface BackupRestored extends Partial<AfterRestore> {
 }
 
 /**
- * The result of replacing a store. Includes the old store's digests of revoked values, which `finishRestore` copies
- * into the restored Vault.
+ * The result of replacing a store. `digests` identifies the values that were revoked in the old store. `finishRestore`
+ * copies the digests into the restored Vault.
  */
 export interface Replaced extends BackupRestored {
   readonly digests?: RevokedRecords | undefined

@@ -92,7 +92,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, options: Resto
         ? `run \`${commandLineFor('up', hub)}\` to serve the restored store; the backup does not record the server's port, so add --port to keep using the same port`
         : `run \`${commandLineFor('up', hub)}\` to serve the restored store at ${addressAt(port)} and write Airflow's settings`,
       `credentials that are not in the backup no longer work; run \`${commandLineFor('up', hub)}\` or \`${commandLineFor('credentials renew', hub)}\` to replace them`,
-      'a newly created airflow.cfg has no Vault settings: if `plenum adopt` had added them to a git-ignored airflow.cfg, run `plenum adopt --yes` to add them again',
+      'if your airflow.cfg is git-ignored and had to be recreated, it lacks the Vault settings from `plenum adopt`: run `plenum adopt --yes` to add them again',
     ],
   }
 }

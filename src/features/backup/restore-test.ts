@@ -70,8 +70,8 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
     const proof = await withScratch(session, fetched, keys, async (restored) => {
       const against = (running: VaultClient) => compare(session, backup, restored, running)
       if (session.endpoint.kind !== 'embedded') return against(session.client)
-      // On the embedded server, the `operator` role cannot list the whole mount. So open a temporary copy of the store,
-      // and compare the backup with that copy.
+      // The comparison must list the whole mount, which the `operator` role cannot do on the embedded server. So
+      // compare the backup with a temporary copy of the store, where Plenum has a root token.
       return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
     })
     if (session.isDryRun === true) return { ...backup, proof }

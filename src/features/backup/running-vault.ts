@@ -22,8 +22,8 @@ export function isEmbedded({ target, env }: OpenHub): boolean {
 }
 
 /**
- * Fails if the embedded store does not exist. Otherwise the command would create an empty store, which a restore would
- * then refuse to replace.
+ * Fails if the embedded store does not exist. Without this check, the command would create an empty store, and a later
+ * restore would refuse to replace that store.
  * @throws {CommandError}
  */
 export function requireExistingStore(hub: OpenHub): void {

@@ -66,7 +66,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox | st
   if (tried.startError?.code === 'ENOENT') return 'bubblewrap (`bwrap`) is not installed'
   if (tried.failure !== undefined)
     return `${options.program} does not run in bubblewrap (${/^(?:bwrap|\w*Error): .*/m.exec(tried.stderr)?.[0] ?? tried.failure})`
-  // A socket path is limited to 107 bytes and TMPDIR can be longer, so refer to the folder by its file descriptor.
+  // A socket path is limited to 107 bytes, which a long TMPDIR could exceed. Use a short path through /proc/self/fd.
   const descriptor = openSync(folder, 'r')
   const shortPath = (name: string): string => `/proc/self/fd/${descriptor}/${name}`
   const relay = address === undefined ? undefined : createServer((client) => relayTo(new URL(address), client))

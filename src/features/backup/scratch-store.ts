@@ -28,7 +28,9 @@ export async function withScratchStore<T>(
   return serve(batches.flat(), backup, () => keyOf(hub, backup, keys), work)
 }
 
-/** Like `withScratchStore`, but serves a copy of the live embedded store instead of the data in `backup`. */
+/**
+ * Like `withScratchStore`, but serves a copy of the live embedded store. The copy is unsealed with the backup's key.
+ */
 export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: BackupKeys, work: Work<T>): Promise<T> {
   return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
 }

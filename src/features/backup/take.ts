@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - Nothing is removed if this run's backup or restore test fails. Backups of another cluster are never removed.
- * - Nothing is removed while a restore is unfinished, because its backup is needed to finish it.
+ * - Nothing is removed while a restore is unfinished, because the restore still needs its backup.
  * - A backup whose file is missing or damaged does not count towards `keep`, and does not count as verified.
  */
 import { existsSync } from 'node:fs'

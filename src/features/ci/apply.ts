@@ -31,9 +31,9 @@ const SET_IN_CI =
   "set each variable in the pipeline's CI environment; if a value is meant to be empty, write it directly in plenum.yaml"
 
 /**
- * Rejects `env` references whose variable is empty or unset. If a CI secret is missing, GitHub passes an empty string,
- * which would remove the password from a connection. GitLab leaves the variable unset, so a sample value from
- * `env_files` would replace the password.
+ * Rejects `env` references whose variable is empty or unset, because a missing CI secret could overwrite a password.
+ * GitHub passes an empty string, which would erase the password. GitLab leaves the variable unset, so Plenum would use
+ * a sample value from `env_files`.
  */
 function withVariablesChecked(open: OpenHub, project: string | undefined): OpenHub {
   const { hub, env } = open

@@ -21,8 +21,8 @@ interface Options {
 }
 
 /**
- * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch has
- * the same missing file, the pipeline may be providing it, so the result is only a warning.
+ * Fails if the branch adds a reference to an uncommitted file, or removes a referenced file. If the target branch
+ * already refers to the same uncommitted file, Plenum only warns, because the pipeline may be providing the file.
  * @throws {CommandError}
  */
 export function requireCommittedFiles(

@@ -1,11 +1,12 @@
 /**
  * Finds which grants were needed by the requests in an audit log.
  *
- * To find the rules that apply to a path, each rule is compiled as a separate policy with every capability. A rule
- * applies if its policy allows the path.
+ * To test whether a rule applies to a path, Plenum compiles a policy with just that rule and every capability. The rule
+ * applies if this policy allows the path.
  *
- * Invariant: when in doubt, a grant counts as used. Each request is therefore evaluated twice: against the token's
- * policies at the time of the request, and against the current policies of the token's owner.
+ * Invariant: when in doubt, a grant counts as used. Policies may have been reassigned since a request was logged. So
+ * each request is evaluated against both the policies that its token had then, and those that the token's owner has
+ * now.
  */
 import type { AuditCaller, AuditRecord } from '../../../core/audit-log/index.ts'
 import type { Acl } from '../../../server/policy/acl.ts'
@@ -16,8 +17,8 @@ import { aclOf, grantedBy } from '../../../core/access/permissions.ts'
 interface Caller {
   readonly acls: readonly Acl[]
   /**
-   * One map for each role, person or group that could have sent the request. Each map records when each policy was last
-   * used.
+   * Maps from policy name to time of last use. There is one map for each role, person or group that could have sent the
+   * request.
    */
   readonly uses: readonly Map<string, number>[]
 }
@@ -62,8 +63,8 @@ export class Usage {
           policy: name,
           rule,
           gives: new Set([...rule.capabilities].map(useOf)),
-          // True if the rule has sudo, allowed parameters or a minimum wrapping TTL. A request may need such a rule
-          // even when another policy allows the same path.
+          // True if the rule sets sudo, allowed parameters or a minimum wrapping TTL. Another policy may allow the same
+          // path but lack these settings, so a request may still depend on this rule.
           helps: rule.capabilities.has('sudo') || rule.parameters.allowed.size + rule.minWrappingTtl > 0,
         })),
     )
@@ -105,8 +106,8 @@ export class Usage {
   }
 
   /**
-   * Returns whether the policy, or the role, person or group that holds it, was created or changed during the review
-   * period. If so, the grant may be too new to have been used.
+   * Returns whether the policy or its holder (a role, person or group) was created or changed during the review period.
+   * If so, the grant may be too new to have been used.
    */
   wasWritten(policy: string, holder?: PolicyHolder): boolean {
     return [...policyPaths(policy), ...(holder ? holderPaths(holder) : [])].some((path) => this.#written.get(path))
@@ -124,8 +125,7 @@ export class Usage {
     const sets = new Map([who.policies, ...today].map((names) => [[...new Set(names)].sort().join('\n'), names]))
     const caller = {
       acls: [...sets.values()].map((names) => this.#compile(names)),
-      // A token that was created directly, without a login, could have been created by anyone. Count its requests for
-      // every policy holder.
+      // A token that did not come from a login could belong to anyone. Count its requests for every policy holder.
       uses: (who.kind === 'token' ? holders : [...named, ...unnamed]).flatMap((one) => this.#ofHolder.get(one) ?? []),
     }
     if (this.#callers.size === MAX_CACHED_CALLERS) this.#callers.clear()
@@ -156,7 +156,7 @@ const policyPaths = (name: string) => [`sys/policies/acl/${name}`, `sys/policy/$
 const holderPaths = ({ path }: PolicyHolder) => [path, `${path}/policies`].map(writtenPath)
 /**
  * Normalizes the path of a write request. A write to one group counts as a write to all groups, because the log does
- * not always show the group's name. A request may use the group's ID, or pass the name in its body, which the log
- * hashes.
+ * not always name the group. The name is missing if the request used the group's ID, and hashed if it was in the
+ * request body.
  */
 const writtenPath = (path: string) => path.toLowerCase().replace(/^(identity\/group)\/.*/, '$1')

@@ -9,9 +9,9 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
-    // Match this finding by ID, not by location, because it has only one location for all of a connection's fields. The
-    // ID is the name of the password variable. Skipping that variable skips the whole connection, because `plenum
-    // adopt` never builds a connection without its password.
+    // A `connection-kept-as-loose-values` finding covers several variables but has only one location. So match it by
+    // its ID, which is the name of the password variable. Skipping the password is enough, because adopt never builds a
+    // connection without its password.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,
@@ -19,8 +19,8 @@ export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): b
 }
 
 /**
- * Returns the connections and variables in `files` whose password finding is suppressed by a comment. Each result
- * includes an `--except` pattern that matches the entry.
+ * A comment can suppress the `plenum doctor` finding about a committed password. Returns the entries in `files` that
+ * have such a comment, each with an `--except` pattern that matches it.
  */
 export function acceptedEntries(
   silenced: readonly DoctorFinding[],
@@ -33,7 +33,7 @@ export function acceptedEntries(
   })
 }
 
-/** Returns the names of the Vault dev servers in this compose file whose finding is suppressed by a comment. */
+/** Returns the names of the Vault dev servers in `file` that a comment tells `plenum doctor` to ignore. */
 export function acceptedServers(silenced: readonly DoctorFinding[], file: string): string[] {
   return silenced.flatMap(({ code, at, id }) => (code === 'vault-dev-server' && at?.file === file ? (id ?? []) : []))
 }

@@ -30,9 +30,9 @@ export function astroBase(airflow: string): string {
 }
 
 /**
- * Sets `COMPOSE_FILE` so that plain `docker compose` ignores Astro's override file. By default, `docker compose` merges
- * that file into any compose file in the same folder. It would then fail, because Astro's services have no image. Call
- * this before editing the override file.
+ * Sets `COMPOSE_FILE` so that plain `docker compose` ignores Astro's override file. Without this setting, `docker
+ * compose` would merge the override file into the folder's compose file, and fail because Astro's services have no
+ * image. Call this before editing the override file.
  * @throws {NotEditable}
  */
 export function hideFromCompose(draft: Draft, override: string, base: string, services: readonly string[]): void {
@@ -40,8 +40,8 @@ export function hideFromCompose(draft: Draft, override: string, base: string, se
   const names = new SharedYaml(draft.read(override) || '{}').keysAt(['services'])
   const others = names.filter((name) => !services.includes(name))
   if (others.length === 0) return draft.setVariable('COMPOSE_FILE', base)
-  // Throw only if this would be the first Astro service in the override file. Otherwise docker compose already rejects
-  // the file, so the edit makes nothing worse.
+  // Adding the first Astro service to the override file would break docker compose, so throw. If the file has an Astro
+  // service already, docker compose is failing anyway.
   if (others.length === names.length)
     throw new NotEditable(
       `docker compose merges ${override} into ${base} and would reject Astro's services. Rename ${base}`,

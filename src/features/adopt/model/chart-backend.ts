@@ -14,10 +14,10 @@ export interface BackendSetting {
 }
 
 /**
- * Returns the secrets backend settings in the chart values, ignoring any that point to `plenum agent`.
+ * Returns the secrets backend settings in the chart values. Omits settings that point to `plenum agent`.
  *
- * The setting that selects the VaultBackend class is normally omitted too. It is included when there are no other
- * settings, because the backend then runs with its default paths.
+ * The setting that selects the VaultBackend class is returned only if it stands alone. In that case, the backend reads
+ * from its default paths.
  */
 export function backendSettings(values: Json): BackendSetting[] {
   const all = settingsBelow(values, []).filter(({ value }) => value !== '{}')
@@ -30,8 +30,8 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
   if (typeof value === 'string') {
     const isOption = /^config\.(?:secrets\.|workers\.secrets_)backend/.test(where)
     if (isOption) return value === '' ? [] : [{ where, value }]
-    // `plenum adopt` cannot edit an environment variable that is defined inside a YAML string. Report such a variable
-    // with an empty value.
+    // `plenum adopt` cannot edit an environment variable that is defined inside a YAML string. Report the variable's
+    // location, and leave `value` empty.
     const isVariable =
       where !== 'airflowLocalSettings' && /^[^#\n]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(value)
     return isVariable ? [{ where, value: '' }] : []
@@ -45,8 +45,8 @@ function settingsBelow(value: Json, keys: readonly string[]): BackendSetting[] {
 }
 
 /**
- * Returns changes that remove the backend's environment variables, which would override the settings in `config`.
- * Variables in worker sets are handled by `chartChanges` instead.
+ * Returns changes that remove the backend's environment variables. If kept, the variables would override the settings
+ * in `config`. Variables in worker sets are handled by `chartChanges` instead.
  */
 export function withoutBackendVariables(values: Json, keys: readonly string[] = []): ValueChange[] {
   const value = valueAt(values, keys)

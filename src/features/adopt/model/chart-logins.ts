@@ -87,7 +87,7 @@ export function withLogins(original: string, { environment, release, namespace, 
     text = setValue(text, place, [...new Set([writtenAt(text, place) ?? [], items].flat())])
   }
   if (central === undefined) text = withBlock(text, [...keys, 'airflow_auth'], login(accounts))
-  // A JWT from a non-Kubernetes issuer does not identify service accounts, so there is nothing to add.
+  // The role accepts JWTs from an issuer other than Kubernetes, so service accounts do not apply.
   else if (serviceAccountsOf(central).length === 0) return text
   // Do not add a namespace that differs from the one in plenum.yaml, because it may be a typo. A later check asks the
   // user to correct the mismatch.
@@ -96,8 +96,8 @@ export function withLogins(original: string, { environment, release, namespace, 
   else if (lacking.length > 0) add('service_accounts', lacking)
   for (const { project, queue } of teams.filter(({ isOpen }) => isOpen)) {
     const usual = teamAccount(queue, release)
-    // Each service account must match only one Vault role. A pattern such as `airflow-*` in Airflow's central role may
-    // also match the team's default account name. In that case, give the team's account another name.
+    // A team's service account must not be able to log in as Airflow's central role. If the central role accepts the
+    // usual account name, for example through the pattern `airflow-*`, choose another name.
     const isTaken = central !== undefined && admitsAccount(central, { namespace, name: usual })
     text = withBlock(text, [...keys, 'team_auth', project], login([isTaken ? `team-${setNameOf(queue, {})}` : usual]))
   }

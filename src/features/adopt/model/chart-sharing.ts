@@ -13,7 +13,8 @@ export interface Code {
   /** The repository folder that Airflow uses as its DAG folder, if the chart values specify one. */
   readonly dagFolder: string | undefined
   /**
-   * The chart's `config` as JSON. Options such as `remote_log_conn_id` refer to a connection that every process needs.
+   * The chart's `config` as JSON. If an option such as `remote_log_conn_id` names a connection, every process needs
+   * that connection.
    */
   readonly config: string
   readonly teams: readonly string[]

@@ -50,8 +50,8 @@ interface ComposeFile {
 const EDITED_KEYS = ['environment', 'volumes', 'extra_hosts', 'env_file', 'depends_on']
 
 /**
- * Returns the edited compose files. Each service is edited in the first file that defines it. A definition does not
- * count if a later file replaces it with `!override`. A service with no definition goes into the first file.
+ * Returns the edited compose files. Each service is edited in the first file that defines it, unless a later file
+ * replaces that definition with `!override`. If no file defines the service, it is added to the first file.
  * @throws {NotEditable}
  */
 export function wireCompose(files: readonly ComposeFile[]): string[] {
@@ -59,8 +59,8 @@ export function wireCompose(files: readonly ComposeFile[]): string[] {
     return wired(files, true)
   } catch (error) {
     if (!(error instanceof NotEditable)) throw error
-    // The edit may have changed a YAML anchor that non-Airflow services also use. Retry by editing each Airflow service
-    // separately.
+    // The first attempt edits shared YAML anchors, and fails if that would affect a non-Airflow service. Retry by
+    // editing each Airflow service separately.
     return wired(files, false)
   }
 }

@@ -53,8 +53,8 @@ export function escapeDollar(
   const isVariable = (word: string): boolean => /^\$[A-Z_][A-Z\d_]+$/.test(word) || draft.variable(word.slice(1)) !== ''
   if (hasBraces || /\$[{$]|(?:^|[:/@"=])\$/.test(value) || words.some(isVariable))
     throw new NotEditable(`a $ in ${id} may be an intentional variable reference`)
-  // A database container keeps the password that it was first started with. If the unescaped `$` truncated that
-  // password too, escaping it now would stop Airflow from logging in.
+  // A database container may have been initialised with the same truncated password, and would keep it. Escaping the
+  // `$` would then give Airflow a password that the database rejects.
   const sharing = linesOf(draft.read(file)).filter((line) => words.some((word) => line.includes(word)))
   const isShared = composeFiles.some((compose) => {
     const yaml = new SharedYaml(draft.read(compose))

@@ -9,7 +9,7 @@ export interface Deployment {
   readonly kind: 'compose' | 'astro' | 'cfg' | 'helm' | 'elsewhere'
   /** The folder that contains the deployment's files and `.env`, relative to the project. */
   readonly home: string
-  /** The compose files or chart values files in the order they are applied, or airflow.cfg. Relative to the project. */
+  /** Either airflow.cfg, or the compose or chart values files in `-f` order. Paths are relative to the project. */
   readonly files: readonly string[]
   /** The compose files that `files` pull in with `include`. */
   readonly included?: readonly string[]

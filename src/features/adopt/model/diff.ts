@@ -3,8 +3,8 @@
  *
  * Invariant: text is hidden by default, so redaction does not depend on recognising secrets. In settings files, the
  * diff shows all names but only the values that Plenum wrote. In Python files, it hides numbers, comments and the
- * contents of strings, except for the names involved in the edits. Unchanged lines and multi-line values are never
- * shown.
+ * contents of strings. IDs, keys and variable names from Plenum's edits stay visible. Unchanged lines and multi-line
+ * values are never shown.
  */
 import { diffArrays } from 'diff'
 import { redactedDiff } from '../../../sources/clean-up/diff.ts'
@@ -32,7 +32,8 @@ export function hunksBetween(before: string, after: string): Hunk[] {
 
 /**
  * Returns the redacted diff. `names` lists the IDs, keys and variables that are safe to show inside Python strings.
- * `ownText` is the text that Plenum generated. If it is given, the values of all other added lines are hidden.
+ * `ownText` is the text that Plenum generated. If it is given, an added line shows its value only if the line comes
+ * from `ownText`.
  */
 export function shownDiff(
   path: string,
@@ -102,13 +103,13 @@ function nameAlone(line: string): string {
 }
 
 /**
- * Redacts added lines that may contain the user's values. These are lines that were only moved, lines that escape a
- * `$`, and lines that repeat list items from a removed line. Plenum generated all other added lines, so they are shown.
+ * Redacts added lines that may contain the user's values. A line may do so if it was moved, escapes a `$`, or repeats
+ * list items from a removed line. All other added lines are shown, because Plenum generated them.
  */
 function hiddenSettings(path: string, after: string, hunks: readonly Hunk[]): string[] {
   const removed = hunks.flatMap(({ before }) => linesOf(before)).map((line) => line.trim())
-  // An added line may repeat a secret from a removed line. The two lines are usually in the same hunk. In case they are
-  // not, also hide every long word from any removed line of the file.
+  // An added line may repeat a secret from a removed line. Words removed in the same hunk are hidden below. Long words
+  // are hidden no matter which hunk removed them.
   const longWords = new Set(removed.flatMap((line) => line.match(WORD) ?? []).filter((word) => word.length >= 8))
   const oldLines = new Set(removed)
   return linesOf(after).map((line, index) => {
@@ -136,7 +137,7 @@ function hiddenPython(code: string, root: Node, names: readonly string[]): strin
   const isKnown = (word: string): boolean =>
     known.has(word) || /^(?:(?:var\.(?:value|json)|conn)\.[\w.]+|[a-z_]*conn_id)$/.test(word)
   const knownWords = (text: string): string => text.replaceAll(WORD, (word) => (isKnown(word) ? word : '…'))
-  // In a multi-line string, only lines with a Jinja template can contain a name that Plenum edited.
+  // In a multi-line string, Plenum edits only Jinja templates. Hide all other lines completely.
   const hiddenLine = (line: string): string => (line.includes('{{') ? knownWords(line) : indentAlone(line))
   const hidden = (text: string): string =>
     text.includes('\n') ? text.split('\n').map(hiddenLine).join('\n') : knownWords(text)

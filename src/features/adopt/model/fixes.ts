@@ -117,7 +117,7 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
   setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
   draft.remarks.push({
     where: file,
-    text: `${id} moves to ${draft.dotenv}, so every Airflow that used this file must now load ${draft.dotenv}. Rotate the key, because it remains in git history`,
+    text: `${id} moves to ${draft.dotenv}, so every Airflow deployment that needs this key must now load ${draft.dotenv}. Rotate the key, because it remains in git history`,
   })
 }
 

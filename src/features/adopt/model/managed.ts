@@ -57,9 +57,11 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
   return [
     ...(other === undefined
       ? []
-      : [`Plenum's settings replace the secrets backend in ${other.at.file}, so copy its secrets to Vault first`]),
+      : [
+          `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first`,
+        ]),
     early.target.kind === 'embedded'
-      ? 'The managed service cannot reach the embedded server. Add an environment with a reachable Vault to plenum.yaml. Run the commands below with its name in place of ENVIRONMENT, then load the generated settings into the service'
+      ? "The managed service cannot reach the embedded server. Add an environment with a reachable Vault to plenum.yaml. Run the commands below, replacing ENVIRONMENT with the new environment's name. Then load the generated settings into the service"
       : 'Load the generated settings into the managed service',
     ...(service === 'astro' &&
     facts.settings.some(({ source, name }) => source === 'dockerfile' && /^AIRFLOW_(?:CONN|VAR)_/.test(name))

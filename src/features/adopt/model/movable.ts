@@ -61,9 +61,7 @@ export function movableOf(
   return { movable, held: [...held.values()] }
 }
 
-/**
- * Maps each connection or variable to the file that sets its environment variable. The keys come from `caselessKey`.
- */
+/** Finds the scripts that set AIRFLOW_CONN_* or AIRFLOW_VAR_*. Maps each entry's `caselessKey` to the script's path. */
 function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
   const pattern = /\bexport +["']?(AIRFLOW_\w+)=|environ\[["'](AIRFLOW_\w+)["']\] *=(?!=)/g
   return new Map(

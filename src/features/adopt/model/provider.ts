@@ -20,10 +20,7 @@ export interface Image {
 }
 
 export interface ProviderOptions {
-  /**
-   * The provider version to pin. Undefined if Plenum could only guess the version, because a wrong pin could make pip
-   * replace Airflow.
-   */
+  /** The provider version to pin, if it is known for certain. A wrong pin could make pip replace Airflow. */
   readonly version: string | undefined
   /** The project's requirements.txt. */
   readonly requirements: string | undefined

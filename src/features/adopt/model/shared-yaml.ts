@@ -15,7 +15,8 @@ type Keys = readonly string[]
 const LAYOUT = 'the YAML is invalid, or has a layout that Plenum cannot edit'
 
 /**
- * An editable YAML document. Every method throws {NotEditable} if the edited text does not produce the requested value.
+ * An editable YAML document. After an edit, the text is parsed again. The edit throws {NotEditable} if the result is
+ * not as intended.
  */
 export class SharedYaml {
   #parsed: ParsedText
@@ -64,7 +65,7 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Removes a value. If it was overriding a value inherited through `<<`, removes the inherited value too. */
+  /** Removes a key. If the mapping also inherits that key through `<<`, removes it from the base mapping too. */
   remove(keys: Keys): void {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }
@@ -118,7 +119,10 @@ export class SharedYaml {
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
   }
 
-  /** Makes the mapping at `key` extend the inherited mapping with the same key, instead of overriding it. */
+  /**
+   * A mapping such as a service's `environment` hides an inherited mapping with the same key. This method adds `<<:
+   * *anchor` to the mapping at `key`, so that it includes the inherited values.
+   */
   mergeHidden(keys: Keys, key: string): void {
     const [own, hidden] = this.#layersOf(this.#parsed.document.getIn(keys, true)).flatMap((map) =>
       this.#layersOf(map.get(key, true)).slice(0, 1),
@@ -143,7 +147,10 @@ export class SharedYaml {
     return list
   }
 
-  /** Returns the key path at which the value is written in the file, or should be written. */
+  /**
+   * Follows aliases and merge keys to the key path at which a value is defined. For a new value, returns where to add
+   * it.
+   */
   #placeOf(keys: Keys): Keys {
     let node: unknown = this.#parsed.document.contents
     let place = keys

@@ -44,8 +44,8 @@ export async function openUpstream(
     now,
     tokens: {
       token: (transport) => login.token(transport),
-      // Disable the client's built-in retry. If Vault became unavailable between a 403 and the retry, the caller would
-      // never see the 403. `read` does its own retry instead.
+      // Disable the client's built-in retry after a 403. If Vault went down before that retry, a revocation would look
+      // like an outage. `read` retries instead, and returns the 403 if Vault has gone down.
       invalidate(used: Sensitive<string>) {
         canRetryLogin = login.invalidate(used)
         return false
@@ -75,8 +75,8 @@ async function readOnce(
 ): Promise<VaultResponse | UpstreamFailure> {
   const [path = '', version] = key.split('?version=')
   try {
-    // `plenum monitor` counts lookups of missing keys, but ignores probes. Flag a background refresh of a missing key
-    // as a probe, so that one client lookup is counted only once.
+    // `plenum monitor` counts lookups of missing keys. A background refresh would inflate that count, so add the
+    // `PROBE` parameter, which makes the monitor ignore the request.
     const query = { ...(version === undefined ? {} : { version }), ...(isIdleMiss ? { [PROBE]: '1' } : {}) }
     const { status, body } = await client.request('GET', path, { query, exactNumbers: true })
     return responseOf(status, body)

@@ -13,11 +13,11 @@ export function originNoun({ server }: Pick<Backup, 'server'>): string {
 }
 
 /**
- * Checks whether the running store may have replaced a lost store, and returns the evidence as a message. If it has,
- * the user probably wants a backup of the lost store. `all` is sorted newest first.
+ * Returns a reason to suspect that the running store is a replacement for a lost store, if there is one. The user would
+ * then probably want a backup of the lost store. `all` is sorted newest first.
  *
- * Plenum creates an embedded store without asking. So for the embedded server, any backup of an older store counts as
- * evidence.
+ * Plenum may replace a lost embedded store with an empty one without asking. So for the embedded server, any backup of
+ * an older store is reason enough.
  */
 export function ambiguityReason(
   running: string,

@@ -47,8 +47,8 @@ export interface Comparison {
 }
 
 /**
- * Vault timestamps a write before committing it. A snapshot may therefore lack a write that is dated up to this many
- * milliseconds earlier.
+ * Vault timestamps a write before committing it. A write dated up to this long before a snapshot may therefore be
+ * missing from the snapshot.
  */
 const IN_FLIGHT_WRITE_MS = 30_000
 

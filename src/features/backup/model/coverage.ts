@@ -41,9 +41,11 @@ export function coverageOf({ file, stored, backup, replacedAt }: Sources, now: n
     )
   if (backup.sequence === undefined)
     gaps.push(
-      `this backup was taken by an older Plenum release that did not log revocations: ${UNKNOWN} using that release may work again`,
+      `this backup was taken by an older Plenum release that did not log revocations: ${UNKNOWN} by that release may work again`,
     )
   else if (backup.markedAt === undefined)
-    gaps.push('Vault has no record of this backup, so other machines may not have logged their later revocations')
+    gaps.push(
+      'Vault has no record of this backup, so the revocation log may be incomplete: other machines log revocations only if they know that a backup exists',
+    )
   return { file: state, knownUntil: replacedAt ?? syncedAt ?? null, gaps }
 }

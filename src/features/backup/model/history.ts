@@ -8,8 +8,8 @@ interface Digested {
 }
 
 /**
- * Returns the versions to copy from the backup. Older versions are included only if Vault no longer has their values.
- * The backup's newest version comes last. All lists are sorted oldest first.
+ * Returns the versions to copy from the backup: the older versions whose values Vault has lost, and then the newest
+ * version. Returns an empty list if Vault is already up to date. All lists are sorted oldest first.
  */
 export function versionsToWrite<One extends Digested>(saved: readonly One[], present: readonly Digested[]): One[] {
   const unmatched = present.map(({ digest }) => digest)

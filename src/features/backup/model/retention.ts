@@ -7,17 +7,18 @@ import type { Backup, CheckedBackup } from '../../../core/backups/stored.ts'
 type Known = Pick<Backup, 'proof'>
 
 /**
- * Returns true if none of the last `every` backups has passed a restore test. That count includes the backup just
- * taken. After a failed or skipped test, the next backup is due for a test too. If `every` is 0, a test is never due.
+ * Returns true if none of the last `every` backups, including the one just taken, has passed a restore test. So after a
+ * failed or skipped test, the next backup is tested too. If `every` is 0, a test is never due.
  */
 export function isRestoreTestDue(backups: readonly Known[], every: number): boolean {
   return every > 0 && backups.slice(0, every).every(({ proof }) => proof === undefined)
 }
 
 /**
- * Returns the backups to remove. The newest `keep` intact backups are kept, and so is the newest intact backup that
- * passed a restore test. All older backups are removed. Damaged backups do not count towards `keep`. Unreadable backups
- * are never removed, because they may be intact and verified. If `keep` is 0, nothing is removed.
+ * Returns the backups to remove: those older than the newest `keep` intact backups. If `keep` is 0, nothing is removed.
+ *
+ * The newest intact backup that passed a restore test is always kept. So are unreadable backups, because they may be
+ * intact and verified.
  */
 export function backupsToRemove<One extends Known & Pick<CheckedBackup, 'file'>>(
   backups: readonly One[],

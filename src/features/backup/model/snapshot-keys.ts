@@ -12,7 +12,7 @@ const OMITTED_KEYS = [
   // Omit secret leases, or the temporary server would revoke real credentials in external systems. Token leases are
   // kept so that the tokens stay valid.
   /^sys\/expire\/id\/(?!auth\/)/,
-  // Auth methods keep their roles and users, but lose any configuration that points to an external provider.
+  // Omit the configuration of auth methods, which may point to an external provider. Keep their roles and users.
   /^auth\/[^/]+\/(?!(?:role|role_id|secret_id|secret_id_local|accessor|accessor_local|user)\/|salt$)/,
 ]
 

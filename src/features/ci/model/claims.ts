@@ -6,7 +6,8 @@ import { parseRecord } from '../../../base/json/record.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 /**
- * Returns one line for each bound claim that the token does not match. Other claims and the signature are never shown.
+ * Returns one line for each bound claim that the token does not match. The lines never reveal the token's other claims
+ * or its signature.
  */
 export function claimMismatches(
   token: Sensitive<string>,
