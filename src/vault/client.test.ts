@@ -214,6 +214,22 @@ describe('retries', () => {
     expect(asked).toHaveLength(4)
   })
 
+  it.each([
+    ['sys/capabilities-self', 3, 'none'],
+    ['sys/wrapping/lookup', 3, 'none'],
+    ['identity/lookup/group', 3, 'none'],
+    ['auth/token/lookup-accessor', 3, 'none'],
+    ['auth/approle/role/a/secret-id/lookup', 3, 'none'],
+    ['auth/team/approle/role/a/secret-id-accessor/lookup', 3, 'none'],
+    ['auth/approle/role/a/secret-id', 1, 'unknown'],
+    ['auth/approle/role/lookup', 1, 'unknown'],
+    ['secret/data/auth/approle/role/a/secret-id/lookup', 1, 'unknown'],
+  ])('after a broken connection, a POST is retried only if it is a lookup: %s', async (path, attempts, effect) => {
+    const { asked, connect } = await fake(() => (response) => response.destroy())
+    expect(await failure(connect().request('POST', path, { body: {} }))).toMatchObject({ effect })
+    expect(asked).toHaveLength(attempts)
+  })
+
   it('after a refused connection, any request is retried, and the error has the address, cause and fix', async () => {
     const gone = await startFakeVault(() => OK)
     await gone.close()

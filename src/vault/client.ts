@@ -31,6 +31,7 @@ import { isSealed, isTooLarge, interpretResponse, type Redact, type VaultAnswer 
 import {
   isBeforeEffect,
   isLeaderless,
+  isReadOnly,
   isRetryable,
   isSettingUp,
   WaitBudget,
@@ -202,7 +203,7 @@ export class VaultClient implements LoginTransport {
    */
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<AttemptResult> {
     let effect: VaultEffect = 'none'
-    const reads = prepared.verb === 'GET'
+    const reads = isReadOnly(prepared)
     const waitBudget = new WaitBudget(this.#maxRetries > 0, this.#random)
     // The number of other addresses to try before backing off.
     let others = this.#addresses.length - 1

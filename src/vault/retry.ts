@@ -10,6 +10,19 @@ import { TIMEOUT_MS } from './cluster.ts'
 const MIN_WAIT_MS = 1000
 const MAX_WAIT_MS = 1500
 
+/** Endpoints that use POST but change nothing. Vault reserves these prefixes, so no secret can have such a path. */
+const LOOKUPS = [
+  /^sys\/(?:capabilities-self|wrapping\/lookup)$/,
+  /^identity\/lookup\/group$/,
+  /^auth\/token\/lookup-accessor$/,
+  /^auth\/.+\/role\/[^/]+\/secret-id(?:-accessor)?\/lookup$/,
+]
+
+/** Checks whether a request changes nothing, and is therefore always safe to retry. */
+export function isReadOnly({ verb, path }: { readonly verb: string; readonly path: string }): boolean {
+  return verb === 'GET' || (verb === 'POST' && LOOKUPS.some((lookup) => lookup.test(path)))
+}
+
 /**
  * Returns true for 429, 412 (a standby that has not caught up) and every 5xx except 501. This includes 503 from a
  * sealed Vault.
