@@ -51,8 +51,8 @@ export function exportedConnection(
 }
 
 /**
- * Returns the exact JSON text of `extra` if parsing that text would lose information. Otherwise returns undefined.
- * `record` must be a secret that Airflow can read as a connection.
+ * Returns `extra` as JSON text, with its numbers exactly as stored. Returns undefined if the parsed connection's
+ * `extra` is already exact. `record` must be a secret that Airflow can read as a connection.
  */
 function exactExtra(record: JsonObject): string | undefined {
   const uri = [record['conn_uri'], record['uri']].find((one): one is string => typeof one === 'string' && one !== '')

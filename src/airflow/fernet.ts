@@ -10,8 +10,8 @@
  * Invariant: nothing is decrypted until its HMAC has been verified in constant time. As in Airflow, the age of a token
  * is not checked.
  *
- * Not supported: the empty key, which makes Airflow store plaintext. Whether a value is encrypted is recorded in the
- * flags of its database row and cannot be determined from the value itself.
+ * Not supported: the empty key, which makes Airflow store plaintext. This module cannot tell plaintext from a token,
+ * so callers must check the database row's flags, such as `is_encrypted`.
  */
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'

@@ -36,7 +36,7 @@ export function checkVariableKey(key: string): IdFinding | undefined {
   return (
     broken.find((finding) => finding !== undefined) ?? {
       severity: 'warning',
-      text: `a variable key that contains "/" works only in Vault. It cannot be set as an environment variable. Jinja reads {{ var.value.${key} }} as a division. Multi-team Airflow looks the key up under another team`,
+      text: `a variable key that contains "/" works only in Vault. It cannot be set as an environment variable. Jinja reads {{ var.value.${key} }} as a division. Multi-team Airflow can mistake the part before the "/" for a team name`,
       hint: `rename it to "${key.replaceAll('/', '_')}", or read it with var.value.get('${key}')`,
     }
   )

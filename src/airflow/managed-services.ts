@@ -122,8 +122,8 @@ const FORMATS: Readonly<Record<ManagedService, (settings: readonly AirflowSettin
 }
 
 /**
- * Returns the file contents that install the CA certificates on a managed Airflow service. For MWAA, the result is a
- * snippet for the startup script.
+ * Formats the CA certificates for a managed Airflow service. For MWAA, returns a startup script snippet that writes
+ * them to a file. For other services, returns plain PEM text.
  */
 export function managedCaText(service: ManagedService, pem: string): string {
   const text = `${certificatesIn(pem) ?? ''}\n`

@@ -125,8 +125,8 @@ function readRecord(connId: string, record: JsonObject, generation: ProviderGene
 
 /**
  * Checks whether Airflow would reject a connection for having both `uri` and other fields. The `Connection` constructor
- * allows other fields if they are all empty. The Task SDK's `from_json` is stricter. It drops certain fields if they
- * are empty, and then fails if any field besides `uri` remains.
+ * allows other fields if they are all empty. The Task SDK's `from_json` is stricter: it allows only `extra`,
+ * `conn_type` and `port`, and they must be empty.
  */
 function mixesUri({ uri, ...fields }: JsonObject, generation: ProviderGeneration): boolean {
   if (generation === 'constructor') {

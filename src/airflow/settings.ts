@@ -172,10 +172,10 @@ export function secretsSettings(options: SettingsOptions): AirflowSettings {
 /**
  * Returns the settings for Plenum's Airflow plugin.
  *
- * The plugin normally takes Vault's address and certificates from the backend kwargs. Those kwargs may point to `plenum
- * agent` instead of Vault. The agent always uses Airflow's role, but the plugin needs a different role. So if Airflow
- * might use an agent, the plugin gets separate kwargs. Pods with Kubernetes or JWT auth always get them, because such
- * pods may run the agent as a sidecar.
+ * The plugin normally takes Vault's address and certificates from the backend kwargs. That fails if the kwargs point to
+ * `plenum agent`: the agent always uses Airflow's role, but the plugin needs a different role. The plugin therefore
+ * gets its own kwargs whenever Airflow might use an agent. This includes all pods with Kubernetes or JWT auth, which
+ * may run the agent as a sidecar.
  */
 function pageSettings(options: SettingsOptions, { role, uiUrl, hub }: PageOptions): AirflowSetting[] {
   const { platform, agentPort, kwargsFile } = options

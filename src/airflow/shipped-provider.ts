@@ -2,9 +2,9 @@
  * Determines which version of the HashiCorp provider ships in the container image of an Airflow release. Each release
  * has a constraint file, which pins the newest provider available at the time. Pure.
  *
- * The table below is derived from PyPI release dates: it lists the latest provider as of three days before each Airflow
- * release. The constraint files of 2.8.1 and 2.9.2 agree with the table. A new row starts wherever the provider's minor
- * version changes, or a patch release changes how secrets are read.
+ * The table below is derived from PyPI release dates. It assumes that each Airflow release pins the provider that was
+ * newest three days earlier. The constraint files of 2.8.1 and 2.9.2 confirm this. The table omits a patch release of
+ * the provider unless that release changed how secrets are read.
  */
 import { isAtLeast, parseVersion } from './versions.ts'
 

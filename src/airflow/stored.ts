@@ -1,7 +1,7 @@
 /**
  * The format in which Plenum stores connections and variables in Vault so that Airflow can read them.
  *
- *   connection  {"conn_type": "...", "host": "...", "port": 5432, "extra": {...}, ...}   only the eight fields
+ *   connection  {"conn_type": "...", "host": "...", "port": 5432, "extra": {...}, ...}   only `CONNECTION_FIELDS`
  *   variable    {"value": "..."}                                                        always a string
  *
  * All provider versions read this format the same way, except that 4.7.2 and later treat port 0 as no port.

@@ -29,12 +29,12 @@ export function teamProcess(kind: ProcessKind, team: string, airflowVersion: str
         needs: `the team's DAGs must be in a DAG bundle named ${team}`,
       }
     return {
-      // Spell out the path of the DAG folder in Airflow's image. Other Airflow commands expand the placeholder
-      // DAGS_FOLDER, but `dag-processor` does not.
+      // `/opt/airflow/dags` is the DAG folder in Airflow's image. The path is hard-coded because, unlike other Airflow
+      // commands, `dag-processor` does not expand the placeholder DAGS_FOLDER.
       command: [kind, '--subdir', `/opt/airflow/dags/${team}`],
       settings: [{ section: 'scheduler', key: 'standalone_dag_processor', value: 'True' }],
       needs:
-        "the team's DAGs must be in the --subdir folder, and the scheduler must also set [scheduler] standalone_dag_processor",
+        "the team's DAGs must be in the --subdir folder, and [scheduler] standalone_dag_processor must be enabled on the scheduler too",
     }
   }
   if (!isAtLeast(version, [3, 2, 0])) {

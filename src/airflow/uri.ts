@@ -58,8 +58,8 @@ function parse(connId: string, text: string): Connection {
   const marks = text.split('://').length - 1
   if (marks > 2) throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains "://" more than twice')
   const { scheme } = splitUrl(text)
-  // Airflow removes every occurrence of `<scheme>://` from the URI. The host may include a second scheme:
-  // `spark://k8s://host` becomes `k8s://host`.
+  // Airflow removes every occurrence of `<scheme>://` from the URI. The host can have a scheme of its own: in
+  // `spark://k8s://host`, the connection type is `spark` and the host is `k8s://host`.
   const below = text.replaceAll(`${scheme}://`, marks === 2 ? '' : '//')
   if (marks === 2 && /[@:]/.test(partition(below, '://')[0])) {
     throw urlInQuery(connId, text) ?? new UrlSyntaxError('it contains an "@" or ":" before the second "://"')

@@ -91,8 +91,8 @@ export function dropsFernetKey(before: Sensitive<string>, after: Sensitive<strin
 }
 
 /**
- * Decodes a Fernet key like Python, which accepts both base64 alphabets, skips other characters and stops at the
- * padding.
+ * Decodes a Fernet key the way Python does. Python accepts both base64 alphabets, skips other characters and stops at
+ * the padding.
  */
 function fernetKeyIn(text: string): string | undefined {
   const key = /^[\w+/-]{43}=/.exec(text.replaceAll(/[^\w+/=-]/g, ''))?.[0]

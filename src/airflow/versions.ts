@@ -130,7 +130,7 @@ const BEHAVIOUR_CHANGES: Readonly<Record<keyof typeof NAMES, readonly Version[]>
 
 /**
  * Shortens a version such as 2.9.3 to `2.9`, so that it stays correct after a patch upgrade. `2.9` means "the latest
- * 2.9 patch release". The version is left in full if a later patch release changed how secrets are read.
+ * 2.9 patch release". If that release reads secrets differently from the given version, returns `text` unchanged.
  */
 export function briefVersion(text: string, what: keyof typeof NAMES): string {
   const [major, minor, patch] = parseVersion(text, what)

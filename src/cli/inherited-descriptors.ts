@@ -20,8 +20,8 @@ function findInherited(): number[] {
   const open = readdirSync(FOLDER)
     .filter((name) => existsSync(`${FOLDER}/${name}`))
     .map((name) => ({ fd: Number(name), target: readlinkSync(`${FOLDER}/${name}`) }))
-  // A new descriptor always gets the lowest free number. `first` is the first descriptor that Node opened for an event
-  // loop, so all lower numbers were inherited.
+  // `first` is the first descriptor that Node opened for an event loop. A new descriptor gets the lowest free number,
+  // so all lower numbers were already in use. They must have been inherited.
   const first = Math.min(...open.filter(({ target }) => target.startsWith('anon_inode:')).map(({ fd }) => fd))
   const isOwn = (target: string): boolean => {
     const same = open.filter((one) => one.target === target)

@@ -30,7 +30,10 @@ export function commandsPage(): string {
   return `${paragraphs.join('\n\n')}\n`
 }
 
-/** Returns the paragraphs for a command and its subcommands. The option rows in `listed` are omitted. */
+/**
+ * Returns the paragraphs for a command and its subcommands. `listed` contains the option rows that the parent command's
+ * section already shows, so they are not repeated.
+ */
 function section(spec: CommandSpec, parents: readonly string[], listed: readonly string[]): string[] {
   const words = [...parents, spec.name]
   const { commands = [] } = spec

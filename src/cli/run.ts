@@ -7,9 +7,10 @@ import { createScreen } from '../terminal/screen.ts'
 import { withDoubleDashes } from './single-dash.ts'
 
 /**
- * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`. Command lines that
- * run in the same process share its working directory and its signals. They also share the file descriptors that an
- * editor or `plenum exec` inherits.
+ * Runs one command line and returns the exit status. `argv` contains the arguments after `plenum`.
+ *
+ * Calls in the same process are not fully isolated. They share the working directory and signals. Their child
+ * processes, such as an editor or the program of `plenum exec`, inherit the same file descriptors.
  */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   try {

@@ -44,8 +44,8 @@ interface CfgOption {
   value: string
   readonly line: number
   /**
-   * True if the line after this option is neither an indented continuation nor another option. ConfigParser rejects
-   * such a file.
+   * True if this option is followed by an invalid line, such as a continuation that is not indented. ConfigParser
+   * rejects such a file.
    */
   isCutOff: boolean
 }

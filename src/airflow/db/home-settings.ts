@@ -122,7 +122,10 @@ class Lookup {
     this.#configPath = configPath
   }
 
-  /** Finds a setting. Like Airflow, it tries the current name before the deprecated names in each source. */
+  /**
+   * Finds a setting by searching the sources in Airflow's order. Within each source, the current name is tried before
+   * the deprecated names.
+   */
   async find(names: readonly Name[]): Promise<Setting> {
     const steps = [
       (name: Name): Promise<Setting> => this.#inEnvironment(name),

@@ -100,7 +100,7 @@ export class SqliteEngine implements Engine {
 
 /**
  * Creates an unlinked file, which disappears when its last descriptor is closed. On Linux, `path` becomes a symlink to
- * that file. Other systems get no symlink, so a later write to `path` creates an ordinary file.
+ * that file, so writes to `path` leave nothing behind. On other systems, a write to `path` creates an ordinary file.
  */
 function openUnlinkedFile(path: string): number {
   const handle = openSync(path, 'wx', 0o600)

@@ -38,8 +38,8 @@ export function classifyName(name: string, value: Sensitive<string>): Classifica
 
 /**
  * Finds the secrets in any JSON value. A nested value is normally classified by its own key. If that key is not
- * recognised, the parent's key is used. A secret-like parent key always wins, as it does when Airflow masks nested
- * values.
+ * recognised, the parent's key is used. Under a secret-like parent key such as `password`, the nested keys do not
+ * matter. Airflow masks nested values the same way.
  */
 export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   if (typeof value !== 'object' || value === null) {
@@ -53,7 +53,7 @@ export function findSecrets(name: string, value: Json): readonly FoundSecret[] {
   }
   if (Array.isArray(value)) {
     return value.flatMap((item: Json, index) =>
-      // A scalar in a list has no key of its own, so the path ends at the list.
+      // If the item is a scalar, report the whole list as the secret. Otherwise, add the item's index to `found.path`.
       findSecrets(name, item).map((found) => (typeof item === 'object' ? prependKey(index, found) : found)),
     )
   }

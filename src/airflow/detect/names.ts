@@ -10,7 +10,7 @@ interface NameMeaning {
   /**
    * Decides whether a secret-like name overrides a value that looks like configuration:
    * - `all`: always. For example, a webhook URL is itself the secret.
-   * - `likely`: unless the value can only be configuration. A password may look like a number or a host.
+   * - `likely`: only if the value could also be a password, as a number or a host name could.
    * - undefined: never, because the name only mentions a secret (`MAX_TOKENS`).
    */
   readonly outweighs?: 'all' | 'likely' | undefined

@@ -19,7 +19,7 @@ interface Shape extends SecretShape {
 }
 
 /**
- * How many leading characters of a value are matched against `SECRETS`. Checking the start is enough, because keys and
+ * The `SECRETS` patterns see only the start of a value, up to this many characters. That is enough, because keys and
  * tokens are recognised by their prefix.
  */
 const MAX_SCANNED_LENGTH = 8192

@@ -89,7 +89,7 @@ async function decryptPgp(identities: Identities, bytes: Buffer): Promise<Buffer
 
 async function passphraseOf({ passphrase }: Identities, file: string): Promise<string> {
   if (passphrase === undefined)
-    throw unusable(`${file} is protected by a passphrase, but Plenum cannot prompt for it in this session`)
+    throw unusable(`${file} is protected by a passphrase, but Plenum cannot prompt for input in this session`)
   return (await passphrase(file)).reveal()
 }
 

@@ -1,7 +1,8 @@
 /** Error codes for parsing Airflow's formats and for generating Airflow settings. */
 export const AIRFLOW = {
   'airflow-settings': {
-    happened: 'Plenum cannot generate the Airflow settings, because one of the options is invalid',
+    happened:
+      'Plenum cannot generate the Airflow settings, because an input such as the Vault address or a path is invalid',
     fix: 'fix the option that the message names. The Vault address must be an http or https URL without credentials or a query. File paths must be absolute. Vault paths must look like `airflow/connections`, with no `data/` prefix. `role_id` and `secret_id` must not be empty',
   },
   'airflow-version-unreadable': {

@@ -3,11 +3,11 @@ export const APPLY = {
   'plan-drifted': {
     happened:
       '`plenum apply` skips the entry. Either someone changed it in Vault without using Plenum, or applying it would revert a field to an earlier value',
-    fix: 'update `plenum.yaml` or the source of the value to match Vault, or run `plenum apply --overwrite`',
+    fix: "to keep Vault's value, make the same change in `plenum.yaml` or in the source that it refers to. To replace Vault's value, run `plenum apply --overwrite`",
   },
   'plan-sample-value': {
     happened:
-      'warning: a new secret or a changed setting takes its value from a sample file such as `.env.example`. Plenum does not show this warning for its embedded server',
+      'warning: a value that will be written to Vault comes from a sample file such as `.env.example`. Plenum does not show this warning for its embedded server',
     fix: 'set the real value as an environment variable. Alternatively, put it in another file, and list that file before the sample file in `env_files`',
   },
   'revoked-values-unchecked': {
@@ -39,7 +39,7 @@ export const APPLY = {
   },
   'plan-reference-unlisted': {
     happened:
-      'warning: teams are isolated, but a project with its own file has no `allow` list to restrict its references. The project can read arbitrary environment variables and files. Only those that other projects already use are protected',
+      'warning: teams are isolated, but a project with its own file has no `allow` list to restrict its references. The project can read any environment variable or file, unless another project already uses it',
     fix: 'add an `allow` list for the project in `plenum.yaml` (see [access.md](access.md#references-in-project-files))',
   },
   'plan-shadowed': {
@@ -49,7 +49,7 @@ export const APPLY = {
   },
   'verify-lookup': {
     happened:
-      'Airflow would fail to look up an entry. This is only a warning in two cases: the failure affects a different provider version, or the lookup could not be tested from this machine',
+      'Airflow would fail to look up an entry. Plenum reports a warning instead of an error if the lookup would fail only with another version of the provider, or could not be tested from this machine',
     fix: 'run `plenum plan` to see how Vault differs from `plenum.yaml`',
   },
   'verify-role': {
@@ -60,7 +60,7 @@ export const APPLY = {
   'verify-backend': {
     happened:
       'with `--airflow`, both Plenum and Airflow looked up the same entry with the same Vault role, but got different results',
-    fix: 'start Airflow with the settings from `plenum airflow config`, and remove the settings listed in the message',
+    fix: 'remove any conflicting settings that the message lists, then start Airflow with the output of `plenum airflow config`',
   },
   'apply-left-to-operator': {
     happened:
@@ -94,7 +94,8 @@ export const APPLY = {
     fix: 'fix the value in Vault, or refer to a different value',
   },
   'apply-other-hub': {
-    happened: 'the plan does not match the hub: it contains an item that `plenum.yaml` does not declare',
+    happened:
+      'the plan was created from a different `plenum.yaml`: it would write an item that this hub does not declare',
     fix: 'apply the plan to the same hub that it was created for',
   },
   'apply-alphabet': {

@@ -32,7 +32,7 @@ export const BACKUP = {
   },
   'backup-unknown': {
     happened:
-      'the backup location has no matching backup for this hub and environment. When taking a backup, this code means that Vault has nothing to back up yet',
+      'the backup location has no matching backup for this hub and environment. Also reported if you take a backup before Vault has anything to back up',
     hint: 'run `plenum backup list --from LOCATION` to see the available backups, and use -e to select the environment',
   },
   'backup-ambiguous': {
@@ -41,8 +41,7 @@ export const BACKUP = {
     hint: 'specify the backup by name; `plenum backup list` shows which store or cluster each backup belongs to',
   },
   'backup-gone': {
-    happened:
-      'warning: the backup history in Vault lists a latest backup, but that backup is missing from its folder or bucket',
+    happened: 'warning: the latest backup is recorded in Vault, but is missing from its folder or bucket',
     fix: 'find out what deleted the backup. If the bucket is versioned, you [may be able to recover it](backups.md#deleted-backups)',
   },
   'backup-damaged': {
@@ -93,7 +92,7 @@ export const BACKUP = {
   },
   'backup-not-opened': {
     happened: 'a server accepted the snapshot, but is not serving the restored data',
-    hint: "check the server's log; on cluster nodes, at least one of the audit devices in the snapshot must be working",
+    hint: "check the server's log; a snapshot also restores the audit device settings, and cluster nodes need at least one of those devices to work",
   },
   'backup-differs': {
     happened:
@@ -102,7 +101,7 @@ export const BACKUP = {
   },
   'backup-incomplete': {
     happened: 'warning: the backup is missing entries that plenum.yaml declares',
-    hint: 'run `plenum backup list` to find another backup that may contain the entries, or `plenum status` to see how to add them',
+    hint: 'run `plenum backup list` to find another backup that may contain the entries, or run `plenum status` to see how to add the entries to Vault',
   },
   'backup-unproven': {
     happened:

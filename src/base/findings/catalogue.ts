@@ -42,8 +42,8 @@ export interface Explanation {
   readonly happened: string
   readonly fix: string
   /**
-   * The default hint, which the CLI prints if the thrown error does not set `hint`. It appears below the error message,
-   * so it can omit advice that the message already gives.
+   * The default hint, which the CLI prints below the error message if the thrown error does not set `hint`. A hint does
+   * not need to repeat advice from the message.
    */
   readonly hint?: string
 }

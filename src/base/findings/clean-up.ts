@@ -3,7 +3,7 @@ export const CLEANING = {
   'finish-row-changed': {
     happened:
       "a row in Airflow's database has changed since Plenum read it, or a new row has the same id or name. Nothing was changed",
-    fix: 'run the import again, then `plenum import finish`. If you are restoring a row, first rename or delete the new row that conflicts with it',
+    fix: 'run the import again, then `plenum import finish`. If the error occurred while restoring a row, rename or delete the conflicting row and retry the restore',
   },
   'finish-file-changed': {
     happened:

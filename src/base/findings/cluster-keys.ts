@@ -32,7 +32,7 @@ export const CLUSTER_KEYS = {
   'cluster-keys-lost': {
     happened:
       "Plenum did not receive the cluster's keys during initialisation. Either the response was lost, or the node failed while generating the keys",
-    fix: 'run `plenum cluster init` again. If the cluster is already initialised, create a new cluster and copy any existing entries to it with `plenum promote`. If a node is only partly initialised, give it an empty data folder',
+    fix: 'run `plenum cluster init` again. If the command reports that the cluster is already initialised, the keys are lost: create a new cluster, and copy any entries to it with `plenum promote`. If a node is only partly initialised, give the node an empty data folder',
   },
   'cluster-keys-closed': {
     happened: 'none of the specified private keys can decrypt the key share or root token',
@@ -58,7 +58,7 @@ export const CLUSTER_KEYS = {
   'cluster-audit-devices': {
     happened:
       'the cluster has no audit device, and `plenum cluster harden` requires one. A cluster with just one audit device gets a warning',
-    fix: 'declare the same two audit devices in the configuration file of every OpenBao node, or run `vault audit enable`',
+    fix: "add two audit devices. Either declare both in every OpenBao node's configuration file, or run `vault audit enable`",
   },
   'cluster-not-hardened': {
     happened: 'a step of `plenum cluster harden` failed, so the root token was not revoked',

@@ -25,7 +25,7 @@ export const COMMAND = {
   },
   'teams-older-versions': {
     happened:
-      "warning: another team shares an entry with this team, and this team's pipeline can also read the versions from before the entry was shared. An earlier release of Plenum wrote the pipeline's policy, which grants direct access to the entry in the other team's folder",
+      "warning: a team's pipeline can read old versions of another team's shared entry, including versions from before the entry was shared. The pipeline's policy comes from an earlier release of Plenum, and grants direct access to the entry in the other team's folder",
     fix: 'ask someone with the `operator` role to run `plenum apply` without `--project`',
   },
   'teams-same-id': {
@@ -76,7 +76,7 @@ export const COMMAND = {
   'own-login': {
     happened:
       "`plenum exec` or `plenum env` is using your personal Vault token, because the project's credentials are not on this machine",
-    fix: 'no action is needed on your own computer. For a deployed service, set up its [credential folder](../guides/services.md)',
+    fix: 'if this is your own computer, no action is needed. For a deployed service, set up its [credential folder](../guides/services.md)',
   },
   'login-expired': {
     happened: 'your Vault session has expired or was revoked',
@@ -88,7 +88,7 @@ export const COMMAND = {
   },
   'login-not-revoked': {
     happened: 'your saved token was deleted from this machine, but Vault did not revoke it',
-    fix: 'wait for the token to expire. To revoke your sessions sooner, ask someone with the `operator` role to run `plenum people link NAME`',
+    fix: 'wait for the token to expire, or ask someone with the `operator` role to run `plenum people link NAME`. That command revokes your sessions and your password, and creates a new invite link',
   },
   'operator-credentials-missing': {
     happened:

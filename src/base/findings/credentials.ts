@@ -16,7 +16,7 @@ export const CREDENTIALS = {
   },
   'credentials-remaining': {
     happened:
-      'warning: the role may still have other valid secret IDs. By default, `plenum credentials retire` revokes only the secret IDs that were replaced from this machine',
+      'warning: the role may still have other valid secret IDs. By default, `plenum credentials retire` revokes a secret ID only if this machine issued its replacement',
     fix: 'revoke each secret ID that is no longer needed with `plenum credentials retire --accessor ACCESSOR`',
   },
   'credentials-locked': {
@@ -35,6 +35,6 @@ export const CREDENTIALS = {
   },
   'credentials-record': {
     happened: "`issued.json` in a role's credential folder is damaged, or was written by a newer version of Plenum",
-    fix: 'delete the file. Plenum then forgets which secret IDs this machine replaced, and treats them as issued by another machine',
+    fix: 'delete the file. Plenum then loses its list of replaced secret IDs, and treats those IDs as if another machine had issued them',
   },
 }

@@ -16,13 +16,13 @@ export const DAG_CODE = {
   },
   'dag-replaces-connection-in-environment': {
     happened:
-      'a DAG file writes a connection, variable or secret to `os.environ`. All tasks in the file, and their subprocesses, can read the value. If it is a connection or variable, Airflow ignores it once the same id exists in Vault',
+      "a DAG file writes a connection, variable or secret to `os.environ`. All tasks in the file, and their subprocesses, can read the value. Once Vault has a connection or variable with the same id, Airflow uses Vault's value instead",
     fix: 'specify the connection in `default_args` instead',
   },
   'dag-reads-variable-at-parse-time': {
     happened:
       "the variable is fetched from the secrets backend each time the DAG file is parsed (every 30 s by default). If it is missing, all of the file's DAGs disappear from Airflow",
-    fix: "read the variable inside the task, or use `{{ var.value.KEY }}` in a templated argument. Put values that determine the DAG's structure in a file or a plain setting",
+    fix: "read the variable inside the task, or use `{{ var.value.KEY }}` in a templated argument. If the value determines the DAG's structure, read it from a file or an environment variable instead",
   },
   'dag-reads-connection-at-parse-time': {
     happened:
@@ -36,18 +36,18 @@ export const DAG_CODE = {
   },
   'connection-used-but-not-defined': {
     happened:
-      "DAG code uses a connection that is not defined in any project file. The task fails unless the connection exists in Airflow's database",
+      "DAG code uses a connection that is not defined anywhere in the project. The task fails unless the connection exists in Airflow's database",
     fix: 'define the connection, or fix the id. Run `plenum uses ID` to see everywhere it is used',
   },
   'secret-read-from-environment': {
     happened:
       'DAG code reads a secret from an environment variable. Airflow does not mask such a secret in logs, and must be restarted when the secret changes',
-    fix: 'read an Airflow variable or connection inside the task instead. `plenum adopt` moves the value and updates the code where it is safe to do so',
+    fix: 'read an Airflow variable or connection inside the task instead. If the change is safe to automate, `plenum adopt` moves the value and updates the code for you',
   },
   'connection-kept-as-loose-values': {
     happened:
       'the host, user and password are stored as separate values instead of one connection. Hooks cannot use them, and each value costs a request. During an update, a task may read a mix of old and new values',
-    fix: 'if the values belong together, combine them into one connection. `plenum adopt` does this when a single call in a task reads all of them',
+    fix: 'if the values belong together, combine them into one connection. `plenum adopt` combines them for you if a task uses all of them in the same function call',
   },
   'own-secret-client': {
     happened:

@@ -5,8 +5,8 @@ export const DOCTOR = {
     hint: 'create the missing file, or fix its path in the compose file',
   },
   'airflow-does-not-read-vault': {
-    happened: 'the project has a plenum.yaml, but none of its files configures Airflow to read from Vault',
-    hint: 'run `plenum adopt` to connect Airflow to Vault. Until then, keep all secrets in the project. If Airflow is configured outside this project (for example, you ran `plenum adopt --wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml',
+    happened: 'the project has a plenum.yaml, but no file in the project configures Airflow to read from Vault',
+    hint: "run `plenum adopt` to connect Airflow to Vault. Until then, do not remove any secrets from the project's files. If Airflow is configured outside this project (for example, you ran `plenum adopt --wired`), add `# plenum: ignore airflow-does-not-read-vault -- REASON` at the top of plenum.yaml",
   },
   'settings-lost-to-quoting': {
     happened:
@@ -64,7 +64,7 @@ export const DOCTOR = {
   },
   'vault-credential-in-settings': {
     happened: "Airflow's Vault credential is exposed in the repository and in the output of `docker inspect`",
-    hint: 'revoke the credential. Then switch to Kubernetes or JWT auth, or generate a settings file with `plenum airflow config`. That command also supports Astro, MWAA and Composer',
+    hint: 'revoke the credential. Then switch to Kubernetes or JWT auth, or generate a settings file with `plenum airflow config` (also available for Astro, MWAA and Composer)',
   },
   'connection-password-in-repository': {
     happened: 'a password is in the repository, so anyone with access to the repository or its history can read it',
@@ -80,7 +80,8 @@ export const DOCTOR = {
     hint: 'do not publish the port, or prefix it with `127.0.0.1:`',
   },
   'settings-page-shows-secrets': {
-    happened: "Airflow's web UI shows passwords to every user who can open the affected pages",
+    happened:
+      "Airflow's web UI shows unmasked passwords, for example to every user who can open the configuration page",
     hint: 'set `expose_config` to `non-sensitive-only`, and keep `hide_sensitive_var_conn_fields` enabled',
   },
   'vault-open-without-tls': {

@@ -74,7 +74,7 @@ export const ENTRIES = {
   'entry-history-lost': {
     happened:
       'an entry was copied or moved, but some of its older versions or KV settings were not transferred. Usually, the token is not allowed to set `max_versions`, `cas_required` or `delete_version_after`',
-    fix: 'apply the missing settings with `vault kv metadata put`. The current value was transferred. Older versions remain at the old path, where they are soft-deleted if the entry was moved. Next time, use the `operator` role to copy or move such entries',
+    fix: "set the missing KV settings with `vault kv metadata put`. The entry's current value needs no action. If you need an older version, look at the old path (a move leaves the versions there soft-deleted). Next time, copy or move the entry with the `operator` role",
   },
   'export-incomplete': {
     happened:

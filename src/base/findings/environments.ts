@@ -3,7 +3,7 @@ export const ENVIRONMENTS = {
   'environment-token-unclear': {
     happened:
       'the token in `VAULT_TOKEN` or `~/.vault-token` was not used. The command connects to several Vaults, and Plenum cannot tell which one issued the token',
-    fix: 'set `VAULT_ADDR` to the Vault that issued the token, and configure `auth` for the other environments (see [pipelines.md](pipelines.md#tokens-for-multiple-environments))',
+    fix: 'set `VAULT_ADDR` to the address of the Vault that issued the token. For each environment that uses another Vault, configure `auth` (see [pipelines.md](pipelines.md#tokens-for-multiple-environments))',
   },
   'promotion-held': {
     happened:

@@ -40,7 +40,7 @@ export const FILES = {
   },
   'import-compose-differs': {
     happened: 'several services set the same variable to different values',
-    fix: 'for an Airflow connection or variable, use the same value in every service, or a separate id for each value. Other environment variables need no action, because each service keeps its own value',
+    fix: 'if the environment variable defines an Airflow connection or variable, use the same value in every service, or give each value its own id. Otherwise, no action is needed: each service keeps its own value',
   },
   'import-compose-command': {
     happened: 'a service runs a command that adds connections or variables to Airflow',
@@ -97,7 +97,7 @@ export const FILES = {
   },
   'import-helm-replaced': {
     happened: 'a setting in a Helm values file was skipped, because a later file overrides or removes it',
-    fix: 'remove the setting from the earlier file. If you still need it, add it to the later file',
+    fix: 'remove the overridden setting. If you still need it, move it to the values file that takes precedence',
   },
   'import-helm-differs': {
     happened: 'the same name is defined more than once in the Helm configuration, with different values',

@@ -12,7 +12,7 @@ export const HUB = {
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method, `kubernetes` or `jwt`, which the declared provider version must support. Plenum also rejects settings that match every identity, no identity, or the identity of another team',
+      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would let everyone, no one, or another team log in',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {
@@ -21,12 +21,12 @@ export const HUB = {
   },
   'hub-case': {
     happened:
-      'two ids differ only in letter case, so Airflow maps both to the same environment variable. This is allowed only if both entries are external',
+      'two ids differ only in letter case, so Airflow maps both to the same environment variable. This is allowed only if both entries have `external: true`',
     fix: 'rename one of the entries, or declare both with `external: true`',
   },
   'hub-clear-secret': {
     happened:
-      'the file contains a secret in plaintext. Passwords, private keys, URLs with a password, and values whose name suggests a secret are errors. A value that only looks like a secret, for example like a GitHub token, gets a warning',
+      'the file contains a secret in plaintext. Plenum reports an error for a password, a private key, a URL with a password, or a value whose name suggests a secret. It only warns if a value merely resembles a secret, such as a GitHub token',
     fix: 'replace the value with a reference, such as `{ env: … }`. If the value is not a secret, use `{ literal: … }`',
   },
   'hub-conn-type': {
@@ -49,7 +49,7 @@ export const HUB = {
   },
   'hub-env-file': {
     happened:
-      'an env file cannot be read, and a required environment variable is not set anywhere else. Plenum also uses this code to warn that it skipped a line that is not an assignment',
+      'an env file cannot be read, and a required environment variable is not set anywhere else. As a warning, this code means that a line was skipped because it is not in the form `NAME=value`',
     fix: 'fix the path, which is relative to the folder that contains `plenum.yaml`. Write each line as `NAME=value`',
   },
   'hub-external': {
@@ -63,7 +63,7 @@ export const HUB = {
   },
   'hub-id': {
     happened:
-      "some parts of Airflow cannot handle an id because of its characters, length or format. A `/` in a variable's key causes only a warning",
+      "an id has characters, a length or a format that some parts of Airflow cannot handle. A `/` in a variable's key causes only a warning",
     fix: 'use at most 200 characters, and only letters, digits, `_`, `.` and `-`',
   },
   'hub-missing-key': {
@@ -95,7 +95,7 @@ export const HUB = {
   },
   'hub-option': {
     happened:
-      'an item under `airflow.options` is invalid. Each item must map an Airflow option to an existing secret that has a `value` field. Options that Airflow needs before it connects to Vault are not allowed. Plenum warns if Airflow might not read an option from Vault. This code is also used if `airflow.ui_url` is invalid or includes a path',
+      '`airflow.options` or `airflow.ui_url` is invalid. `ui_url` must be a URL without a path. Each item in `options` must map an Airflow option to an existing secret with a `value` field. An option is rejected if Airflow needs it before connecting to Vault, and gets a warning if Airflow might not read it from Vault',
     fix: 'map the option to a secret that has a `value` field. For example, set `core.fernet_key: platform/fernet_key` and declare the secret `fernet_key: { value: { env: … } }` in project `platform`',
   },
   'hub-path-below': {
@@ -119,8 +119,8 @@ export const HUB = {
   },
   'hub-reference-credential': {
     happened:
-      'a project file refers to the credentials of Plenum, Vault or the CI runner through an environment variable, a file or a Vault path',
-    fix: 'give the project a separate value under a different name, and point the reference at the new name',
+      'an `env`, `file` or `vault` reference in a project file points to the credentials of Plenum, Vault or the CI runner',
+    fix: 'create a separate credential for the project, store it under a different name, and point the reference at that name',
   },
   'hub-reference-not-allowed': {
     happened:
@@ -138,17 +138,17 @@ export const HUB = {
   },
   'hub-override': {
     happened:
-      "an environment's overrides are invalid, or their file cannot be read. Overrides must refer to declared projects, and can contain only `connections`, `variables` and `secrets`. Using `null` to remove an undeclared item causes only a warning",
+      "an environment's overrides are invalid, or their file cannot be read. Overrides must refer to declared projects, and can contain only `connections`, `variables` and `secrets`. An override of `null` removes an item. If there is no such item, Plenum only warns",
     fix: 'see [pipelines.md](pipelines.md#overrides) for the format of overrides',
   },
   'hub-project-file': {
     happened:
-      "a project's file cannot be read, is a folder, is also used by another project, or contains keys that belong in `plenum.yaml`. Also reported if the project has unsupported keys next to `file`",
+      "a project's file cannot be read, is a folder, is also used by another project, or contains keys that belong in `plenum.yaml`. Also reported if a project in `plenum.yaml` has a key that cannot be combined with `file`",
     fix: 'declare the project like `trading: { file: projects/trading.yaml }`, and move everything that would go under `trading:` into that file (see [plenum-yaml.md](plenum-yaml.md#project-files))',
   },
   'hub-reference': {
     happened:
-      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. Plenum also warns about `${NAME}` in a value, because it does not expand that syntax. It also warns if it treats a value such as `{ file: …, encoding: … }` as plain data instead of a reference',
+      'a reference has an unknown type, combines several types, is incomplete, or is not allowed in this position. A value that only resembles a reference is treated as plain data and gets a warning. Examples are `${NAME}`, which Plenum does not expand, and some uses of `{ file: …, encoding: … }`',
     fix: 'use exactly one of `env`, `file`, `generate`, `prompt` and `vault` (see [plenum-yaml.md](plenum-yaml.md#value-sources)). If the value is not a reference, use `{ literal: … }`',
   },
   'hub-same-path': {
@@ -180,7 +180,7 @@ export const HUB = {
   },
   'hub-unresolved': {
     happened:
-      '`plenum.yaml` refers to an environment variable that is not set, or the Vault credentials of an environment refer to a missing value',
+      'a reference in `plenum.yaml` has no value, for example because an environment variable is not set. The reference can be in an entry, or in the Vault credentials under `environments`',
     fix: 'set the environment variable, or add it to one of the files in `env_files`',
   },
   'hub-uri': {

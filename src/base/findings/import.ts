@@ -50,7 +50,7 @@ export const IMPORTING = {
   'import-setting-secret': {
     happened:
       "an Airflow setting contains a secret, or an environment variable such as `FERNET_KEY` contains Airflow's Fernet key. The import does not write this value to Vault",
-    fix: 'store the value where only the deployment can read it. Alternatively, set the `…_CMD` variant of the setting to a command that prints the value',
+    fix: 'store the value where only your Airflow deployment can read it, such as in a Kubernetes Secret. Alternatively, use the `…_CMD` variant of the setting, with a command that prints the value',
   },
   'import-hub-changed': {
     happened:
@@ -88,7 +88,7 @@ export const IMPORTING = {
   },
   'import-sops': {
     happened:
-      'a file is encrypted with SOPS, but `sops` is not on PATH or failed to decrypt the file. Nothing was imported. Plenum also uses this code to warn that a variable has one value in the decrypted .env file and another with `sops exec-env`',
+      'a file is encrypted with SOPS, but `sops` is not on PATH or failed to decrypt the file. Nothing was imported. As a warning, this code means that `sops exec-env` and a .env parser read the same line differently, for example because of quotes',
     fix: 'install sops and give it access to a key that can decrypt the file. Run `sops decrypt FILE` to see the error',
   },
   'import-not-a-value': {

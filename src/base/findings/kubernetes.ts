@@ -12,7 +12,7 @@ export const KUBERNETES = {
   },
   'verify-release': {
     happened:
-      "a Kubernetes workload or service account does not match the hub's Vault roles and settings. A mismatch that only weakens team isolation causes a warning. So does a check that could not run",
+      "a Kubernetes workload or service account does not match the hub's Vault roles and settings. Plenum reports a warning instead of an error if the mismatch only weakens team isolation, or if a check could not run",
     hint: 'merge the output of `plenum airflow config helm` into your Helm values, then upgrade the release',
   },
   'auth-setup-refused': {
@@ -22,12 +22,12 @@ export const KUBERNETES = {
   },
   'job-role-in-use': {
     happened:
-      "the CronJob's Vault role is bound to a different namespace or audience. If the role were changed, the installed job could no longer log in",
+      "the CronJob's Vault role already exists, but is bound to a different namespace or audience than the new job would use. Changing the role would stop the installed job from logging in",
     hint: 'check --namespace; to move the job, pass --overwrite-role, apply the new manifests, and delete any CronJob in the old namespace',
   },
   'job-outdated': {
     happened:
       "a CronJob runs with a copy of the hub's configuration files. That copy differs from the current files, or from the configuration that was applied to Vault",
-    hint: "regenerate the job's manifests with `--schedule kubernetes` and apply them; if the job's rules are newer than those in Vault, run `plenum apply`",
+    hint: "regenerate the job's manifests with `--schedule kubernetes` and apply them; if the job has newer rotation rules than Vault, run `plenum apply`",
   },
 } as const

@@ -48,7 +48,7 @@ export const NODES = {
   },
   'cluster-not-local': {
     happened: '`plenum cluster up` and `plenum cluster down` only manage nodes that listen on a loopback address',
-    fix: 'run the nodes with systemd or Compose, or set up a local test cluster in another environment',
+    fix: 'run the nodes with systemd or Compose. For a local test cluster, use a separate environment in `plenum.yaml`',
   },
   'cluster-node-not-started': {
     happened: 'a node exited during startup, for example because its port is in use. The other nodes are running',

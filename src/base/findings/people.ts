@@ -2,7 +2,7 @@
 export const PEOPLE = {
   'ui-needs-tls': {
     happened:
-      'without TLS, the web UI would be served to other machines over plain HTTP, or a link to the web UI would use plain HTTP',
+      'other machines would reach the web UI over plain HTTP. Either the web UI is served without TLS, or its URL starts with `http://`',
     fix: 'serve the web UI with `--tls-cert`, `--tls-key` and an https `--url` (see [team.md](../guides/team.md))',
   },
   'ui-hub-changed': {

@@ -7,7 +7,7 @@ export const PIPELINES = {
   'pipeline-file': {
     happened:
       'a `file` reference points to a file that git ignores or does not track, so the file would be missing in the `apply` job',
-    fix: "commit the file, or use an `env` reference. If a CI step or the runner provides the file, mention the file's path in the pipeline definition",
+    fix: "commit the file, or use an `env` reference. If a CI step or the runner provides the file, you can pass this check by mentioning the file's path anywhere in the pipeline definition, even in a comment",
   },
   'pipeline-fork': {
     happened: 'a job for a pull request from a fork tried to log in to Vault',
@@ -19,7 +19,7 @@ export const PIPELINES = {
   },
   'pipeline-limit': {
     happened:
-      'the pipeline exceeds a limit of GitHub or GitLab. For example, a secret cannot be stored, masked or isolated as required',
+      "GitHub or GitLab cannot store, mask or isolate the pipeline's secrets, or another of their limits applies. For example, GitLab cannot mask a value that contains spaces",
     fix: 'follow the hint. See [pipelines.md](pipelines.md#limits-of-github-and-gitlab) for the limits',
   },
   'pipeline-outdated': {

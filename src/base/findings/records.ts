@@ -6,7 +6,7 @@ export const RECORDS = {
   },
   'hcl-syntax': {
     happened:
-      'a policy or configuration file is not valid HCL or JSON. Plenum reports this as `policy-syntax` or `server-config`',
+      'a policy or configuration file is not valid HCL or JSON. The error that you see has the code `policy-syntax` for a policy, or `server-config` for a configuration file',
     fix: 'fix the syntax at the line shown in the message',
   },
   'policy-syntax': {

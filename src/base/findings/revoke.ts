@@ -15,12 +15,13 @@ export const REVOKING = {
     fix: 'log in as another administrator (see [backups.md](backups.md#revoke-the-operator-role))',
   },
   'revocation-denied': {
-    happened: 'your token lacks a permission that the revocation needs. If the token cannot write policies, nothing was changed. If it cannot revoke some credentials or tokens, the revocation is incomplete',
+    happened:
+      'your token lacks a permission that the revocation needs. If the token cannot write policies, nothing was changed. If it cannot revoke some credentials or tokens, the revocation is incomplete',
     fix: 'run the command with the `operator` role',
   },
   'revocation-in-force': {
     happened:
-      '`plenum revoke` has blocked access for the name shown in the message. Until the revocation is lifted, Plenum does not update policies or issue credentials for that name',
+      "`plenum revoke NAME` has blocked NAME's access. Until the revocation is lifted, Plenum does not update policies or issue credentials for NAME",
     fix: 'when the emergency is over, run `plenum revoke NAME --lift`',
   },
   'revocation-pending': {
@@ -30,11 +31,11 @@ export const REVOKING = {
   },
   'revocation-too-early': {
     happened:
-      'credentials or tokens that may have been stolen would work again if the revocation were lifted now. Nothing was changed',
+      'it is too early to lift the revocation: any stolen credentials or tokens could work again. Nothing was changed',
     fix: 'follow the steps in the message, or pass `--at-once` to accept the risk (see [incidents.md](../operate/incidents.md#lift-a-revocation))',
   },
   'revocation-format': {
     happened: 'the `# revoked by plenum` line in a policy was edited, or was written by a newer version of Plenum',
-    fix: 'use the version of Plenum that wrote the line, or ask a Vault administrator to fix the policy',
+    fix: 'use the version of Plenum that recorded the revocation, or ask a Vault administrator to fix the policy',
   },
 }

@@ -6,7 +6,7 @@ export const ROTATION = {
   },
   'rotation-provider': {
     happened:
-      'a rotation step failed. The database or the rotation command returned an error, did not respond, or does not match the `rotate` rule',
+      "a rotation step failed. Either the database or the rotation command returned an error or did not respond, or the `rotate` rule cannot work with the database's setup",
     fix: 'fix the problem in the message and run the command again, or cancel the rotation with `--abandon`',
   },
   'rotation-stale': {
@@ -27,6 +27,6 @@ export const ROTATION = {
   },
   'rotation-record': {
     happened: "the entry's rotation state in Vault is damaged, or was written by a newer version of Plenum",
-    fix: 'upgrade Plenum, or roll the rotation state back to the last version that Plenum wrote',
+    fix: 'upgrade Plenum. If the rotation state is damaged, roll back the Vault secret named in the message to its last undamaged version',
   },
 }

@@ -24,7 +24,7 @@ export const SERVICES = {
   'airflow-provider-old': {
     happened:
       'the hub uses `teams: apart`, but the installed HashiCorp provider is older than 4.8 and cannot read the folder of shared entries',
-    fix: 'upgrade the provider. Alternatively, declare the older version in plenum.yaml and run `plenum apply`, which gives each team its own copies of the shared entries',
+    fix: 'upgrade the provider. Alternatively, declare the installed provider version in plenum.yaml and run `plenum apply`. Each team then gets its own copies of the shared entries',
   },
   'exec-not-found': {
     happened: 'the program was not found (exit status 127)',

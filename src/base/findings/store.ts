@@ -20,13 +20,13 @@ export const STORE = {
   },
   'store-vanished': {
     happened:
-      "the embedded server's data for this environment is missing from this machine. This is usually a warning. It is an error if `plenum.yaml` sets `store` and some lost values cannot be recreated from files",
+      "the embedded server's data for this environment is missing from this machine. Plenum usually only warns. It reports an error if `plenum.yaml` sets `store` and declares entries whose values existed only in the missing data",
     fix: '[restore a backup](../operate/backup.md#restore-an-embedded-store), or accept the loss with `plenum init --new-store`',
   },
   'store-elsewhere': {
     happened:
       '`XDG_DATA_HOME` or the `store` setting in `plenum.yaml` has changed, but the data is still in the old location',
-    fix: 'undo the change, or [move the files](cli.md#rename-a-store-or-move-it-back). To start with an empty store, run `plenum init --new-store`',
+    fix: 'set `XDG_DATA_HOME` or `store` back to its previous value, or [move the files](cli.md#rename-a-store-or-move-it-back). To start with an empty store, run `plenum init --new-store`',
   },
   'store-untrusted': {
     happened:

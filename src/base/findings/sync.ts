@@ -7,12 +7,12 @@ export const SYNCING = {
   },
   'sync-no-team': {
     happened:
-      "warning: a connection or variable in Airflow's database does not belong to any declared project. Teams are isolated, so no task reads it from Vault",
+      "warning: a connection or variable in Airflow's database does not belong to any declared project. No task can read it from Vault, because isolated teams read only their own entries and shared entries",
     fix: 'declare the entry in a project with `external: true`, then run `plenum apply`',
   },
   'sync-other-team': {
     happened:
-      "a row in Airflow's database was not synced, to keep teams isolated. The row may belong to one team, while another team owns or declares an entry with the same id",
+      "`plenum sync` skipped a row in Airflow's database, because its value could reach the wrong team. One team owns or declares an entry with the row's id, but the row may belong to another team",
     fix: 'assign the row with `--project ID=PROJECT`, and remove the incorrect entry or declaration (see [sync.md](sync.md#team-isolation))',
   },
   'sync-copy-changed': {

@@ -11,7 +11,7 @@ export const VAULT = {
   },
   'vault-tls': {
     happened: 'the TLS handshake failed, or one side uses HTTPS and the other uses plain HTTP',
-    fix: "check the message for a problem with the host name, the certificate's validity period or the client certificate. Otherwise, specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`",
+    fix: "if the message reports a problem with the host name, the certificate's validity period or the client certificate, fix that problem. Otherwise, specify the server's CA with `ca_cert` in `plenum.yaml` or with `VAULT_CACERT`",
     hint: "check the environment's `address`, `ca_cert`, `client_cert` and `client_key` in plenum.yaml; VAULT_ADDR, VAULT_CACERT and similar variables take precedence",
   },
   'vault-sealed': {
@@ -56,7 +56,7 @@ export const VAULT = {
   },
   'vault-namespace-ignored': {
     happened:
-      'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. This is a warning instead of an error if the hub already exists in the root namespace',
+      'a namespace is set, but the community edition of HashiCorp Vault ignores namespaces. If the hub already exists in the root namespace, Plenum only warns',
     fix: "unset `VAULT_NAMESPACE`, and remove the environment's `namespace` from `plenum.yaml`",
   },
   'vault-versions-expire': {

@@ -5,14 +5,12 @@
 import { z } from 'zod'
 
 /**
- * Plenum's files average at least eight characters for each `{`, `[` or `,`. Input with a lower average is rejected,
- * because parsing JSON such as `[{},{},…]` takes 20 times its size in memory.
+ * Limits how many JSON values a file of a given size may contain. Each `{`, `[` or `,` counts as one value, and
+ * Plenum's own files average at least eight characters per value. Denser JSON, such as `[{},{},…]`, takes 20 times its
+ * size in memory when parsed.
  */
 const MIN_CHARACTERS_PER_VALUE = 8
-/**
- * Every file may contain this many JSON values in addition to those that `MIN_CHARACTERS_PER_VALUE` allows. This keeps
- * small files from being rejected.
- */
+/** A fixed allowance that is added to each file's limit on JSON values, so that small files are not rejected. */
 const SPARE_VALUES = 100_000
 
 /**

@@ -7,10 +7,10 @@ import { ExactNumber, type JsonObject, type JsonValue, RawJson } from './json.ts
 
 /** `JSON.stringify` is faster for strings longer than this. */
 const MAX_SCANNED_LENGTH = 40
-/** Arrays of strings above this length are serialised with `JSON.stringify`, which is faster for long arrays. */
+/** If an array of strings has more items than this, it is faster to serialise with `JSON.stringify`. */
 const LONG_ARRAY_LENGTH = 64
 
-/** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. A request can never produce these values. */
+/** @throws {RangeError} for NaN and Infinity, which JSON cannot represent. `parseJson` never returns these values. */
 export function stringifyJson(value: JsonValue): string {
   if (typeof value === 'string') return quoted(value)
   if (typeof value === 'number') return numberText(value)

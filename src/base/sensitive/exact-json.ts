@@ -2,8 +2,8 @@
  * Reads and writes JSON without changing its numbers. JavaScript would reformat `1.0`, `1e3` or `12345678901234567890`,
  * which affects Airflow tasks because Python distinguishes `1.0` from `1`.
  *
- * These numbers are parsed as `ExactNumber` objects. The `Json` type does not include `ExactNumber`, because only
- * callers that request exact numbers receive one.
+ * `parseExactJson` returns such numbers as `ExactNumber` objects. Most code never sees these objects, so the `Json`
+ * type leaves them out.
  */
 import { DEFAULT_JSON_LIMITS, ExactNumber, type JsonValue, parseJson, stringifyJson } from '../json/index.ts'
 

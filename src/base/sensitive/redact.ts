@@ -17,8 +17,8 @@ const FRAGMENT_LENGTH = 12
 
 /**
  * Returns a function that redacts a text. The function replaces every occurrence of `values` with `[sensitive]`,
- * including their percent-encoded and JSON-escaped forms. It then truncates the text to `longest` characters. If the
- * result still contains part of a value, the whole text is replaced.
+ * including their percent-encoded and JSON-escaped forms. It then truncates the text to `longest` characters. If part
+ * of a value is still visible, the function returns just `[sensitive]`.
  */
 export function redactor(values: Iterable<Sensitive<string>>): (text: string, longest?: number) => string {
   const plaintexts: string[] = []

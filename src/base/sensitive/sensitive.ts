@@ -4,8 +4,8 @@
  * Invariant: the value can only be read with `reveal()`, which is easy to search for. Printing, JSON, string
  * concatenation and `util.inspect` all produce `[sensitive]`.
  *
- * The wrapper does not erase memory, because JavaScript strings cannot be overwritten. Encryption keys are Buffers that
- * `server/seal` owns and zeroes.
+ * The wrapper does not erase memory, because JavaScript strings cannot be overwritten. Encryption keys must be erased,
+ * so `server/seal` keeps them in Buffers and zeroes them itself.
  */
 
 const MASK = '[sensitive]'

@@ -6,8 +6,9 @@ import { CommandError, systemHint } from '../findings/failure.ts'
 /**
  * Calls `write` with a temporary path. `write` must create the temporary file and rename it to `path`. If `write`
  * fails, the temporary file is deleted.
- * @throws {CommandError} 'file-unwritable'. `named` is the file name to show in the message, because the system's "disk
- * full" error includes no file name.
+ *
+ * Error messages show `named` as the file name. The system's own "disk full" error does not name the file.
+ * @throws {CommandError} 'file-unwritable'
  */
 export function writeAtomically(path: string, write: (temporary: string) => void, named: string = path): void {
   const temporary = `${path}.${process.pid}.new`

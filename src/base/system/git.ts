@@ -52,16 +52,16 @@ export function git(command: GitCommand, args: readonly string[], options: GitOp
   if (command !== 'status') return runGit([command, ...args], options)
   const filters = ownFilterSettings(options)
   if (filters === undefined) return { status: null, error: "cannot disable the repository's filters" }
-  // Skip the contents of submodules, because git would run each submodule's own filters to inspect them.
+  // Do not look inside submodules. Git would run their filter programs, which are not disabled here.
   const words = ['status', '--ignore-submodules=dirty', ...args]
   const disabled = filters.map((key) => `${key}=`)
   return runGit(words, options, disabled)
 }
 
 /**
- * Returns the config keys of the filters and Git LFS extensions that the repository itself defines. The user's global
- * settings are not included. The caller disables the filters by overriding these keys. Returns undefined if the keys
- * cannot be overridden.
+ * Returns the config keys that define filters and Git LFS extensions, so that the caller can override them. Only the
+ * repository's own config is searched, not the user's global config. Returns undefined if the keys cannot be
+ * overridden.
  */
 function ownFilterSettings(options: GitOptions): string[] | undefined {
   const { stdout } = runGit(['config', '--list', '--name-only', '--show-scope', '-z'], options)

@@ -64,8 +64,8 @@ export class ProcessTree {
   }
 
   /**
-   * Returns the processes that could be orphans of the program. They are in the program's session, and started at or
-   * after the time that Plenum started.
+   * Returns the processes that could be orphans of the program: those that are in the program's session and are no
+   * older than Plenum's own process.
    */
   #candidates(all: readonly RunningProcess[]): RunningProcess[] {
     const self = all.find(({ pid }) => pid === process.pid)

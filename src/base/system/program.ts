@@ -11,7 +11,8 @@ export interface ProgramOptions {
   /** Signals that the program already receives directly. They are not forwarded, so that they do not arrive twice. */
   readonly direct?: readonly NodeJS.Signals[] | undefined
   /**
-   * Runs the program in its own session, so that signals from the terminal reach only the program and not its children.
+   * Runs the program in its own session, where terminal signals such as Ctrl-C do not reach it directly. Plenum
+   * forwards each signal to the program's main process only.
    */
   readonly ownSession?: boolean | undefined
   /** Additional file descriptors (above 2) that the program inherits under the same numbers. Default: none. */

@@ -1,6 +1,6 @@
 /**
- * Detects problems caused by how a file was saved or copied, such as CR-only line endings. A parser would only report a
- * syntax error, or silently treat the whole file as one comment. Pure.
+ * Detects problems caused by how a file was saved or copied, such as CR-only line endings. Without this check, a parser
+ * would report an unhelpful syntax error, or silently treat the whole file as one comment. Pure.
  */
 
 export function findEncodingProblem(text: string): { readonly text: string; readonly hint: string } | undefined {

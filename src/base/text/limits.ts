@@ -1,6 +1,6 @@
 /**
- * Size and depth limits for user-written files. No hand-written file exceeds these limits, and reading a file beyond
- * them would just exhaust the memory or the stack.
+ * Size and depth limits for user-written files. They keep a huge or deeply nested file from exhausting the memory or
+ * the stack. No hand-written file exceeds them.
  */
 
 /** In bytes. */

@@ -1,13 +1,16 @@
 /**
  * Makes output safe for terminals and CI logs, even if the output quotes untrusted names and keys. Pure.
  *
- * GitHub's runner executes `::name` as a command at the start of a line, even after indentation. It executes `##[name]`
- * anywhere in a line. GitLab's section markers need a carriage return and an escape character, so escaping these two
- * characters disables the markers.
+ * GitHub's runner executes a line that starts with `::name`, even if the line is indented. It also executes `##[name]`
+ * anywhere in a line. GitLab's section markers rely on the control characters CR and ESC, so escaping control
+ * characters disables them.
  */
 import { visible } from '../sensitive/visible.ts'
 
-/** Escapes all control characters except tabs and line feeds. Also escapes the first character of each CI command. */
+/**
+ * Escapes all control characters except tabs and line feeds. Also escapes text that a CI runner would execute as a
+ * command, such as `::error::` or `##[group]`.
+ */
 export function printable(text: string): string {
   return text
     .replaceAll(/[^\t\n]+/g, visible)

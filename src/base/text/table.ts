@@ -4,7 +4,10 @@ import { visible } from '../sensitive/index.ts'
 export interface TableOptions {
   /** The minimum width of each column. Use it to align consecutive tables. */
   readonly minWidths?: readonly number[]
-  /** The maximum width of each column (default 56). A longer cell shifts only its own row. */
+  /**
+   * The maximum width of each column (default 56). A longer cell is not truncated: it pushes the rest of its row to the
+   * right.
+   */
   readonly maxWidths?: readonly number[]
   /**
    * Set this if cells may contain colour codes. `table` then leaves control characters unescaped, so the caller must

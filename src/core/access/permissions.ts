@@ -21,10 +21,7 @@ export function grantedBy(acl: Acl, operation: AccessOperation, path: string): r
 export const ENTRY_PERMISSIONS = ['change', 'read', 'replace', 'names'] as const
 export type EntryPermission = (typeof ENTRY_PERMISSIONS)[number]
 
-/**
- * Maps each permission level to the equivalent user role. `--json` output still uses the names of the permission
- * levels.
- */
+/** Maps each permission level to the equivalent user role. `--json` output shows the level, not the role. */
 export const ROLE_OF: Readonly<Record<EntryPermission, PersonRole>> = {
   change: 'edit',
   read: 'read',

@@ -75,7 +75,7 @@ export function requireUnchanged(policies: readonly (readonly [name: string, tex
       .filter((line, index) => index === 0 || line.startsWith(REVOCATION_HEAD))
       .join('\n')
   return [
-    '# Stop if any of these policies belongs to someone else, or its revocations changed after this script was generated.',
+    '# Stop if any of these policies belongs to someone else, or if a revocation changed after this script was generated.',
     'policies=$(vault policy list)',
     'exists() { printf \'%s\\n\' "$policies" | grep -qxF "$1"; }',
     'expect() {',

@@ -52,8 +52,9 @@ export const ASK_ADMINISTRATOR = "run `plenum admin` to print the commands for V
 type Declaring = Pick<OpenHub, 'hub' | 'target'>
 
 /**
- * Returns the desired policies and roles of an optional feature: user access or a scheduled job. `occupied` comes from
- * `Plan.occupied`. Pure.
+ * Returns the desired policies and roles of an optional feature: user access or a scheduled job. Pure.
+ *
+ * `occupied` lists the paths where a shared entry cannot be copied, because the receiving team has its own entry there.
  */
 export function settingsOfPart(
   open: Declaring,
@@ -92,10 +93,11 @@ export interface ConfinedOptions extends OperationOptions {
 }
 
 /**
- * Treats unreadable policies and roles as missing if they are declared, so that the plan creates them. Pure.
+ * Treats a declared policy or role as missing if the token cannot read it. The plan then lists it for Vault's
+ * administrator to create. Pure.
  *
- * This is needed for a new project under `confined: true`. Plenum's token gets read access to the project's policies
- * and roles only when Vault's administrator creates them.
+ * This is needed for a new project under `confined: true`. Until the administrator creates the project's policies and
+ * roles, reading them returns "permission denied" instead of "not found".
  */
 export function hiddenAsMissing(actual: readonly Actual[], declared: ReadonlySet<string>): Actual[] {
   return actual.filter(({ kind, address }) => kind !== 'hidden' || !declared.has(address) || !isPolicyOrRole(address))
@@ -107,10 +109,11 @@ function isPolicyOrRole(address: string): address is Address {
 
 /**
  * Marks every change to a mount, auth method, policy or role as blocked, even if the token has permission to make it.
- * Vault's administrator must make these changes. Objects that the token cannot read are blocked too.
+ * Vault's administrator must make these changes. If the token cannot read one of these objects, the plan lists that
+ * object as blocked too.
  *
- * There is one exception, so that upgrading Plenum does not break pipelines. If only the `read` role or the web UI's
- * index needs a change, Plenum warns instead of blocking.
+ * There is one exception, so that upgrading Plenum does not break pipelines. If the only changes are policy rules for
+ * the `read` role or the web UI's index, Plenum warns instead of blocking.
  * @throws {VaultError}
  */
 export async function leaveToAdministrator(
@@ -131,7 +134,7 @@ export async function leaveToAdministrator(
    * Checks whether the policy in Vault equals the desired policy. Before the comparison, `edit` transforms the desired
    * policy, and `both` transforms both policies.
    *
-   * The policy in Vault may have extra rules for reading obsolete policies and roles until those are deleted. The
+   * While obsolete policies and roles await deletion, the policy in Vault may have extra rules for reading them. The
    * comparison ignores these rules.
    */
   const isStoredAs = ({ action, address }: Change, edit = asItIs, both = asItIs): boolean => {
@@ -164,7 +167,7 @@ export async function leaveToAdministrator(
     const text = hidden.has(address) ? 'is missing, or this token may not read it' : BLOCKED[action]
     return { kind, address, text, hint: ASK_ADMINISTRATOR }
   })
-  // These policies and roles are no longer declared, but may still exist in Vault. The token cannot check, because
+  // These policies and roles are no longer declared. This token cannot tell whether they still exist in Vault, because
   // reading them requires the permissions of the `operator` role.
   const unknown = plan.hidden.filter(isPolicyOrRole).map((address): Blocked => {
     const kind = address.startsWith('role:') ? 'role' : 'policy'
@@ -199,7 +202,8 @@ export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
 
 /**
  * Reads the desired and actual policies and roles of an optional feature. Both lists are empty if the feature is
- * unused. A feature is in use if it is listed in `adding`, or if its first policy exists in Vault.
+ * unused. A feature is in use if it is listed in `adding`, or if its policy exists in Vault. User access has several
+ * policies, so only the `review` policy is checked.
  */
 async function readPart(
   open: Declaring,
@@ -226,8 +230,8 @@ async function readPart(
     }
     const rules = await unlessDenied(() => readPolicy(client, idOf(address), signal))
     if (rules === undefined || rules === 'hidden') return []
-    // Most of Plenum's policies start with a standard comment that identifies their hub. A scheduled job's policy has a
-    // different first line, but that line also names the hub.
+    // Plenum manages a policy if its first line matches the one that Plenum would write, which names the hub. Looking
+    // for Plenum's standard comment would not work, because a scheduled job's policy starts with a different line.
     const wanted = desired[0]?.settings['rules']
     const managed = typeof wanted === 'string' && wanted.startsWith(`${rules.split('\n', 1)[0]}\n`)
     return [{ kind: 'policy', address, settings: { rules }, managed }]

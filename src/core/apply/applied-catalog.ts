@@ -13,7 +13,7 @@ import { listAllSecrets, readSecret, type VaultClient } from '../../vault/index.
 import { z } from 'zod'
 import { unlessDenied } from './unreadable.ts'
 
-/** A long list of entries is split across several Vault secrets. This many parts are enough for 100,000 entries. */
+/** The maximum number of Vault secrets that one list of entries is split across. Enough for 100,000 entries. */
 export const MAX_PARTS = 200
 
 /** The number of versions that Vault keeps by default. */

@@ -112,8 +112,8 @@ function executor(
     if (planned.action === 'delete') return deleteObject(planned, { client, hub, kv })
     const { kind, address, place, cas } = planned
     if (place?.kind === 'move' || place?.kind === 'copy') {
-      // With `teams: moving`, the copy in the owning team's folder also gets the version history. That copy is the
-      // first item of `copies`. For an undeclared entry, it is the only copy.
+      // A move always transfers the version history. With `teams: moving`, so does a copy to the owning team's folder.
+      // `first` is the path of that copy. An undeclared entry has no `copies` list, and is copied only to that folder.
       const [first = place.path] = resolved.get(address)?.entry.copies ?? []
       const withHistory = place.kind === 'move' || (hub.teams === 'moving' && place.path === first)
       try {

@@ -57,13 +57,13 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
 
 async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
   const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
-  // When a team's copy of a shared entry is no longer needed, remove all of its versions. Older versions often contain
-  // the current password, and anyone with access to the folder could still read them.
+  // When a team's copy of a shared entry is no longer needed, remove all of its versions. Otherwise, the team could
+  // still read an older version, whose password is often still valid.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
   return { status: 'applied', version: cas }
 }
 
-/** Skips the deletion of a mount, because other applications may use it. A plan never asks to delete a mount. */
+/** A safeguard in case a plan ever asks to delete a mount. The mount is kept, because other applications may use it. */
 async function keepMount(): Promise<Outcome> {
   return { status: 'skipped', reason: 'mounts and auth methods are never deleted' }
 }

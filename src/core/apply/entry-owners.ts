@@ -3,13 +3,13 @@
  *
  * The entry moves to team B if team A removes its declaration, or if a user with the `operator` role requests the move.
  *
- * Team A could abuse this to choose team B's secret. It could store an entry under the id that B is about to declare,
- * and pretend to have declared it earlier. To do so, it would forge the entry's custom metadata or its own catalog (its
- * entry list in Vault). Plenum therefore trusts those two sources in only two cases: the `operator` role runs and
- * confirms the plan, or no trusted copy of the catalog exists yet (see applied-catalog.ts).
+ * Team A could abuse such a move to plant a value in team B's folder. Team A would store an entry under an id that B is
+ * about to declare, and then fake an earlier declaration of its own. It can do so by forging the entry's custom
+ * metadata or A's catalog (its entry list in Vault). Plenum therefore trusts the metadata and the catalog only if the
+ * `operator` role runs and confirms the plan, or if no trusted copy of the catalog exists yet (see applied-catalog.ts).
  *
- * On a shared Vault, unrelated users may also store entries outside the team folders. Plenum assumes this if an entry
- * lacks this hub's metadata and was never declared at its path. Such an entry moves only if the `operator` role
+ * On a shared Vault, an entry outside the team folders may belong to an unrelated user. An entry counts as unrelated if
+ * it lacks this hub's metadata and was never declared at its path. Such an entry moves only if the `operator` role
  * requests the move.
  */
 import {
@@ -103,16 +103,16 @@ export class EntryOwners {
     const hasCommon = this.#policies.has(layoutPolicies(hub)[0])
     this.#declaredPaths ??= readDeclaredPaths(this.#client, hub, signal)
     const { paths, hasAppliedCatalog } = await this.#declaredPaths
-    // Before `teams: apart` is applied, teams have no Vault roles of their own. They cannot have forged the lists that
-    // `paths` comes from, so those lists can be trusted.
+    // `paths` comes from the teams' entry lists in Vault. These lists can be trusted until `teams: apart` is applied,
+    // because before then a team has no Vault role with which to forge its list.
     if (paths.has(path) && (hasCommon || !hasAppliedCatalog || (await this.#runsAsOperator()))) return undefined
     return { team: '', mayBeCopy: false, mayBeGivenUp: true, isOutsider: true }
   }
 
   /**
-   * Returns the owning team, if any, of an entry that is stored outside the team folders. With `teams: apart`, such an
-   * entry has an owner in only two cases. Either its custom metadata names a project, or it is in a folder left behind
-   * by a removed team. In the second case, a variable's key looks like `team/key`.
+   * Returns the owning team, if any, of an entry that is stored outside the current team folders. With `teams: apart`,
+   * the owner is the project that the entry's custom metadata names. Failing that, the entry may be in a removed team's
+   * folder. Its id then looks like `team/key`, and the first segment names the owner.
    */
   #teamInCommonFolder({ address, metadata }: ActualEntry): string | undefined {
     const { hub } = this.#options
@@ -125,8 +125,8 @@ export class EntryOwners {
   }
 
   /**
-   * Checks whether the current policies let a team's pipeline write `path`. A team's pipeline gets a dedicated role
-   * only when `teams: apart` is applied.
+   * Checks whether the current policies let a team's pipeline write `path`. Until `teams: apart` is applied, the
+   * pipeline has no role of its own to restrict it, so the result is true.
    */
   #mayWrite(team: string, path: string): boolean {
     const { hub } = this.#options
@@ -160,8 +160,9 @@ function addressesOf(entries: readonly CatalogEntry[] | undefined): Declared {
 }
 
 /**
- * Checks whether the token belongs to the `operator` role rather than to CI. Only the operator can write the CI policy
- * or, with `confined: true`, issue CI's secret IDs.
+ * Checks whether the token belongs to the `operator` role rather than to CI. The check looks for either of two
+ * permissions that CI lacks: writing CI's policy, or issuing CI's secret IDs. With `confined: true`, the `operator`
+ * role has only the second.
  */
 async function isOperator(client: VaultClient, hub: Hub, signal: AbortSignal | undefined): Promise<boolean> {
   const paths = [`sys/policies/acl/${namePrefix(hub)}ci`, `auth/approle/role/${namePrefix(hub)}ci/secret-id`]

@@ -92,8 +92,8 @@ export class EntryReader {
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
     const isElsewhere = path !== entry.path && entry.copies?.includes(path) !== true
     if (keptBy === undefined) return { ...found, isHandedOver: isElsewhere && this.#options.handOver?.has(address) }
-    // The entry belongs to another team, which no longer declares it. It may be deleted only by a plan that covers all
-    // projects.
+    // The entry belongs to another team, which no longer declares it. Only a plan that covers all projects may delete
+    // the entry.
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }
   }
 
@@ -145,7 +145,7 @@ export class EntryReader {
       managed,
       changedAt: read.updatedAt,
       liveSince: isGone || deleted ? undefined : newest?.createdAt,
-      // An imported or synced entry is undeclared, but Airflow still reads it, so its expiry matters.
+      // Report the expiry of imported and synced entries. Airflow reads them even though they are undeclared.
       expiresAt: secret?.kind === 'found' && isImportedOrSynced(metadata) ? secret.expiresAt : undefined,
       digest,
       belongs,
@@ -171,8 +171,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 }
 
 /**
- * Checks whether an entry belongs to the project. Inside the project's own folders, the path decides. Elsewhere, the
- * entry's custom metadata decides. A copy of a shared entry belongs to the project that shared the entry.
+ * Checks whether an entry belongs to the project. Everything in the project's own folders does, except for copies of
+ * entries that other projects share. An entry in any other folder does if its custom metadata names the project.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]

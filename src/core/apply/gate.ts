@@ -54,8 +54,8 @@ export class Gate {
     // current value in Vault.
     const { drifted, blocked, administrator } = options.plan
     this.#undone = new Set(drifted.flatMap(({ kind, address }) => (kind === 'policy' ? address : [])))
-    // A role or policy that is waiting to be deleted must not block entries from moving. Vault's administrator deletes
-    // the old role only after the move, so each step would wait for the other.
+    // A role or policy that is waiting to be deleted must not block entries from moving. That would be a deadlock,
+    // because Vault's administrator deletes the old role only after the move.
     const leaving = new Set(
       administrator?.changes.flatMap(({ action, address }) => (action === 'delete' ? address : [])),
     )
@@ -85,8 +85,8 @@ export class Gate {
   }
 
   /**
-   * Returns the object that this change must wait for, if any. Clients must be able to read a secret at its new path
-   * before they lose access to the old path.
+   * Returns the policy, role, auth method or entry that this change must wait for, if any. A change waits if it would
+   * cut clients off from a secret's old path before they can read the new path.
    */
   #holdingBack({ action, kind, address, place }: Change): Address | undefined {
     if (place?.kind === 'move' || place?.kind === 'surplus') return this.#lackingAccess

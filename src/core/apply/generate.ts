@@ -1,7 +1,8 @@
 /**
  * Generates random values for `generate`. Every character of the alphabet is equally likely, for any alphabet size.
  *
- * To avoid modulo bias, a random byte is used only if it is below the largest multiple of the alphabet size.
+ * To avoid modulo bias, the highest byte values are discarded. For example, an alphabet of 62 characters uses only
+ * bytes below 248 (4 × 62).
  */
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { ApplyError } from './errors.ts'

@@ -20,8 +20,9 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from './unreadable.ts'
 
 /**
- * Checks the paths that shared entries will be copied to. Returns those that contain the receiving team's own entry,
- * and those that cannot be read. Skips paths that the sharing team's pipeline can already access.
+ * Sharing an entry copies it into another team's folder. Returns the destination paths that already contain an
+ * unrelated entry, or that cannot be read. Only new destinations are checked: a path is skipped if the sharing team's
+ * pipeline already has access to it.
  * @throws {VaultError}
  */
 export async function readOccupied(
@@ -51,8 +52,8 @@ export async function readOccupied(
 }
 
 /**
- * Shared entries are copied into other teams' folders. For each project, returns the copy paths that the current policy
- * of its pipeline allows.
+ * A project shares an entry by copying it into other teams' folders. For each project, returns the paths in those
+ * folders that the project's pipeline may currently write.
  * @throws {VaultError}
  */
 export async function readGrantedCopies(

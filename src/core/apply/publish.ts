@@ -1,9 +1,9 @@
 /**
- * Writes each project's catalog (its list of declared entries) and the policies for users to Vault. With these, users
- * can work without a copy of plenum.yaml.
+ * Writes two things to Vault, so that users can work without a copy of plenum.yaml: each project's catalog (its list of
+ * declared entries), and the policies for users.
  *
- * Plans do not list the catalogs or these policies. Both are derived from plenum.yaml alone, and a policy grants no
- * access until it is attached to a user.
+ * Plans do not list these writes, because they need no separate review. Their content comes from plenum.yaml alone, and
+ * a policy grants no access until it is attached to a user.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import {
@@ -41,13 +41,13 @@ interface CatalogOptions {
   /** If set, only this project's catalog is written. */
   readonly project?: string | undefined
   /**
-   * True if the entries were just applied. If the run covers all projects, it then also stores a trusted copy of each
-   * project's entry list. No team may write these copies.
+   * True if the entries were just applied. After an apply of all projects, `publishCatalogs` also stores a trusted copy
+   * of each project's entry list. No team may write these copies.
    */
   readonly isApplied?: boolean | undefined
   /**
-   * The teams that have given up an entry that is still waiting to move to its new owner. For these teams, the trusted
-   * copy of the entry list is left unchanged (see applied-catalog.ts).
+   * The teams with an unfinished hand-over: the team no longer declares an entry, but the entry has not moved to its
+   * new owner yet. For these teams, the trusted copy of the entry list is left unchanged (see applied-catalog.ts).
    */
   readonly handingOver?: readonly string[] | undefined
   readonly signal: AbortSignal
@@ -75,8 +75,8 @@ export async function publishCatalogs(
   )
   await mapBounded([...wanted], client.pace, async ([path, json]) => {
     const there = await readSecret(client, mount, path, { signal })
-    // Skip the write if nothing changed, unless Vault has scheduled the current version for deletion. A new version
-    // gets a later deletion date, or none.
+    // Skip the write if nothing changed. If Vault has scheduled the current version for deletion, write anyway, so that
+    // a fresh version replaces it.
     if (there.kind === 'found' && there.expiresAt === undefined && there.data.reveal()['json'] === json) return
     try {
       await writeSecret(client, mount, path, sensitive({ json }), there.kind === 'absent' ? 0 : there.version, signal)
@@ -101,9 +101,10 @@ export async function publishCatalogs(
 }
 
 /**
- * Writes the policies for users, but never overwrites a policy that Plenum does not manage. Returns the names that were
- * skipped for this reason. If Vault denies a write, this function still writes the other policies, and returns
- * `hidden`.
+ * Writes the policies for users. An existing policy that Plenum does not manage is skipped. A denied write does not
+ * stop the other writes.
+ *
+ * Returns `hidden` if Vault denied any write. Otherwise, returns the names of the skipped policies.
  * @throws {VaultError}
  */
 export async function publishPolicies(

@@ -2,8 +2,8 @@
  * Reads Vault's current state, so that the plan can compare it with plenum.yaml. Sends one request per entry, with
  * limited concurrency.
  *
- * Invariant: values are converted to fingerprints as they arrive and then discarded. For undeclared entries only the
- * metadata is read, unless Plenum created them.
+ * Invariant: each value is converted to a fingerprint as it arrives, and the value is then discarded. If an undeclared
+ * entry was not created by Plenum, only its metadata is read.
  *
  * This module never writes. It reads only the following: the declared mount and auth methods; policies and roles with
  * this hub's prefix; the hub's connections, variables and service secrets; and the targets of `vault` references.
@@ -40,7 +40,8 @@ export async function readActual(client: VaultClient, options: ReadActualOptions
   const mounts = [...new Set([...(mayHaveRoles ? [access.authMount] : []), ...foreign.mounts, ...ofPipelines])]
   const roles = await mapBounded(mounts, 1, (at) => readRoles(client, at, policies, hidden, options))
   const mayHaveEntries = mount === 'hidden' || (mount?.type === 'kv' && mount.version === '2')
-  // Include teams that were removed from plenum.yaml but still have a policy, because their folders need to be emptied.
+  // A team that was removed from plenum.yaml may still have entries to move or delete. Find such teams by the policies
+  // that they left in Vault.
   const former = policies.flatMap(({ address, managed }) => (managed ? (folderOfPolicy(hub, idOf(address)) ?? []) : []))
   const teams = [...new Set([...teamFolders(hub), ...former])]
   const keepers = new EntryOwners(client, policies, options)

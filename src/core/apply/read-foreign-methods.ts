@@ -1,6 +1,6 @@
 /**
- * The hub may have roles in auth methods other than AppRole. This module checks whether those methods are enabled and
- * configured. A plan never enables or configures them.
+ * Checks that the hub's auth methods other than AppRole, such as Kubernetes or JWT, are enabled and configured. A plan
+ * may create roles in these methods, but never enables or configures the methods themselves.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { platformMethods } from '../../hub/index.ts'

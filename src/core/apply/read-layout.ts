@@ -26,8 +26,8 @@ export async function readLayout(client: VaultClient, hub: Hub, signal?: AbortSi
 }
 
 /**
- * Reads the applied `teams` setting from a team's catalog (its entry list in Vault). The team's pipeline could forge
- * this value, so the result must affect only that team's users.
+ * Reads the applied `teams` setting from a team's catalog (its entry list in Vault). The team's pipeline can write the
+ * catalog, and so could forge the setting. Never use the result for a decision that affects anyone outside that team.
  */
 export async function readPublishedLayout(
   client: VaultClient,

@@ -13,15 +13,17 @@ export interface ReadActualOptions {
   /** The maximum number of concurrent requests. */
   readonly concurrency: ConcurrencyLimit
   /**
-   * How to treat objects that are not in `desired`. Default `read`.
+   * What to read from Vault in addition to `desired`.
+   * - `read` (default): undeclared entries are read too.
    * - `ignored`: undeclared entries are not read.
    * - `{ project }`: only this project's entries and the policies and roles in `access` are read. Entries that `hub`
    *   declares for other projects are skipped.
    */
   readonly undeclared?: 'read' | 'ignored' | { readonly project: string } | undefined
   /**
-   * Whether to keep numbers exactly as written, such as `1.0`. Set this when importing from another Vault. The imported
-   * values keep their exact numbers, so the values that they are compared with must too. Default false.
+   * Whether to keep numbers exactly as written, such as `1.0`. Default false. Set this when importing from another
+   * Vault. Such an import reads exact numbers from the source, and both sides of a comparison must be read the same
+   * way.
    */
   readonly exactNumbers?: boolean | undefined
   /**
