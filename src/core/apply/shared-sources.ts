@@ -1,7 +1,7 @@
 /**
  * Resolves `vault` references to entries that another team has shared. The receiving team reads a copy in its own
- * folder. It has no access to the owner's entry, because that would expose the versions from before the entry was
- * shared.
+ * folder, never the owner's entry. Access to the owner's entry would also expose versions from before the sharing
+ * began.
  */
 import { type Hub, type ResolvedEntry, type ResolvedField, sharedSources } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'

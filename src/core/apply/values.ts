@@ -68,7 +68,7 @@ async function readSource(
   const read = await readSecret(client, mount, path)
   const value = read.kind === 'found' ? sourceField(places, path, read.data, field) : undefined
   if (value === undefined) {
-    const text = `${name} is copied from field ${field} of ${path}, which does not exist in Vault: create that field first`
+    const text = `${name} is copied from field ${field} of ${path}, but that field does not exist in Vault: create it first`
     throw new ApplyError('apply-no-source', text)
   }
   if (!isUsable(kind, name, value.reveal())) {

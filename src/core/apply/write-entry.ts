@@ -67,8 +67,8 @@ export function markEntry({ cas }: Change, resolved: ResolvedEntry, writer: Entr
 }
 
 /**
- * Writes Plenum's custom metadata for the entry. If the version in `seen` was just written, `changed` lists the fields
- * that changed.
+ * Writes Plenum's custom metadata for the entry. After writing a new version, pass the names of the changed fields in
+ * `changed`.
  */
 async function mark(
   seen: KvVersion,
@@ -107,8 +107,8 @@ async function readBefore(
   if (cas === 0) return { present: new Map(), metadata: {} }
   const read = await readSecret(client, mount, entry.path)
   if (read.kind === 'absent' || read.version !== cas) return 'drifted'
-  // The path may hold a leftover copy of an entry that another team shared and later removed. The write turns that copy
-  // into a regular entry. Generated values are kept, and the metadata that identifies a copy is removed.
+  // Another team may once have shared an entry with this ID, and left a copy at this path. The write turns the copy
+  // into a regular entry: it keeps the generated values and removes the copy's metadata.
   const wasCopy = isCopy(read.customMetadata)
   if ((read.kind === 'deleted' || wasCopy) !== (action === 'create')) return 'drifted'
   const data = read.kind === 'found' ? read.data : undefined

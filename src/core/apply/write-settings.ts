@@ -117,8 +117,8 @@ function mountTarget({ client, hub }: SettingsWriter): Target {
     },
     write: async () => {
       await enableKvMount(client, path)
-      // Wait until the new mount is ready by sending a request, which the client retries. The request lists one of the
-      // hub's folders, because the token may not be allowed to list anything else.
+      // A new mount takes a moment to become ready, and the client retries this request until then. List one of the
+      // hub's folders, because the token might not be allowed to list anything else.
       await listSecrets(client, path, hub.vault.connections)
     },
   }

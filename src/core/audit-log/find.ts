@@ -98,12 +98,11 @@ interface LogsRead {
 }
 
 /**
- * Reads the hub's audit logs. An unreadable file is reported in `gaps` instead of being thrown, so that the command can
+ * Reads the hub's audit logs. An unreadable file is reported in `gaps` and does not throw, so that the command can
  * still show its other results.
  *
- * A period is missing from the logs if the cluster failed over to a node whose log is unavailable. With
- * `options.since`, the missing period is also reported in `gaps`. Without `options.since`, the result starts after the
- * missing period.
+ * If the cluster failed over to a node whose log is unavailable, the logs are missing a period. If `options.since` is
+ * set, that period is reported in `gaps`. Otherwise, the `since` in the result is moved past that period.
  * @throws {CommandError} in the same cases as `findAuditLogs`
  */
 export async function readHubLogs(

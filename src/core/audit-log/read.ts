@@ -189,7 +189,9 @@ class Lines {
  */
 export function lossesOf(logs: readonly AuditLog[], damaged: AuditReading['damaged']): string[] {
   return [
-    ...logs.filter(({ hasGap }) => hasGap).map(({ name }) => `audit log ${name} is missing at least one of its rotated files`),
+    ...logs
+      .filter(({ hasGap }) => hasGap)
+      .map(({ name }) => `audit log ${name} is missing at least one of its rotated files`),
     ...damaged.map(({ file, lines }) => `${file} has unreadable lines: ${lines}`),
   ]
 }

@@ -2,10 +2,10 @@
  * Finds gaps in the audit logs of a cluster in which only the active node writes a log. Each node's log then covers
  * only the time when that node was active. Pure.
  *
- * Failovers are not logged, so a missing or stale log looks like a period without requests. The server reports only the
- * time of the last failover. Two rules follow. First, the time before the last failover is a gap unless every node's
- * log is available (an empty log is enough). Second, a long period without records is a gap unless every log has
- * records both before and after that period.
+ * Failovers are not logged, and the server reports only when the last one happened. A missing or stale log therefore
+ * looks like a period without requests. Two kinds of period count as gaps:
+ * - All time before the last failover, if any node's log is missing. An empty log does not count as missing.
+ * - A long period without records, unless every log has records both before and after that period.
  */
 import { isoSecond } from '../../base/text/time.ts'
 import type { AuditRecord } from './record.ts'

@@ -40,8 +40,8 @@ export async function probeNodes(hub: OpenHub, signal: AbortSignal): Promise<Nod
 }
 
 /**
- * Checks whether a record is a heartbeat, a request that Plenum sends only so that a standby logs something. A
- * heartbeat shows that the standby's log is current, but says nothing about the active node's log.
+ * Checks whether a record is a heartbeat. Plenum sends heartbeat requests to standby nodes to add a fresh line to their
+ * logs. A heartbeat therefore shows only that a standby's log is current. The active node's log could still be stale.
  */
 export function isHeartbeat({ isProbe, path }: AuditRecord): boolean {
   return isProbe === true && path === HEARTBEAT_PATH

@@ -14,9 +14,8 @@ export function sha256(bytes: Uint8Array): string {
 }
 
 /**
- * Checks that a snapshot is complete. The gzip checksum detects truncation, but that is not enough. If Vault fails to
- * seal the snapshot's checksums, it omits that last file and still writes a valid archive. This function therefore also
- * looks for the file.
+ * Checks that a snapshot is complete: the gzip checksum must match, and the archive must contain `SHA256SUMS.sealed`.
+ * If Vault fails to create that file, it still writes a valid archive, so the gzip checksum alone is not enough.
  */
 export async function isCompleteSnapshot(snapshot: Buffer): Promise<boolean> {
   return (await tailOf(snapshot))?.includes(SEALED_SUMS) === true

@@ -1,4 +1,7 @@
-/** Stores backups in a local folder. Writes are flushed to disk, because older backups are removed right afterwards. */
+/**
+ * Stores backups in a local folder. Writes are flushed, so that a new backup is safely on disk before older backups are
+ * removed.
+ */
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { writeDurably } from '../../base/system/private-files.ts'

@@ -27,8 +27,8 @@ type Attempt<T> = { readonly value: T; readonly why?: undefined } | { readonly v
 
 const DESTINATION_TIMEOUT_MS = 5000
 /**
- * The timeout for writing the revocation log to Vault. Vault gets more time than the backup destinations for two
- * reasons. It is known to be reachable, and the next backup depends on its copy of the log.
+ * The timeout for writing the revocation log to Vault. Backup destinations get a shorter timeout. Waiting longer for
+ * Vault is worthwhile: Vault is known to be reachable, and the next backup depends on Vault's copy of the log.
  */
 const TIMEOUT_MS = 15_000
 

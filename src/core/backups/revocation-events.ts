@@ -89,7 +89,7 @@ export function eventsAfter(all: readonly RevocationEvent[], inStore: readonly R
 
 /**
  * Returns the distinct revocations and removals to reapply for these events. A renamed entry is also included under its
- * earlier names. Revocations come before removals, because a user or entry cannot be revoked after it has been removed.
+ * earlier names. Revocations come before removals, because a revocation needs its target to still exist.
  */
 export function targetsOf(events: readonly Revocation[]): Revocation[] {
   const renames = events.filter((one) => one.kind === 'renamed-entry')

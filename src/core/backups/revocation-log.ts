@@ -73,9 +73,10 @@ async function readLogFile(place: Destination, file: string): Promise<Buffer | u
 }
 
 /**
- * Adds events to the revocation log at a backup destination, and returns the file's previous state. A damaged file is
- * saved under another name. Concurrent writes can lose an event, but the next write restores it from the log in Vault
- * or the local log.
+ * Adds events to the revocation log at a backup destination. Returns whether the log file was intact, missing or
+ * damaged before the write. A damaged file is saved under another name.
+ *
+ * Concurrent writes can lose an event. The next write restores that event from Vault's log or the local log.
  */
 export async function addToStoredLog(
   place: Destination,

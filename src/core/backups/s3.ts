@@ -138,8 +138,8 @@ async function exchange(url: URL, maxBytes: number, request: RequestInit): Promi
 }
 
 /**
- * Reads a response body up to `maxBytes`. Also counts the bytes as they arrive, because a response may have no
- * Content-Length.
+ * Reads a response body, or returns 'too-large' if it exceeds `maxBytes`. Content-Length may be missing, so the size is
+ * also checked while reading.
  */
 async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Body> {
   if (Number(headers.get('content-length')) > maxBytes) {

@@ -27,7 +27,7 @@ export interface BackupState {
   readonly failed?: (Recorded & { readonly code: string }) | undefined
   /**
    * Set while a restore is unfinished. Restoring a backup undoes all later revocations, removals and secret ID
-   * retirements. The restore is finished once Plenum has blocked that access again.
+   * retirements. The restore is finished once Plenum has reapplied them.
    */
   readonly restoreUnfinished?: true | undefined
 }

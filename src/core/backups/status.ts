@@ -32,8 +32,8 @@ export async function readBackupStatus(client: VaultClient, hub: OpenHub): Promi
 }
 
 /**
- * Checks that a backup's files exist and have the right size, and describes the problem if not. Only folders that this
- * machine has written backups to are checked. Any other folder may be on a different machine.
+ * Returns a message if a backup's files are missing or have the wrong size. Checks only folders that this machine has
+ * written backups to, because any other folder may be on a different machine.
  */
 async function lossOf(hub: OpenHub, recorded: BackupState['last']): Promise<string | undefined> {
   if (recorded === undefined || recorded.place.startsWith('s3://')) return undefined

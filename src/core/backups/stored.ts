@@ -24,7 +24,8 @@ export interface Backup {
   /** Orders the backups of an environment (see order.ts). Absent in backups from older releases. */
   readonly sequence?: number | undefined
   /**
-   * The server's time just before the snapshot was taken. Plenum gets this time by writing the backup state to Vault.
+   * The server's time just before the snapshot was taken. Plenum writes the backup state to Vault, and uses the
+   * timestamp that Vault gives that write.
    */
   readonly markedAt?: number | undefined
   /**

@@ -22,8 +22,8 @@ export interface UnfinishedRestore {
   readonly isInstalled: boolean
   readonly events: readonly RevocationEvent[]
   /**
-   * The names to revoke after the restore, even if the restored revocation log already lists them. A name is skipped
-   * only if its revocation is actually in effect.
+   * The names to revoke after the restore. Plenum checks whether each revocation is actually in effect, instead of
+   * trusting the restored revocation log.
    */
   readonly revoked: readonly string[]
   /**

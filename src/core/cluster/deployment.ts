@@ -1,6 +1,6 @@
 /**
- * Generates a cluster's deployment files: systemd units with log rotation or a compose service, and the HAProxy
- * configuration.
+ * Generates a cluster's deployment files. Each node gets either a compose service, or a systemd unit with log rotation.
+ * The load balancer gets an HAProxy configuration.
  */
 import { stringify } from 'yaml'
 import {

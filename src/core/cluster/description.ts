@@ -1,7 +1,7 @@
 /**
- * The format of `cluster.json`, which describes a cluster. Plenum generates the cluster's configuration files from this
- * description, so it is enough to validate the description. Key files are created separately. File paths are relative
- * to the cluster's folder.
+ * The format of `cluster.json`, which describes a cluster. The cluster's configuration files are generated from
+ * `cluster.json`, so they need no validation of their own. Key files are created separately. File paths are relative to
+ * the cluster's folder.
  */
 import { z } from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'

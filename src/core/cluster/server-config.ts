@@ -1,7 +1,7 @@
 /**
  * Generates a node's `server.hcl`. Paths in the file are relative to the node's folder, which is the server's working
- * directory. As a result, the same file works under systemd and in a local test cluster. The `audit` blocks must be
- * identical on all nodes, which relative paths also ensure.
+ * directory. As a result, the same file works under systemd and in a local test cluster. Relative paths also keep the
+ * `audit` blocks identical on all nodes, as the server requires.
  */
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
 
@@ -71,8 +71,9 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
 }
 
 /**
- * Returns the configuration of a temporary node on loopback, into which a backup is restored. On this node, key shares
- * alone are enough to generate a root token. If `seal` is a string, it is a complete `seal` block.
+ * Returns the configuration of a temporary node on loopback, into which a backup is restored. The node allows
+ * `generate-root` without a token, so the caller needs only the key shares. If `seal` is a string, it is a complete
+ * `seal` block.
  */
 export function scratchConfig(
   server: ClusterDescription['server'],

@@ -74,8 +74,8 @@ export function filesOnAirflow(hub: OpenHub, role: HubRole): CredentialFiles {
 }
 
 /**
- * Checks whether the role's Airflow settings refer to files that exist only on Airflow's machines. Returns false if
- * Airflow reads through `plenum agent`, because the settings then need no files.
+ * Checks whether the role's Airflow settings refer to files that exist only on Airflow's machines. Always false for a
+ * role that uses `plenum agent`, because settings for the agent refer to no files.
  */
 export function needsOtherMachine(hub: OpenHub, role: HubRole): boolean {
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
@@ -87,9 +87,8 @@ export function caPathOnAirflow(hub: OpenHub, role: HubRole, endpoint: AirflowEn
 }
 
 /**
- * Returns the path of a role's settings file, which is normally in the role's credential folder. The `airflow` role is
- * the exception. Its settings are also copied to the environment's main settings file, and this function returns that
- * path.
+ * Returns the path of a role's settings file. For the `airflow` role, this is the environment's main settings file. For
+ * other roles, it is the file in the role's credential folder.
  */
 export function settingsFile(hub: OpenHub, role: HubRole): string {
   return role.purpose.kind === 'airflow'
@@ -146,8 +145,8 @@ export function podTemplate(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoi
   const options = settingsOptions(hub, login === undefined ? role : { ...role, login }, endpoint)
   const here = settingsOptions(hub, role, endpoint, airflowCredentialFiles(hub, role))
   const accounts = login && serviceAccountsOf(login).map(({ name }) => name)
-  // Kubernetes can project the token into the pod only if the role is bound to a service account. Tokens for other
-  // subjects come from an issuer outside the cluster.
+  // Kubernetes can project only service account tokens into a pod. If the role is not bound to a service account, its
+  // token comes from an issuer outside the cluster.
   const isProjected = login !== undefined && login.tokenFile !== KUBERNETES_TOKEN && (accounts?.length ?? 0) > 0
   return {
     role: role.name,
@@ -207,8 +206,8 @@ function writeMountedFiles(
     return rmSync(files.mounted, { recursive: true, force: true })
   const options = { ...settingsOptions(hub, role, endpoint, files), ...credentials }
   if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
-  // Write the files only if the server accepts connections from containers. An embedded server that runs for a single
-  // command does not, so `plenum up` writes the files later.
+  // An embedded server that runs for a single command has no address for containers. In that case, `plenum up` writes
+  // the files later.
   if (endpoint.containers !== undefined)
     writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.caFile })
 }
@@ -289,8 +288,8 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
 
 /**
  * Writes all of the role's files for Airflow and returns the settings. If `credentials` is omitted, the files configure
- * Kubernetes or JWT auth. A running Airflow that uses AppRole then switches automatically, because it reads the updated
- * kwargs file.
+ * Kubernetes or JWT auth instead of AppRole. A running Airflow picks up the new auth method from the updated kwargs
+ * file.
  */
 export function writeAirflowFiles(
   hub: OpenHub,
@@ -347,11 +346,11 @@ function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile,
 }
 
 /**
- * Checks whether Airflow's settings should use the path in `ca_cert`. Normally they use a copy of that file in the
- * role's folder, but Airflow's machines may not have the copy.
+ * Checks whether Airflow's settings should point to the original `ca_cert` file. Normally they point to a copy in the
+ * role's folder, but Airflow's machines might not have the copy.
  *
- * Returns true if `ca_cert` is outside the folder of plenum.yaml, or if an older Plenum release already wrote that path
- * into the settings. Always returns false if `airflow_credentials_dir` is set.
+ * The original is used if it is outside the hub's folder, or if settings from an older Plenum release already point to
+ * it. It is never used if `airflow_credentials_dir` is set.
  */
 function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | undefined): boolean {
   const { kwargs } = airflowCredentialFiles(hub, role)

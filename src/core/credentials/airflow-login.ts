@@ -120,11 +120,11 @@ export async function withAirflowSettings<T>(
 }
 
 /**
- * HashiCorp providers older than 4.8 can read only one folder. For such a provider, this function limits lookups to the
- * team's own folder.
+ * Limits lookups to the team's own folder if the installed HashiCorp provider is older than 4.8. Such a provider can
+ * read only one folder.
  *
- * If plenum.yaml declares provider 4.8 or later, entries shared with all teams are in a second folder. Throws if there
- * are such entries, because the older provider would miss them.
+ * Throws if the provider would then miss entries that are shared with all teams. Those entries are in a second folder
+ * when plenum.yaml declares provider 4.8 or later.
  */
 function withReadableFolders({ hub }: OpenHub, options: SettingsOptions): SettingsOptions {
   const { connectionsPath, variablesPath, providerVersion } = options

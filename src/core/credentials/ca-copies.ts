@@ -1,8 +1,8 @@
 /**
  * Maintains a copy of Vault's CA certificates in each role's folder, so that a client machine needs only that folder.
  *
- * Invariant: the copies never replace `ca_cert` for Plenum's own connections. A copy may still contain a CA that should
- * no longer be trusted.
+ * Invariant: if `ca_cert` is set, Plenum's own connections use that file and never a copy. A copy may still contain a
+ * CA that should no longer be trusted.
  */
 import { existsSync, lchownSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'

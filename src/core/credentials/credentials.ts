@@ -38,16 +38,16 @@ export const SERIAL = 'serial'
 export const SOON_MS: number = 14 * 86_400_000
 
 /**
- * A secret ID is replaced early when only this fraction of its lifetime remains, because Plenum might not run again
- * before it expires.
+ * A secret ID is replaced when only this fraction of its lifetime remains. Otherwise it could expire before Plenum's
+ * next run.
  */
 const RENEWAL_FRACTION = 0.2
 
 /**
  * Checks whether a secret ID can stay in use. Returns false if the secret ID is unknown or about to expire. Pure.
  *
- * Pass `due` to replace secret IDs that expire within that many ms. `due` is capped at half the lifetime, so that
- * short-lived secret IDs are not replaced on every run.
+ * Also returns false if the secret ID expires within `due` ms. `due` is capped at half of the secret ID's lifetime, so
+ * that a short-lived secret ID is not replaced on every run.
  */
 export function canKeepSecretId(info: SecretIdInfo | undefined, now: number, due = 0): boolean {
   if (info === undefined) return false
@@ -115,10 +115,7 @@ function rolesWithFiles({ hub, access, endpoint }: Pick<IssueOptions, 'hub' | 'a
   })
 }
 
-/**
- * Throws if the role does not exist in Vault. Otherwise Plenum would give clients settings that they cannot log in
- * with.
- */
+/** Throws if the role does not exist in Vault, so that clients never get settings for a missing role. */
 async function requireRole(role: HubRole, { client, signal }: IssueOptions): Promise<void> {
   const { mount, name } = locationOfRole(role)
   const found = await readRole(client, mount, name, signal).catch((error: unknown) => {
@@ -153,8 +150,8 @@ export async function issueOne(
   if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
   if (preview === undefined) writeCaCopy(files, endpoint.connection.caCert)
   const stored = readCredentials(files)
-  // The lookup sends the secret ID to the server, so first make sure that it is the right server. The server is trusted
-  // if its address is in plenum.yaml, or if it returned the role ID that is stored on this machine.
+  // Checking the stored secret ID means sending it to the server, so the server must be trusted. A server is trusted if
+  // plenum.yaml lists its address, or if it returned the same role ID that this machine has stored.
   const held = stored?.roleId === roleId || isDeclared(hub, endpoint) ? stored : undefined
   const info = held === undefined ? undefined : await lookupSecretId(client, mount, role.name, held.secretId, signal)
   if (held !== undefined && canKeepSecretId(info, now) && info?.accessor !== unwanted) {

@@ -9,7 +9,8 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 
 export interface Lockout {
   /**
-   * The auth method's accessor. Undefined if this token may not read it. It is then unknown whether lockout is enabled.
+   * The auth method's accessor. Undefined if this token cannot read the method's settings, in which case lockout may be
+   * on or off.
    */
   readonly accessor: string | undefined
 }

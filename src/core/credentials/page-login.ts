@@ -1,6 +1,7 @@
 /**
- * Copies the AppRole credentials of Plenum's page in the Airflow UI to where Airflow's API server can read them. They
- * are stored next to the API server's backend kwargs, so they need no extra mount, file copy or Kubernetes Secret.
+ * Plenum's page in the Airflow UI has its own AppRole credentials, which Airflow's API server must be able to read.
+ * This module copies them next to the API server's backend kwargs, so they need no extra mount, file copy or Kubernetes
+ * Secret.
  */
 import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'

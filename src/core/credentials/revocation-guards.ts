@@ -27,7 +27,7 @@ export function withoutRevoked(plan: Plan, actual: readonly Actual[], observer: 
     if (mayBypassRevocation(plan, of))
       warn(
         observer,
-        `this plan adds a path or a policy that the revocation of ${of} does not cover`,
+        `this plan adds a path or a policy that could bypass the revocation of ${of}`,
         `run \`plenum revoke ${shellQuote(of)}\` again after applying the plan`,
         'revocation-in-force',
       )
@@ -50,9 +50,9 @@ function mayBypassRevocation({ changes }: Plan, of: string): boolean {
 /**
  * Checks whether the role is revoked.
  *
- * Returns false if the token may not read the role's policy. The caller may then issue a secret ID for a revoked role.
- * That is safe: the revocation denies all access to the new secret ID, and cannot be lifted while that secret ID
- * exists.
+ * Returns false if the token cannot read the role's policy, so the caller might issue a secret ID for a revoked role.
+ * That is safe. The new secret ID grants no access while the role is revoked, and the revocation cannot be lifted while
+ * that secret ID exists.
  */
 export async function isRoleRevoked(client: VaultClient, role: string, signal?: AbortSignal): Promise<boolean> {
   return denialsIn(await unlessDenied(() => readPolicy(client, role, signal))).some(({ isWhole }) => isWhole)

@@ -72,8 +72,8 @@ export async function listHubSecretIds(
 /**
  * Revokes the service tokens created with these secret IDs, except the caller's own token.
  *
- * A token is matched to its secret ID by the role name and a serial number in their metadata. A secret ID without a
- * serial number matches every token of that role that also lacks one.
+ * A token belongs to a secret ID if both have the same role name and the same `serial` metadata. If a secret ID has no
+ * `serial`, all of the role's tokens without a `serial` are revoked.
  */
 export async function revokeTokensOf(
   { client, signal }: Connected,

@@ -7,9 +7,8 @@ export function stampOf(folder: string, files: readonly string[]): string {
 }
 
 /**
- * Returns a stamp of the modification times of files that this process has already read. If a file changed after the
- * process started, the process may have read the old contents. The result is then `unknown`, which matches no real
- * stamp.
+ * Like `stampOf`, for files that this process has already read. Returns `unknown` if a file changed after the process
+ * started, because the process may have read the old contents. `unknown` never equals a result of `stampOf`.
  */
 export function stampAsRead(folder: string, files: readonly string[]): string {
   const stamp = stampOf(folder, files)

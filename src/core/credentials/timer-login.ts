@@ -46,8 +46,8 @@ export async function setUpTimerLogin(
 
 export interface AccountOptions {
   /**
-   * Allows an existing role to be bound to a different service account. Doing so locks out the job that is currently
-   * installed. By default, changing the service account is an error.
+   * Allows changing the service account of an existing role, which is otherwise an error. After the change, the job
+   * that is currently installed can no longer log in.
    */
   readonly replaceRole?: boolean | undefined
 }

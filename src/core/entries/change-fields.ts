@@ -98,10 +98,10 @@ export async function changeFields(
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
 
-  // `isOurs` records the new version as written by Plenum, which allows later commands to overwrite it. That is unsafe
-  // in two cases:
-  // - The version includes a change made outside Plenum. The next apply would silently undo that change.
-  // - plenum.yaml does not define the entry's values. The next import or sync could restore the old value.
+  // If `isOurs` is true, the new version is labelled as written by Plenum, and later commands may overwrite it.
+  // `isOurs` must be false in two cases:
+  // - The version includes a change made outside Plenum, which the next apply would silently undo.
+  // - plenum.yaml does not define the entry's values, so the next import or sync could restore the old value.
   const isOurs =
     content === undefined ||
     (declared !== undefined && (isInSync(entry.stored) || isAsDeclared(edits.result(), declared, after)))
@@ -298,7 +298,7 @@ function staleVariableNotes(session: Session, edits: FileEdits, entry: Entry, fi
   return fields.flatMap((field) => {
     const one = declared?.fields.get(field) ?? declared?.fields.get(URI_FIELD)
     if (one?.kind !== 'env') return []
-    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. Wherever the variable still has its old value, \`plenum apply\` will skip this entry`
+    return `also update ${one.name} in ${variablePlaces(session, entry, one.name, edits.paths)}. If \`plenum apply\` runs with the variable's old value, it will skip this entry`
   })
 }
 

@@ -102,8 +102,8 @@ export function patchOf(before: Values, after: Values): SecretData {
 }
 
 /**
- * Returns why Airflow would fail to read the entry, or undefined if the entry is valid. For `UNREAD` fields, only the
- * names are checked.
+ * Returns why Airflow would fail to read the entry, or undefined if the entry is valid. If the values were not read
+ * from Vault, only the field names are checked.
  */
 export function lossOf(
   hub: Hub,

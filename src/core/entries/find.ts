@@ -181,8 +181,8 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
 }
 
 /**
- * Checks that the ID is available for a new entry. If a deleted or declared entry already has the ID, returns that
- * entry.
+ * Checks that no entry with this ID has a value in Vault. An entry can exist without a value, if it was deleted or is
+ * only declared. Returns that entry, if there is one.
  * @throws {CommandError} if the ID is invalid, or if an entry with this ID already has a value.
  */
 export async function requireFree(session: Session, kind: Kind, id: string): Promise<Entry | undefined> {

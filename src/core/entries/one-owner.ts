@@ -9,7 +9,7 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import type { Session } from './find.ts'
 
 /**
- * Throws if the token may write entries with this ID in more than one team.
+ * Throws if several teams have an entry with this ID, and the token can write to more than one of them.
  *
  * This stops one team from capturing another team's secret. Suppose team B has an undeclared entry `db`, and team A
  * adds `db` to plenum.yaml. Without this check, the next password meant for B's entry would be written to A's.
@@ -21,9 +21,8 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
   const paths = teamFolders(hub)
     .map((team) => objectPath(hub.vault, kind, id, team))
     .filter((path) => path !== entry.path)
-  // To learn whether the token may write to a team's whole folder, test a made-up path below the entry. Testing the
-  // entry's real path is not enough. A pipeline that shares entries with another team may write those exact paths in
-  // that team's folder.
+  // Test a made-up path, to learn whether the token can write to a team's whole folder. The entry's real path would be
+  // misleading: a pipeline that shares the entry can write its copy there, without access to the rest of the folder.
   const beside = (path: string): string => `${mount}/data/${path}/any`
   const may = await capabilitiesOn(client, paths.map(beside), signal)
   const open = paths.filter((path) => may(beside(path), 'create', 'update', 'patch') !== false)
@@ -37,7 +36,7 @@ export async function requireOneOwner({ hub, client, mount, signal }: Session, e
     'entry-ambiguous',
     visible(`${titleOf(entry)} is ambiguous: it exists at both ${entry.path} and ${other}`),
     {
-      hint: "use the web UI or a token that is limited to one team, or change the declared entry's ID with `plenum rename`",
+      hint: "choose the entry in the web UI, use a token that can write to only one team's folder, or change the declared entry's ID with `plenum rename`",
     },
   )
 }

@@ -27,7 +27,10 @@ const NEEDED: Readonly<Record<Action, { readonly roles: readonly Grant['right'][
 export const NOT_COVERED_HINT =
   "pull the latest plenum.yaml; if it is up to date, ask the hub's operator to run `plenum apply`"
 
-/** Caches each client's token policies, because an export may be denied access to thousands of entries. */
+/**
+ * Caches the policies of each client's token. They are needed to explain each denied entry, and one export can have
+ * thousands of denied entries.
+ */
 const policiesOf = new WeakMap<VaultClient, Promise<readonly string[] | 'hidden'>>()
 
 /** Returns the roles that `plenum people` granted to the current user. Empty if the user's token has expired. */
@@ -49,7 +52,8 @@ export async function roleFor(reading: Reading, project: string | undefined, wha
 }
 
 /**
- * Filters a list of entries that the token may not see. Keeps an entry if the current user has a role in its project.
+ * `hidden` lists entries that the token cannot see. Returns those that belong to a project in which the current user
+ * has a role.
  * @throws {VaultError}
  */
 export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
@@ -61,10 +65,10 @@ export async function inOwnProjects<One extends Pick<Entry, 'project'>>(
 }
 
 /**
- * Throws if the `teams` setting in the local plenum.yaml differs from the setting last applied to Vault. Plenum would
- * otherwise look for entries at the wrong paths.
+ * Throws if the `teams` setting in the local plenum.yaml differs from the setting last applied to Vault. Such a
+ * mismatch would make Plenum look for entries at the wrong paths.
  *
- * `readLayout` derives the applied setting from Vault's policies. A user who is limited to one project may not read
+ * `readLayout` derives the applied setting from Vault's policies. A user who is limited to one project cannot read
  * those policies, so the project's catalog in Vault is the fallback.
  * @throws {CommandError | VaultError}
  */

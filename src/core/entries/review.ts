@@ -33,7 +33,10 @@ export interface EntryReview {
   readonly environment: string
   /** The version of the entry that the change is based on. 0 if the entry has no versions yet. */
   readonly follows: number
-  /** The changed fields. If a field is also changed outside Vault, for example in a file, `place` describes where. */
+  /**
+   * The changed fields. If the command also updates a field's source, such as an env file, `place` describes that
+   * source.
+   */
   readonly fields: readonly {
     readonly name: string
     readonly change: 'added' | 'changed' | 'removed'

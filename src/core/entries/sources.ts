@@ -83,8 +83,8 @@ export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind'
 }
 
 /**
- * Checks whether an apply would leave the field unchanged if it had this value. `undefined` means that the field is
- * absent.
+ * Checks whether `value` matches the field's declaration, meaning that an apply would not change it. Pass `undefined`
+ * for an absent field.
  */
 export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, value: Value | undefined): boolean {
   const resolved = resolveOne(open, declared, field)

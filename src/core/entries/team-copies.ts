@@ -39,8 +39,8 @@ export async function visibleCopy(
 }
 
 /**
- * Returns the project whose tasks read the entry at its `path`. Returns undefined if the path is in the folder that all
- * teams read.
+ * Returns the project whose tasks read from `path`. For a copy of a shared entry, this is the receiving project.
+ * Returns undefined if `path` is in the folder that all teams read.
  */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project

@@ -114,8 +114,8 @@ export async function mark(session: Session, entry: Entry, version: number, mark
 }
 
 /**
- * Returns the entry with only those `copies` that already exist in Vault. An outdated checkout may still list a team
- * that the entry is no longer shared with. Creating copies is therefore left to `plenum apply`.
+ * Returns the entry with only those `copies` that already exist in Vault. Creating copies is left to `plenum apply`.
+ * Otherwise an outdated checkout could recreate the copy of a team that has lost access to the entry.
  */
 export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
   const { stored, copies = [] } = entry

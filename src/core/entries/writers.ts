@@ -121,8 +121,8 @@ export async function readWriters(
 }
 
 /**
- * Returns the entity ID if the display name does not identify a user. Auth methods other than AppRole append the user
- * name to the mount name, as in `userpass-analyst`.
+ * Returns the entity ID if the display name contains no user name. For example, `approle` has no user name, but
+ * `userpass-analyst` does.
  */
 function unnamedEntity({ actor = '', entity }: Trace): string | undefined {
   return actor.includes('-') && !actor.endsWith('approle') ? undefined : entity

@@ -56,8 +56,8 @@ export async function newestOf(
 }
 
 /**
- * Shrinks a change record by dropping the field names that listings never show. These are the names in `origin`, and
- * the names for an entry's first version, which sets every field anyway.
+ * Shrinks a change record by dropping the lists of changed fields that listings never show. The list in `origin` is
+ * always dropped. The record's own list is dropped for version 1, where every field is new.
  */
 function shortRecord({ origin, ...record }: ChangeRecord, version: number): ChangeRecord {
   return { ...(version === 1 ? withoutFields(record) : record), ...(origin && { origin: withoutFields(origin) }) }
@@ -68,7 +68,9 @@ function withoutFields<T extends ChangeRecord>(record: T): Omit<T, 'fields' | 'm
   return rest
 }
 
-/** Removes key names from the error message. A user may have pasted a secret as a key by mistake. */
+/**
+ * If the error message lists unknown JSON keys, removes the list. A user may have pasted a secret as a key by mistake.
+ */
 function withoutKeyNames(loss: string): string {
   return loss.startsWith(UNKNOWN_KEYS) ? UNKNOWN_KEYS : loss
 }

@@ -104,8 +104,8 @@ export async function updateIndex(
 ): Promise<void> {
   for (let stored = first, attempt = 1; ; attempt += 1) {
     const index = await make(stored.index)
-    // If Vault is set to delete the stored index, rewrite the index even when it is unchanged. This postpones the
-    // deletion.
+    // If the stored index has an expiry date (`delete_version_after`), rewrite it even when nothing has changed. Each
+    // write postpones the expiry.
     if (index === undefined || (isCurrent(stored.index, index) && !stored.parts.some((one) => one.isExpiring))) return
     try {
       return await writeParts(session, stored, index)

@@ -119,8 +119,9 @@ const CONTAINERS = 'extraInitContainers'
 const CELERY = ['workers', 'celery']
 
 /**
- * Extends the chart value `changes` to add the given agent sidecars and to remove any that Plenum added earlier.
- * `teams` is keyed by the name of each team's worker set. Some of the resulting changes may be no-ops.
+ * Returns `changes` plus the changes to the chart's values that add the given agent sidecars. Sidecars that Plenum
+ * added earlier are removed. `teams` is keyed by the name of each team's worker set. Some of the resulting changes may
+ * be no-ops.
  */
 export function withSidecars(
   changes: readonly ValueChange[],

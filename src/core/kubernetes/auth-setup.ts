@@ -215,10 +215,10 @@ async function kubernetesConfig(hub: OpenHub, { address }: Endpoint, options: Se
   const about = `${host}, using service account ${REVIEWER.namespace}/${REVIEWER.name} in context ${kubectl.context}`
   if (options.preview !== undefined) {
     options.preview(
-      `apply the namespace ${REVIEWER.namespace}, with the service account ${REVIEWER.name}, its token Secret and its ClusterRoleBinding, in context ${kubectl.context}`,
+      `create or update the namespace ${REVIEWER.namespace}, the service account ${REVIEWER.name}, and the account's token Secret and ClusterRoleBinding (context ${kubectl.context})`,
     )
-    // A dry run cannot build the configuration. It needs the token reviewer JWT, which exists only once the Secret is
-    // created.
+    // The configuration needs the token reviewer JWT from the Secret. A dry run does not create the Secret, so return
+    // an empty configuration.
     return { about, config: sensitive({}) }
   }
   await kubectl.run(['apply', '--filename=-'], { public: manifestOf(REVIEWER_OBJECTS) })

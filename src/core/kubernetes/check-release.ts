@@ -95,7 +95,7 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
 }
 
 const ADD_ACCOUNT =
-  'add the service account to plenum.yaml and apply it, or give the workload an account that the role accepts'
+  'add the service account to plenum.yaml and run `plenum apply`, or give the workload an account that the role accepts'
 
 function* roleFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
   const { hub, roles, release, accounts } = facts
@@ -149,7 +149,7 @@ function* teamFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
           kind: 'account',
           name: accountName(account),
           text: `this service account belongs to team ${purpose.project}, but role ${central.name} also accepts it`,
-          hint: "the role can read only shared entries. To exclude the team's service account, list the accounts of the non-team pods by name in airflow_auth instead of using a pattern",
+          hint: 'the role can read only shared entries. To stop it from accepting this account, replace the pattern in airflow_auth with the names of the non-team service accounts',
         }
   }
   const shared = workloads.filter(({ role }) => role.purpose.kind === 'shared')
@@ -196,7 +196,8 @@ function missingWorkers(
       text: `the team's tasks go to queue ${queue}, but none of the team's workers listens on that queue`,
     }
   if (workers.length > 0) return undefined
-  // If the role lists no service accounts, as with AppRole, only warn. The team's workers may run outside this cluster.
+  // A role without service accounts, such as an AppRole role, may be used by workers outside this cluster. Finding no
+  // worker here is then only a warning.
   const severity = accountsNamedBy(role).length === 0 ? 'warning' : 'error'
   return {
     severity,

@@ -76,8 +76,8 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
   const reader = (role: HubRole, folder: string): PodReader => {
     const { login } = role
     const options = inPod(settingsOptions(hub, role, endpoint))
-    // Only service account logins use a projected token. A JWT from an external issuer keeps the path that plenum.yaml
-    // specifies.
+    // Only service account logins use a projected token. A JWT from an external issuer is read from the path in
+    // plenum.yaml.
     const token = tokens.find(({ audience }) => projected.some((one) => one === login) && audience === login?.audience)
     const platform: BackendOptions['platform'] =
       options.platform && token

@@ -1,7 +1,7 @@
 /**
- * Describes what Airflow's pods need to read from Vault: settings, a service account, and a folder with the token and
- * the CA. The description contains no secrets and no paths on the operator's machine. Other modules in this folder
- * render it as chart values or a manifest. Pure.
+ * Describes the setup that lets Airflow's pods read from Vault: settings, a service account, and a folder with the
+ * token and the CA. The description contains no secrets and no paths on the operator's machine. Other modules in this
+ * folder render it as chart values or a manifest. Pure.
  */
 import type { Json } from '../../base/sensitive/index.ts'
 import { type AirflowSetting, POD_FILES } from '../../airflow/index.ts'

@@ -59,7 +59,10 @@ export function accountsOfRoles({ teams }: Pick<HubPods, 'teams'>, release: Rele
   ]
 }
 
-/** Returns the service accounts that their intended Vault role would reject. Pods with these accounts cannot log in. */
+/**
+ * For each Vault role, returns the service accounts that need the role but are not accepted by it. Pods with these
+ * accounts cannot log in.
+ */
 export function unadmittedAccounts(
   pods: HubPods,
   release: Release,

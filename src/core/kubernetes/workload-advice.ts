@@ -50,8 +50,8 @@ function patchHint(
 /**
  * Reports a container setting that overrides an Airflow option stored in Vault.
  *
- * The setting is safe to remove only if Vault has the same value, so the hint depends on a comparison. For example,
- * switching to a different Fernet key would make Airflow's encrypted data unreadable.
+ * The hint depends on whether the two values are equal. If they differ, removing the setting is unsafe. For example, a
+ * different Fernet key would make Airflow's encrypted data unreadable.
  */
 export async function hiddenOption(
   { isOfChart }: Pick<AirflowWorkload, 'isOfChart'>,

@@ -1,6 +1,6 @@
 /**
- * Compares a container's settings with the settings that Plenum writes for a role. File paths may differ, as long as
- * the files exist at those paths in the pod.
+ * Compares a container's settings with the settings that Plenum writes for a role. The container may use different file
+ * paths, as long as the files exist in the pod.
  */
 import { posix } from 'node:path'
 import { AGENT_TOKEN, type AirflowSetting, backendKwargs, POD_FILES, secretsSettings } from '../../airflow/index.ts'
@@ -98,8 +98,8 @@ export async function settingsProblems(
 }
 
 /**
- * Checks an init container's settings. An init container uses the backend only to read Airflow's own options, and every
- * role may read those.
+ * Checks an init container's settings. The container may use any role, because it reads only Airflow's own options,
+ * which every role can read.
  */
 export async function initProblems(
   view: ContainerView,

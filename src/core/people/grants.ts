@@ -132,7 +132,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
   if (uncovered.length === 0) return
   warn(
     observer,
-    `this role gives no access to ${uncovered.join(' or to ')}: there are too many such entries to list in a policy`,
+    `this role gives no access to ${uncovered.join(' or to ')}: its policy would have to list each entry, and there are too many`,
     'grant the role with --all-projects, or set `teams: apart` to give each project its own folders',
     'people-project-too-large',
   )

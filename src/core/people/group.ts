@@ -162,8 +162,8 @@ async function admissionStep(
 }
 
 /**
- * Returns the step that removes the group from the OIDC role. After the last group is removed, the role accepts no
- * logins. It is still kept, to preserve any settings that an administrator made.
+ * Returns the step that removes the group from the OIDC role. A role with no groups left accepts no logins. Plenum
+ * keeps the role anyway, to preserve any settings that an administrator made.
  */
 function dismissalStep({ hub, client, signal, mount, alias, who }: GroupState): AccessStep {
   const name = oidcRole(hub)

@@ -2,9 +2,10 @@
  * Grants, changes and revokes access for one person. A person is a user of the hub's own userpass method. Removing a
  * person also removes the cluster administrator with the same name.
  *
- * No one else sees a person's password. The initial password is random and is sent only to Vault, which reveals it to
- * the person through a single-use invite link. A token keeps the policies that it had at login, so every change revokes
- * the person's sessions.
+ * Only the person sees their password. The initial password is random and is sent only to Vault, which reveals it to
+ * the person through a single-use invite link.
+ *
+ * Every change revokes the person's sessions, because a token keeps the policies that it had at login.
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -94,8 +95,8 @@ export async function planPerson(
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
   const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
-    // Log the removal even if the person does not exist in Vault. Vault may have been restored from an old backup, and
-    // restoring a newer backup could bring the person back.
+    // Log the removal even if the person does not exist in Vault. The person may still exist in a backup, and restoring
+    // that backup would bring them back.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
     if (isUnknown && change.kind === 'remove') await logRemoval()
     throw error
@@ -113,7 +114,8 @@ export async function planPerson(
 }
 
 /**
- * Returns the steps that remove a person, for a removal that the revocation log already records.
+ * Returns the steps that remove a person, without logging the removal. Use it when the removal is already in the
+ * revocation log.
  * @throws {CommandError | VaultError}
  */
 export function planLoggedRemoval(

@@ -68,8 +68,11 @@ function ownerRemoved(hub: Hub, changes: readonly Change[], gone: string): Inter
 }
 
 /**
- * Detects a plan that would cut off workers that still have old settings. After an upgrade of Airflow's HashiCorp
- * provider, a plan replaces the per-team copies of a shared entry with one copy in the `shared` folder.
+ * Detects a plan that would cut off workers that still have old settings.
+ *
+ * With a HashiCorp provider older than 4.8, each team reads its own copy of a shared entry. After a provider upgrade,
+ * the plan replaces those copies with one copy in the `shared` folder. Workers with old settings do not look in that
+ * folder.
  */
 function listNeeded(
   hub: Hub,
@@ -77,8 +80,8 @@ function listNeeded(
   gone: readonly string[],
   updatedPolicies: readonly string[],
 ): Interruption | undefined {
-  // Metadata alone does not prove that an entry is a copy, because any team can forge it. The owning team's policy
-  // lists the real copies. If the plan removes a real copy, it therefore changes that policy too.
+  // Any team can forge the metadata that labels an entry as a copy, so rely on the owning team's policy instead. That
+  // policy lists the real copies, so a plan that removes a real copy also updates the policy.
   const hadCopies = (project: string): boolean =>
     hub.teams !== 'apart' || updatedPolicies.includes(teamCiName(hub, vaultNameOf(hub, project)))
   const forAll = new Set(

@@ -1,6 +1,8 @@
 /**
  * Annotates a plan with the file position of each changed value. Updates are always annotated. A new entry is annotated
- * only if the environment has overrides, or if the entry is in a separate project file and uses references.
+ * in two cases:
+ * - The environment has overrides.
+ * - The entry uses references, and its project has its own YAML file.
  */
 import {
   type DeclaredEntry,

@@ -97,13 +97,13 @@ export interface ActualEntry {
   /** When `delete_version_after` will delete, or has deleted, the newest version, in Unix milliseconds. */
   readonly expiresAt?: number | undefined
   /**
-   * A fingerprint of all of the entry's data. Set only if teams have their own folders, where the same ID can exist at
-   * several paths.
+   * A fingerprint of all of the entry's data, for comparing entries that have the same ID at different paths. Set only
+   * if teams have their own folders.
    */
   readonly digest?: Fingerprint | undefined
   /**
    * Where an undeclared entry should be stored, based on the project that an import or sync assigned to it. `nowhere`
-   * means that the entry has no project, so the migration to team folders will leave it behind.
+   * means that the entry has no project, so it will not be moved to a team's folder.
    */
   readonly belongs?: EntryPaths | 'nowhere' | undefined
   /** With `teams: apart`, the team that owns the entry, as named in the entry's Vault path. */
@@ -116,8 +116,8 @@ export interface ActualEntry {
   /**
    * Set if this stored entry belongs to one team, but a different team declares the same ID.
    * - `mayBeCopy`: the entry lacks Plenum's metadata, and is stored where a copy of the declared entry belongs.
-   * - `mayBeGivenUp`: the owning team seems to have stopped declaring the entry, but could have forged the evidence.
-   * - `isOutsider`: the entry is in the common folder, where the hub never managed or declared it. `team` is empty.
+   * - `mayBeGivenUp`: the owning team seems to have stopped declaring the entry, but only forgeable data shows this.
+   * - `isOutsider`: the entry is outside the team folders, and this hub never managed or declared it. `team` is empty.
    */
   readonly keptBy?:
     | { readonly team: string; readonly mayBeCopy: boolean; readonly mayBeGivenUp: boolean; readonly isOutsider?: true }
@@ -155,7 +155,8 @@ export type FieldChange = { readonly field: string; readonly change: 'added' | '
  * The path that a change applies to, if teams have their own folders. "The original" is the owning team's entry, as
  * opposed to the copies made for other teams.
  *
- * - `move`: moves the original from `from` to `path`, leaving a copy at `from`. `version` is the version at `from`.
+ * - `move`: writes the original to its new `path`. The data at the old path, `from`, becomes a copy. `version` is the
+ *   version at the old path.
  * - `copy`: copies the original from `from` to `path`.
  * - `surplus`: deletes the copy at `path`. `endsMove` means that an interrupted move left the data there.
  * - `original`: deletes an original that is no longer declared.
@@ -186,15 +187,17 @@ export type Origin = {
 export type RevertedField = {
   readonly field: string
   /**
-   * `replaced` or `revoked`: the secret's value was replaced or revoked earlier. `set`: the files are missing a change
-   * that `plenum set` made in Vault.
+   * Why the write counts as a revert:
+   * - `replaced`: it would restore a secret that was replaced.
+   * - `revoked`: it would restore a secret that was revoked.
+   * - `set`: it would undo a `plenum set` change that the files do not include yet.
    */
   readonly reason: 'replaced' | 'revoked' | 'set'
   /** The newest version that had the value. Null if no readable version has it. */
   readonly version: number | null
   /**
-   * Set if `version` belongs to a different entry that this plan would delete, as happens when an ID changes. The value
-   * is that entry's `kind:id`.
+   * The `kind:id` of the entry that `version` belongs to. Set only if that is a different entry, which this plan would
+   * delete. For example, after an ID changes in plenum.yaml, this names the old entry.
    */
   readonly of?: Address
   /** Set if the newest version is deleted and could therefore not be compared. */
@@ -224,8 +227,9 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   /** The path that the change applies to. Default: the entry's own path, which is derived from its kind and ID. */
   readonly place?: ChangePlace
   /**
-   * Where the changed values are declared. Always set for updates. For a new entry, set only if the environment has
-   * overrides, or if the entry is in a separate project file and uses references.
+   * Where the changed values are declared. Always set for an update. Set for a new entry in two cases:
+   * - The environment has overrides.
+   * - The entry uses references, and its project has its own YAML file.
    */
   readonly origins?: readonly Origin[]
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
@@ -243,8 +247,8 @@ export type Change =
   | ChangeOf<'delete', ResourceKind>
 
 /**
- * A declared resource that has different contents or another owner in Vault. To prevent accidental loss, it is
- * overwritten only on request.
+ * A declared resource that conflicts with what is in Vault: either the contents differ, or this hub does not manage the
+ * stored resource. To prevent accidental loss, Plenum overwrites it only on request.
  */
 export interface Drift {
   readonly kind: ResourceKind
@@ -315,13 +319,13 @@ export interface Plan {
   /** The projects that were skipped because of a broken reference, which is reported in `blocked`. Default: none. */
   readonly leftOut?: readonly string[]
   /**
-   * The teams with an unfinished transfer: they no longer declare an entry, but it cannot move to its new owner yet.
-   * Plenum keeps these teams' previous declarations for the next run (see `apply/applied-catalog.ts`). Not displayed.
+   * The teams that have stopped declaring an entry whose move to another team is still pending. Plenum keeps these
+   * teams' previous declarations for the next run (see `apply/applied-catalog.ts`). Not displayed.
    */
   readonly handingOver?: readonly string[]
   /**
-   * Entries whose `plenum set` change has now reached the files being applied. The apply only notes this in their
-   * metadata, so they are not displayed.
+   * The entries that were changed with `plenum set`, if the files being applied now include that change. The apply
+   * records this in each entry's metadata. Not displayed.
    */
   readonly arrivals?: readonly Pick<ActualEntry, 'address' | 'path' | 'version'>[]
   /**
@@ -330,8 +334,8 @@ export interface Plan {
    */
   readonly occupied?: readonly string[]
   /**
-   * With `confined: true`, the blocked changes that Vault's administrator must make, with their desired and stored
-   * settings. Not displayed.
+   * The changes that only Vault's administrator can make, because plenum.yaml sets `confined: true`. The plan reports
+   * them as blocked. This field adds their desired and stored settings, and is not displayed.
    */
   readonly administrator?: {
     readonly changes: readonly Change[]

@@ -20,9 +20,7 @@ export interface Separation {
   readonly blocked: readonly Blocked[]
   /** The paths where a declared copy cannot be created, because a team has its own entry there. */
   readonly occupied: readonly string[]
-  /**
-   * The teams with an unfinished transfer: they no longer declare an entry, but it cannot move to its new owner yet.
-   */
+  /** The teams that have stopped declaring an entry whose move to another team is still pending. */
   readonly handingOver: readonly string[]
 }
 
@@ -83,8 +81,9 @@ function isOutsider({ keptBy }: ActualEntry): boolean {
 /**
  * Checks whether a stored entry is another team's own entry rather than a copy of the declared entry.
  *
- * Plenum's metadata normally identifies a copy. But with a user's token, the metadata is written after the data and may
- * be missing. An entry without the metadata therefore counts as a copy if the values are equal.
+ * Plenum's metadata normally identifies a copy. But a command that runs with a user's token writes the metadata last,
+ * so an interruption can leave a copy without it. An entry without the metadata therefore counts as a copy if it has
+ * the same values as the owner's entry.
  */
 function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly ActualEntry[]): boolean {
   if (one.keptBy === undefined) return false
@@ -93,8 +92,8 @@ function isKeptByOthers(one: ActualEntry, { path }: DesiredEntry, all: readonly 
 }
 
 /**
- * Detects a race during a transfer between teams. The new owner's pipeline may run before the entry is moved, and
- * create the entry with a different value. If that happened, returns the previous owner's entry.
+ * Detects a race while an entry is transferred between teams. If the new owner's pipeline runs before the move, it can
+ * create a second entry with a different value. In that case, returns the previous owner's entry.
  */
 function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly ActualEntry[]): ActualEntry | undefined {
   const originals = all.filter(({ deleted, metadata, keptBy }) => !deleted && !isCopy(metadata) && keptBy === undefined)

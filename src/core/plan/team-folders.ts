@@ -68,6 +68,6 @@ export function withPlaces(plan: Plan, groups: readonly Group[], overwrite: bool
 }
 
 function leftBehind({ kind, address, path }: ActualEntry): Blocked {
-  const text = `${path} does not belong to any project, so tasks will lose access to it when they get their new settings`
+  const text = `${path} does not belong to any project, so tasks will lose access to it once Airflow uses the per-team settings`
   return { kind, address, text, hint: 'declare the entry in a project with `external: true`, or delete it in Vault' }
 }

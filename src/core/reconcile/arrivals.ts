@@ -13,8 +13,8 @@ import { checkoutId, PENDING_SET, settledSet } from '../replaced/index.ts'
 import { writeMarks } from '../store/index.ts'
 
 /**
- * Fills in the plan's `arrivals`: the entries whose `plenum set` change has reached the local files. An entry qualifies
- * if Vault will match the files once the plan is applied. Pure.
+ * Fills in the plan's `arrivals`: the entries that were changed with `plenum set`, if the local files now include that
+ * change. Plenum assumes that they do if the entry is neither drifted nor blocked. Pure.
  */
 export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: readonly ResolvedEntry[]): Plan {
   const left = new Set([...plan.drifted, ...plan.blocked].map(({ address }) => address))
@@ -32,8 +32,8 @@ export function withArrivals(plan: Plan, actual: readonly Actual[], resolved: re
 /**
  * After an apply, notes in each entry's metadata that the files now include the change made with `plenum set`.
  *
- * Skips an entry if the token lacks permission or the entry has changed again. Skipping is harmless: Plenum just keeps
- * refusing to revert the field.
+ * Skips an entry if the token lacks permission or the entry has changed again. Skipping is harmless: the change just
+ * stays protected from being undone.
  * @throws {VaultError}
  */
 export async function settleArrivals(

@@ -1,6 +1,6 @@
 /**
- * Checks that each project's catalog (its published list of entries) fits in Vault. A catalog is stored as one string
- * and includes the literal values from the project's file.
+ * Checks that each project's catalog (its published list of entries) fits in Vault. A catalog includes the literal
+ * values from the project's file, and each part of a catalog is stored as one string.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
@@ -10,7 +10,7 @@ import { exceededLimit } from '../../vault/size-limits.ts'
 
 /**
  * The size, in characters, above which an entry might not fit in its project's catalog in Vault. A long catalog is
- * split between entries, so only a single large entry can exceed the size limit.
+ * stored in several parts, but each entry must fit in one part.
  */
 const LARGE_ENTRY_CHARS = 200_000
 

@@ -52,8 +52,8 @@ export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions,
 export async function compareWithVault(hub: OpenHub, options: ComparisonOptions): Promise<Plan> {
   const plan = await compareSafely(hub, options)
   await requireCatalogsFit(options.client, hub.hub, options.resolved, options.signal)
-  // Policies grant read access to the paths in `vault` references. If this plan changes a policy, first check that
-  // every new reference is allowed.
+  // Updating a policy can grant read access to the path in a new `vault` reference. So if the plan changes a policy,
+  // check that all new `vault` references are allowed.
   if (options.partial === true && (plan.administrator ?? plan).changes.some(({ kind }) => kind === 'policy'))
     await refuseNewReferences(hub, ({ reference }) => reference.kind === 'vault', options)
   warnOfMalformedValues(plan, options.resolved, options.observer)
@@ -164,8 +164,9 @@ function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
 
 /**
  * Returns the paths where a copy of a shared entry would collide with another team's own entry (`Plan.occupied`).
- * Covers the entries that are not part of the import. An import rewrites the teams' policies in full, so it must know
- * every such path in order to exclude it.
+ *
+ * The teams' policies must exclude all such paths. An import rewrites those policies in full, but compares only the
+ * imported entries. This function checks the remaining entries.
  */
 async function occupiedPathsOfOtherEntries(
   { hub }: OpenHub,

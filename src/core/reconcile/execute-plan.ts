@@ -51,8 +51,9 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
 
 /**
  * Saves digests of the earlier secret values of each entry that is about to move. A move loses the entry's version
- * history, so Plenum needs the digests to notice when a later write restores an old secret. If the token may not save
- * them, the user still gets the warning about the lost history.
+ * history, so Plenum needs the digests to notice when a later write restores an old secret.
+ *
+ * A permission error is ignored. The apply warns about the lost history in any case.
  */
 async function recordHistoryOfMovedEntries(
   { hub }: OpenHub,

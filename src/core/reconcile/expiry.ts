@@ -27,14 +27,15 @@ export function expiryDate(time: number): string {
 }
 
 /**
- * Returns a hint on how to turn off `delete_version_after`. It must be turned off on the mount, because an entry's own
- * setting can only shorten the mount's limit. Changing either setting has no effect on existing versions.
+ * Returns a hint on how to turn off `delete_version_after`. Both the mount and each entry have this setting. An entry
+ * can only shorten the mount's limit, so the mount's setting must be turned off. Existing versions keep their expiry
+ * dates.
  */
 export function expiryHint({ vault: { mount }, name }: Hub): string {
   return [
     `turn off expiry on the mount (an entry cannot override it): \`vault write ${mount}/config delete_version_after=0s\``,
     `if an entry has its own setting, turn it off with \`vault kv metadata put -mount=${mount} -delete-version-after=0s PATH\``,
-    `existing versions still expire unless you run \`vault kv undelete -mount=${mount} -versions=N PATH\`, which also restores a deleted version`,
+    `existing versions keep their expiry date. To clear the date, or to restore an expired version, run \`vault kv undelete -mount=${mount} -versions=N PATH\``,
     `the mount's setting also deletes Plenum's own data under ${ownFolder({ name })}/; for a script that covers all paths, see docs/reference/existing-vault.md#expiring-versions`,
   ].join('\n')
 }
@@ -71,8 +72,8 @@ export function warnOfExpiry(observer: Observer, hub: Hub, expiries: Expiries, n
  * Warns if `delete_version_after` will delete the entries that were just written. Every command that writes entries
  * calls this.
  *
- * The hub's roles may not read the mount's settings, so the first entry is read back as a sample. If it expires, the
- * rest are read too. A failed read is only a warning, because the write succeeded.
+ * The hub's roles cannot read the mount's settings, so the first entry is read back as a sample. If that entry has an
+ * expiry date, the rest are read too. A failed read is only a warning, because the write succeeded.
  */
 export async function warnOfWrittenExpiry(
   hub: Hub,

@@ -83,7 +83,8 @@ export async function readHolds(
     if (refusal !== undefined || hold.returns.length + hold.samples.length > 0) holds.set(address, { ...hold, refusal })
   })
   warnOfSamples(open.environment, fromSamples, observer)
-  // A new entry cannot have revoked values yet, so warn only about entries that already exist.
+  // Warn only about entries that already exist. A new entry has no earlier values of its own that could have been
+  // revoked.
   const unchecked = [...revoked.unchecked].filter((address) => found.has(address as Address))
   if (unchecked.length > 0)
     warn(
@@ -175,8 +176,9 @@ async function check(
 }
 
 /**
- * Returns the fields that the entry will have after the apply. For `generate`, `prompt` and `vault` references, the
- * result has the currently stored value. The new value of a `vault` reference is checked with its source entry instead.
+ * Returns the fields that the entry will have after the apply. Fields with a `generate`, `prompt` or `vault` reference
+ * are returned with their current value in Vault. A `vault` reference may bring in a new value, but the checks on the
+ * source entry already cover that value.
  */
 function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
   const { entry, fields } = resolved

@@ -37,10 +37,11 @@ export function resolveIncluded(open: OpenHub): ResolvedEntry[] {
 }
 
 /**
- * Queries Vault for broken references, and returns the hub with the affected projects set to be skipped.
+ * Queries Vault to find broken references, and returns the hub with them listed in `broken`. The plan skips every
+ * project that has a broken reference.
  *
- * A skipped project must gain no new access through its policies. Its broken references and newly shared copies are
- * therefore removed from the result.
+ * Policies are generated from the returned hub, and must not give a skipped project new access. The project's broken
+ * references and newly shared copies are therefore removed from its entries.
  * @throws {ProblemsError | VaultError}
  */
 export async function withoutBrokenReferences(
@@ -75,7 +76,7 @@ export function warnOfUnlisted(hub: Hub, observer: Observer): void {
   if (projects.length === 0) return
   warn(
     observer,
-    `these projects have no \`allow\` list: ${abridged(projects, 5)}. They can reference arbitrary environment variables and files. Only those that another project uses are protected`,
+    `these projects have no \`allow\` list: ${abridged(projects, 5)}. They can reference any environment variable or file, unless another project already uses it`,
     `list what each project may use in plenum.yaml:  ${projects[0]}: { file: …, allow: { env: [PREFIX_*] } }`,
     'plan-reference-unlisted',
   )
@@ -100,7 +101,7 @@ async function deniedSources(hub: Hub, client: VaultClient, signal: AbortSignal)
       brokenReference(use, {
         code: 'plan-reference-denied',
         text: `this token is not allowed to read ${path}`,
-        hint: "run `plenum apply` once with a token that can read the path; this also adds the path to the policies of the hub's roles",
+        hint: "run `plenum apply` once with a token that can read the path. That run updates the policies, so that the hub's roles can read the path too",
       }),
     )
 }
@@ -151,7 +152,7 @@ export function withoutLeftOut(hub: Hub, desired: readonly Desired[], actual: re
         ...[...leaving, ...arriving].map(({ kind, address, path }) => ({
           kind,
           address,
-          text: `the entry at ${path} was not moved, because this plan skips its old or new project`,
+          text: `the entry at ${path} was not moved between projects, because this plan skips one of the two projects`,
           hint: "fix the skipped project's references, then apply again",
         })),
       ],

@@ -55,8 +55,8 @@ export async function refuseNewReferences(
   const { hub } = open
   const uses = unlistedUses(hub).filter(isChecked)
   if (uses.length === 0 || (hub.onlyFor === undefined && contestsOf(open, uses).length === 0)) return
-  // A team's token may not read the list of previously applied references, so the check is skipped for it. That is
-  // safe: a team that runs the command supplies the environment variables and files itself.
+  // The check needs the list of previously applied references, which a team's token cannot read. Skipping the check is
+  // safe in that case: the team is running the command, so the environment variables and files are its own.
   const record = catalogPath(hub.name, appliedCatalogName(vaultNameOf(hub, uses[0]?.entry.project ?? '')))
   if ((await unreadablePaths(reading.client, hub, [record], reading.signal)).size > 0) return
   const refused = await findNewReferences(open, uses, reading)
@@ -121,15 +121,15 @@ async function isEstablished(contest: Contest, history: History): Promise<boolea
   const isOfRival = rivals.some((rival, index) => has(others[index], rival.reference))
   // Reject before comparing any values, so that a team cannot use this check to test guesses of a secret.
   if (own !== undefined && isOfRival && !has(own, reference)) return false
-  // An unrecorded reference is not necessarily new: runs with --project and older Plenum releases record nothing. Check
-  // whether the entry already has the value in Vault.
+  // The reference may be old even if no apply recorded it: runs with --project and older Plenum releases do not record
+  // references. So check whether the entry already has the referenced value in Vault.
   const stored = await history.stored(contest)
   if (stored === undefined) return false
   if (isSame(await history.current(contest), stored)) return true
   if ([own, ...others].some((one) => one !== undefined)) return false
-  // Neither the records nor the values show which project owns the source. This happens on the first run after a Plenum
-  // upgrade, if the value has also changed. Allow the project whose catalog listed the source first. A team can add a
-  // reference to its catalog, but cannot backdate it.
+  // No apply has recorded these projects' references, and the referenced value differs from the value in Vault. This
+  // can happen on the first run after a Plenum upgrade. Allow the project whose catalog listed the reference first. A
+  // team can add a reference to its catalog, but cannot backdate it.
   const first = await history.firstClaim([contest, ...rivals])
   if (first === undefined) return false
   return first.entry.project === entry.project ? !isIndirect : isSame(await history.stored(first), stored)

@@ -76,21 +76,23 @@ export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
   await settleArrivals(hub, plan, applied, options)
-  // Plenum stores what each team last declared, to detect when a team gives up an entry. If a move failed, keep the old
-  // declarations, so that the next run can retry the move.
+  // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the
+  // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
 }
 
 /**
- * Keeps a Plenum upgrade from breaking runs whose token may not write policies.
+ * Keeps a Plenum upgrade from breaking runs whose token cannot write policies.
  *
- * A new release can add rules to existing policies. If that is a policy's only change and this token may not write it,
- * the change is dropped from the plan. The operator applies it later.
+ * A new release can add rules to existing policies. If a policy has no other changes and the token cannot write it, the
+ * update is dropped from the plan. The operator applies the update later.
  *
- * This covers rules appended to the CI and operator policies. It also covers the rules for revoked values, the index,
- * the `read` role, and shared entries that a team copies from.
+ * These rules count as added by a release:
+ * - any rule appended to the CI or operator policy
+ * - the rules for revoked values, the entry index and the `read` role
+ * - the rules for shared entries that a team copies values from
  */
 export async function withoutOperatorsPart(
   hub: Hub,

@@ -1,6 +1,6 @@
 /**
- * Warns about malformed values that a plan writes. Such values do not cause errors, because rejecting them would stop a
- * pipeline or leave an import incomplete.
+ * Warns if a plan writes malformed values. This is only a warning, because an error would stop a pipeline or leave an
+ * import incomplete.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'

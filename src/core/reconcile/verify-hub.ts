@@ -90,8 +90,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     hub,
     observer,
     signal,
-    // A read-only run uses an in-memory server with no HTTP listener. Airflow's Python backend needs HTTP, so that mode
-    // is off when `python` is set.
+    // Airflow's Python backend connects over HTTP, but a `readOnly` server has no HTTP listener.
     readOnly: python === undefined,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),

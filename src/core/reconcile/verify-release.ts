@@ -76,8 +76,8 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
 }
 
 /**
- * Returns a function that reads an Airflow option from Vault as Airflow would. Reads are lazy, because Vault's value is
- * needed only for comparison with a container setting that overrides it.
+ * Returns a function that reads an Airflow option from Vault as Airflow would. Options are read on demand. They are
+ * needed only when a container overrides an option, to compare the two values.
  */
 function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOption {
   const { kubectl, endpoint, roles, signal } = options

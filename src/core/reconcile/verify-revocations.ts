@@ -13,7 +13,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
  * Throws if a revocation is waiting for Vault's administrator. If `project` is set, revocations of other projects are
  * ignored.
  *
- * `verify` may run without a token, and the roles that it tests may not read the list of pending revocations. This
+ * `verify` can run without a token, and the roles that it tests cannot read the list of pending revocations. This
  * function therefore tries the operator's credentials, then the local credentials of the `ci` role. It warns if neither
  * works.
  * @throws {ProblemsError | VaultError}

@@ -154,8 +154,8 @@ export const NO_ACCOUNT_TOKEN =
   'the service account must exist (install or upgrade the release), and you need permission to create serviceaccounts/token'
 
 /**
- * Warns that the logins of the named roles were not tested. For commands that succeed without logging in as these
- * roles.
+ * Warns that the logins of the named roles were not tested. Used by commands that do not treat an untested login as a
+ * failure.
  */
 export function warnOfUntried(hub: OpenHub, names: readonly string[], observer: Observer): void {
   const login = accessOf(hub.hub, hub.target).roles.find(({ name }) => names.includes(name))?.login

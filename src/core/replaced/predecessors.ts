@@ -9,8 +9,8 @@ import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
 /**
- * Returns a function that checks a new entry against the history of the `deleted` entries. It reports any secret that a
- * deleted entry used to have and had already replaced.
+ * Returns a function that finds outdated secrets in a new entry. A secret is outdated if the `deleted` entries have it
+ * in an older version, but not in a newest version.
  * @throws {VaultError}
  */
 export async function readPredecessors(

@@ -1,11 +1,10 @@
 /**
  * Determines which fields a write would revert to an earlier value. Pure.
  *
- * | the field                        | is reverted if its new value                        |
- * |----------------------------------|-----------------------------------------------------|
- * | is a secret                      | matches an earlier version, or was revoked          |
- * | was changed by a pending `set`   | matches an earlier version (being unset counts too) |
- * | is anything else                 | was revoked, and the entry has no secret field      |
+ * - A secret field is reverted if its new value matches an earlier version or was revoked.
+ * - A field with a pending `plenum set` change is reverted if its new value matches an earlier version. Removing the
+ *   field matches any version that did not have it.
+ * - Any other field is reverted only if its new value was revoked and the entry has no secret field.
  */
 import { isSameJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import type { RevertedField } from '../plan/index.ts'
@@ -68,12 +67,11 @@ export function findReturns(
 }
 
 /**
- * Decides whether recreating a deleted entry would bring back an old secret.
+ * Decides whether recreating a deleted entry would bring back a secret that was replaced before the deletion.
  *
- * Recreating the entry with its final values is fine, but Plenum cannot read the deleted version to compare them. It
- * uses the earlier versions instead, and reports a revert in either of these cases:
- * - The newest readable version has a different secret than the write.
- * - One of the earlier versions matches every field of the write.
+ * The deleted version is unreadable, so the answer is inferred from the earlier versions. Returns true in two cases:
+ * - The secret being written differs from the secret in the newest readable version.
+ * - Every field being written matches one earlier version.
  */
 function wasReplacedBeforeDeletion(
   after: Fields,

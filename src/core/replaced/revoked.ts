@@ -87,8 +87,8 @@ export class RevokedValues {
   }
 
   /**
-   * Returns whether the field's value was revoked. A revoked secret matches under any ID, so renaming an entry cannot
-   * restore it.
+   * Returns whether the field's value was revoked. A revoked secret is recognised in any entry, so renaming an entry
+   * does not bypass this check.
    * @throws {CommandError | VaultError}
    */
   async has(entry: EntryName, fields: Fields, field: string): Promise<boolean> {
@@ -107,10 +107,10 @@ export class RevokedValues {
   }
 
   /**
-   * Checks whether the entry had this secret before it moved and lost its version history.
+   * Checks whether `value` is one of the entry's old secrets, from before a move discarded its version history.
    *
-   * `formerId` comes from custom metadata, which the entry's team could forge. With `teams: apart`, the lookup by
-   * `formerId` is therefore limited to that team's own digests.
+   * `formerId` is the entry's previous ID. It comes from custom metadata, so the entry's team could forge it. With
+   * `teams: apart`, only that team's own digests are searched for `formerId`.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
@@ -206,8 +206,8 @@ export async function readRevokedRecords(vault: Vault): Promise<RevokedRecords> 
 }
 
 /**
- * Adds the digests in `records` to Vault's lists of revoked values, and removes none. A list with a different HMAC key
- * cannot be merged. Returns the paths of such lists.
+ * Merges the digests in `records` into Vault's lists of revoked values. Existing digests are kept. Skips a list if its
+ * HMAC key differs from the key in `records`, and returns the paths of the skipped lists.
  */
 export async function mergeRevokedRecords(vault: Vault, records: RevokedRecords): Promise<string[]> {
   const { hub, client, signal } = vault
@@ -232,8 +232,8 @@ function leftBehindIn(record: RevokedRecord | undefined): { replaced?: RevokedRe
 }
 
 /**
- * Returns a digest truncated to 128 bits. This lets one Vault secret hold the digests of about 15,000 values from up to
- * 10,000 entries.
+ * Returns a digest, truncated to 128 bits to save space. About 15,000 digests then fit in one Vault secret, along with
+ * up to 10,000 entry IDs.
  */
 function digestOf(value: Sensitive<Json>, key: string): string {
   return fingerprint(value, sensitive(Buffer.from(key, 'base64'))).slice(0, 32)

@@ -8,9 +8,9 @@ import { changedFields, type Write } from './returns.ts'
 import { isSecretValue } from './secrets.ts'
 
 /**
- * Returns the changed fields that come from a sample file, in two lists. The fields in `samples` would replace or
- * remove an existing secret, and are rejected. The fields in `written` are new secrets or other changes, and are
- * allowed.
+ * Returns the changed fields that come from a sample file, in two lists:
+ * - `samples`: changes that would replace or remove an existing secret. These are rejected.
+ * - `written`: new secrets and other changes. These are allowed.
  */
 export function secretsFromSamples(
   { entry, present, after }: Omit<Write, 'isPending'>,

@@ -21,8 +21,8 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
   const verdict = classify(entry, field, value)
   if (entry.kind === 'variable') {
     if (isSensitiveName(entry.id)) return verdict !== 'configuration'
-    // Do not treat a JSON document of settings as a secret, even if it contains one. Users may legitimately revert such
-    // a document.
+    // A JSON document of settings never counts as a secret, even if one of its values is secret. Users may legitimately
+    // revert such a document.
     const clear = value.reveal()
     return verdict === 'secret' && typeof clear === 'string' && !isDocument(clear)
   }
@@ -34,8 +34,8 @@ export function isSecretValue(entry: EntryName, fields: Fields, field: string): 
 }
 
 /**
- * Returns the fields to revoke when a user revokes this one entry. These are normally its secret fields. If Plenum
- * recognises none, it assumes that the secret is in `value` or `host`.
+ * Returns the fields to revoke when a user revokes a single entry. These are the entry's secret fields. If no field
+ * looks like a secret, falls back to a variable's `value` or a connection's `host`.
  */
 export function revocableFields(entry: EntryName, fields: Fields): string[] {
   const secrets = [...fields.keys()].filter((field) => isSecretValue(entry, fields, field))

@@ -156,7 +156,7 @@ function sessionFor(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint): Sav
  * this machine.
  */
 export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): TokenProvider | undefined {
-  // The embedded server has no backup role, because it is backed up with its unseal key.
+  // Backups of the embedded server open the store with the unseal key, so they need no role.
   if (job === 'backup' && hub.target.kind === 'embedded') return undefined
   const tokenFile = hub.env.get(ACCOUNT_TOKEN_VARIABLE)
   const mount = jobPlatform(hub.target, job)?.mount
@@ -188,8 +188,8 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
 }
 
 /**
- * Returns the folder in which a job records a rejected login. Later runs then avoid retrying so often that Vault locks
- * the role.
+ * Returns the folder in which a job records a rejected login. The record makes later runs wait before retrying, because
+ * repeated failures would make Vault lock the role.
  *
  * Only `sync` and `monitor` need this, because they run every few minutes. The other jobs run at most hourly, and Vault
  * resets its count of failed logins between their runs.

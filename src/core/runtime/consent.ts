@@ -16,7 +16,7 @@ export interface ConsentRequest {
   readonly target: string
   /** The names of the credentials that may be sent to the server, such as `the variable DEPLOY_TOKEN`. */
   readonly sends: readonly string[]
-  /** Text that is part of the request but is not shown, such as a CA certificate. */
+  /** Extra text that the consent applies to, such as a CA certificate. It is not shown in the prompt. */
   readonly detail?: string | undefined
 }
 
@@ -24,8 +24,8 @@ export interface Consent {
   /** Returns whether the request is accepted. May prompt the user and record the answer. */
   obtain(request: ConsentRequest): Promise<boolean>
   /**
-   * Returns true if the command is read-only and the user has not accepted the request. This method never prompts, so
-   * use it for work that can be skipped.
+   * Checks, without prompting, whether optional work should be skipped for lack of consent. Returns true if the command
+   * is read-only and the user has not accepted `request`.
    */
   isWithheld(request: ConsentRequest): boolean
 }

@@ -15,7 +15,7 @@ export const MOUNTED = {
   /** The path of the folder in a container. */
   target: '/run/plenum',
   kwargs: 'backend_kwargs.json',
-  /** The backend kwargs as an env file, for Airflow versions that cannot read them from a file. */
+  /** An env file that sets `AIRFLOW__SECRETS__BACKEND_KWARGS`, for Airflow versions that need the kwargs inline. */
   envFile: 'backend_kwargs.env',
 } as const
 

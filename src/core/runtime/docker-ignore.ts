@@ -9,8 +9,8 @@ import { appendLine } from '../../base/text/edit.ts'
 export function ignoreFilesOf(paths: readonly string[], isContext = false): string[] {
   const dockerfiles = paths.filter((path) => /dockerfile|containerfile/i.test(posix.basename(path)))
   if (dockerfiles.length === 0 && !isContext && !paths.includes('.dockerignore')) return []
-  // Docker ignores `.dockerignore` for a Dockerfile that has its own ignore file, such as `Dockerfile.dockerignore`.
-  // Every such file must therefore list `.plenum` too.
+  // A Dockerfile can have its own ignore file, such as `Dockerfile.dockerignore`, which Docker uses instead of
+  // `.dockerignore`. Every such file must therefore list `.plenum` too.
   return ['.dockerignore', ...dockerfiles.filter((path) => path.endsWith('.dockerignore'))]
 }
 

@@ -44,8 +44,8 @@ export interface Endpoint {
   readonly kind: 'embedded' | 'remote'
   readonly address: string
   /**
-   * The Vault address for Airflow, if it differs from `address`. Usually this is `airflow_address`. For an embedded
-   * server that was started just for this command, it is the server's regular address.
+   * The Vault address for Airflow, if it differs from `address`. Usually this is `airflow_address`. If the embedded
+   * server was started just for this command, this is the address that the server has after `plenum up`.
    */
   readonly airflowAddress?: string | undefined
   /** The source of the address: `plenum.yaml`, `VAULT_ADDR` or `plenum up`. */
@@ -73,8 +73,8 @@ export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.
   if (storeId !== undefined && existsSync(hub.config.unsealKey(storeId))) return endpoint
   const request = vaultRequest(hub, [address, ...otherAddresses])
   if (source === 'VAULT_ADDR') {
-    // The user chose this address, so it needs no consent. The other nodes in plenum.yaml still need consent, because
-    // they would receive the token on failover.
+    // The user set VAULT_ADDR, so Plenum can use that address without asking. But the failover addresses come from
+    // plenum.yaml and would also receive the token, so they require the user's consent.
     if (otherAddresses.length === 0 || readSession(hub, endpoint) !== undefined) return endpoint
     if (hub.consent?.isWithheld(request) === true)
       return { ...endpoint, connection: { ...connection, otherAddresses: [] } }

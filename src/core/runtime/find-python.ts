@@ -114,7 +114,7 @@ function versionsFromDistInfo(python: string): InstalledAirflow {
 
 /**
  * Returns the environment variables for running Python. Removes import paths that point into the repository. Also
- * removes Airflow's variables, but keeps provider options.
+ * removes the `AIRFLOW_*` variables, except for `AIRFLOW__PROVIDERS_*`.
  */
 export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.ProcessEnv {
   const paths = (env['PYTHONPATH'] ?? '').split(delimiter)

@@ -1,6 +1,6 @@
 /**
- * Identifies who is logged in by looking up the token in Vault. Only the token's source is known locally, so an expired
- * or revoked token causes an error.
+ * Identifies who is logged in. Plenum knows only where the token came from, so it asks Vault who owns the token. That
+ * request fails if the token has expired or was revoked.
  */
 import { visible } from '../../base/sensitive/index.ts'
 import { ADMINISTRATORS, type Grant, grantPolicy, grantsOf, type Hub, namePrefix } from '../../hub/index.ts'

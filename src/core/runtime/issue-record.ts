@@ -2,7 +2,7 @@
  * Reads and writes `issued.json` in a role's credential folder. The file contains no secrets. It records:
  * - which Vault issued the role's secret ID
  * - when the secret ID expires, so that commands can warn without logging in to Vault
- * - which older secret IDs this machine has replaced, because Vault cannot tell them from those of other machines
+ * - which secret IDs this machine has replaced; in Vault, they look like secret IDs that other machines still use
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
