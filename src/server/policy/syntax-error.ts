@@ -1,8 +1,9 @@
 import type { Position } from '../hcl/index.ts'
 
 /**
- * Thrown when a policy cannot be parsed. Clients see the message with the prefix `failed to parse policy: `. The
- * position is always in `line` and `column`. The message repeats the position only where Vault's message does.
+ * Thrown when a policy cannot be parsed. Clients see the message with the prefix `failed to parse policy: `. The `line`
+ * and `column` fields always give the position. The message follows Vault's wording, which includes the position only
+ * for some errors.
  */
 export class PolicySyntaxError extends Error {
   readonly code = 'policy-syntax'

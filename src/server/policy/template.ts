@@ -146,8 +146,8 @@ function firstOf<T>(
 }
 
 /**
- * Reads a key from a map and ignores inherited properties. A key such as `constructor` therefore behaves like any other
- * key (security statement S55).
+ * Reads a key from a map. Ignores inherited properties, so that a key such as `constructor` is found only if it was
+ * actually set (security statement S55).
  */
 function ownValueOf(map: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(map, key) ? map[key] : undefined

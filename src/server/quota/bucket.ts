@@ -7,8 +7,8 @@ import { LRUCache } from 'lru-cache'
 
 export interface Limit {
   /**
-   * The number of requests allowed per interval. A client may send them all at once. Even a rate below 1 allows a burst
-   * of one request.
+   * The number of requests allowed per interval. A client may send them all at once. If the rate is below 1, a client
+   * can still send a single request, but must wait longer for the next.
    */
   readonly rate: number
   readonly intervalSeconds: number

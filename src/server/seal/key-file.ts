@@ -7,7 +7,8 @@
  *
  * Invariant: the file is accessible only to its owner (0600), is created atomically, and is never overwritten. The key
  * never becomes a JavaScript string, because strings cannot be zeroed. Its hex digits are copied byte by byte between
- * Buffers. When the file is read, the digits are zeroed before the rest is parsed.
+ * Buffers. When the file is read, the key is copied out and its digits are zeroed in the buffer. Only then is the
+ * buffer parsed as JSON.
  */
 import { timingSafeEqual } from 'node:crypto'
 import {
@@ -90,7 +91,7 @@ export function readKeyFile(path: string, storeId: string): Buffer {
 function wrongStore(path: string): KeyFileError {
   return new KeyFileError(
     'key-file-wrong-store',
-    `the key file ${path} belongs to a different store: specify the correct key file, or move this file elsewhere`,
+    `the key file ${path} belongs to a different store: specify the correct key file; if you are creating a new key file, move the existing one elsewhere first`,
   )
 }
 

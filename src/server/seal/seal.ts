@@ -112,8 +112,8 @@ export class SealError extends CodedError<SealErrorCode> {}
 
 const ROOT_KEY_KEY = 'core/hsm/barrier-unseal-keys'
 /**
- * The term (key number) that is stored with the encrypted root key. It is a placeholder: the root key is encrypted with
- * the seal key, which is not in the keyring.
+ * The encryption format requires a term, which is the number of a key in the keyring. The root key is encrypted with
+ * the seal key, which is not in the keyring, so this placeholder is stored as the term.
  */
 const SEAL_TERM = 0
 const KEY_BYTES = 32
@@ -286,8 +286,8 @@ export function createSeal({ lower, barrier, random }: SealOptions): Seal {
     relationOf(other) {
       const records = [SEAL_CONFIG_KEY, ROOT_KEY_KEY].map((key) => ({ ours: lower.get(key), theirs: other.get(key) }))
       if (configIn(other) === undefined || records.some(({ theirs }) => theirs === undefined)) return 'none'
-      // Every rekey rewrites the encrypted root key. If the seal records of both stores are identical, the stores
-      // therefore have the same key shares.
+      // Identical seal records mean identical key shares, because changing the shares always rewrites the encrypted
+      // root key.
       return records.every(({ ours, theirs }) => isEqual(ours, theirs)) ? 'same' : 'other'
     },
     forget() {

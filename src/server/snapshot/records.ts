@@ -1,7 +1,7 @@
 /**
  * The format of `state.bin`: a store's keys and values exactly as stored, sorted bytewise by key.
  *
- *     entry   | key bytes, 4 | value bytes, 4 | key, UTF-8 | value |     big-endian
+ *     entry   | key length, 4 bytes | value length, 4 bytes | key, UTF-8 | value |     big-endian
  *
  * Pure. The reader does not trust the lengths, and rejects any that exceed the store's limits.
  */

@@ -6,8 +6,10 @@
  * a write. A damaged entry is therefore never served as missing or stale. The checksum is not a signature: anyone who
  * modifies the file deliberately can also update the checksum.
  *
+ * The checksum is the sum of the CRC-32 of each entry's key and value, modulo 2^48. It is stored as:
+ *
  *     key     one NUL byte, which no storage key starts with
- *     value   | 1 | number of entries, 6 | sum of their CRC-32 over key and value, modulo 2^48, 6 |     big-endian
+ *     value   | format version (1), 1 byte | number of entries, 6 bytes | sum, 6 bytes |     big-endian
  */
 import { crc32 } from 'node:zlib'
 

@@ -202,8 +202,8 @@ class Pages {
   }
 
   /**
-   * Checks that `count` pages, starting at `page`, exist in the file and are referenced only once. Checking the file
-   * size once would not work, because LMDB may omit free pages at the end of a valid file.
+   * Checks that `count` pages, starting at `page`, exist in the file and are referenced only once. The file size alone
+   * does not show whether pages were lost, because LMDB may omit free pages at the end of a valid file.
    */
   #mustHold(page: number, count: number): void {
     const { pageSize, lastPage } = this.newest

@@ -12,8 +12,8 @@
  * starting a new store. To use what remains of a damaged store, the user sets the field to `damaged`.
  *
  * Format version 1 has no rotation settings in the keyring. Version 2 has no content checksum, so Plenum adds one when
- * it opens such a store. Opening an older store also updates `version` in `store.json`. Plenum rejects format versions
- * that are too new, so an older release then reports a version error instead of damage. Each entry also has its own
+ * it opens such a store. Opening an older store also updates `version` in `store.json`. That makes older releases of
+ * Plenum reject the store as too new, instead of mistaking the new format for damage. Each entry also has its own
  * format version, and is upgraded the next time it is written.
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
@@ -42,8 +42,8 @@ const DATA_FILE = 'data.mdb'
  */
 const RESERVE = 512 * 1024
 /**
- * The estimated disk space needed per byte written. A write needs extra space because LMDB copies every page between
- * the changed entry and the root of its tree.
+ * A write is assumed to need this many times its size in disk space. LMDB uses the extra space to copy every page
+ * between the changed entry and the root of its tree.
  */
 const COPIES = 2
 

@@ -91,8 +91,7 @@ function storageOn(opened: Database, folder: string, held: StoreFolder): Physica
     try {
       swap()
     } finally {
-      // Reopen the database, whether or not its data file was replaced. After a failed replacement, it still has the
-      // old contents.
+      // Reopen the database even if `swap` failed. In that case, the data file still has the old contents.
       if (closing === undefined) {
         database = openDatabase(folder)
         group = groupCommits(database)

@@ -122,7 +122,10 @@ function frozenIn(stored: readonly StoredEntry[], isThere: () => boolean): Froze
   }
 }
 
-/** Yields a folder's names in batches. The folder may change between batches, which Set and Map iterators allow. */
+/**
+ * Yields a folder's names in batches. It is safe to change the folder between batches, because Set and Map iterators
+ * stay valid when their collection changes.
+ */
 function* inPieces(find: () => Folder | undefined, most: number): Generator<readonly string[]> {
   const folder = find()
   if (folder === undefined) return

@@ -1,6 +1,7 @@
 /**
- * The extra operations of a physical storage backend: freezing a point-in-time view, and replacing all contents. LMDB
- * and memory storage support them, but storage views do not.
+ * The extra operations of a physical storage backend: freezing the contents at a point in time, and replacing all
+ * contents. LMDB and memory storage support these operations. A storage view, which only wraps another storage, does
+ * not.
  */
 import type { Storage } from './storage.ts'
 

@@ -3,8 +3,8 @@
  * new data is complete and synced, a single rename replaces `data.mdb`.
  *
  * Invariant: after a crash at any point, `data.mdb` has either the old or the new contents. Anything left in
- * `replacement/` is removed when the store is next opened. That folder is not touched after the store is closed,
- * because another process may have opened the store.
+ * `replacement/` is removed when the store is next opened. After closing the store, this process leaves `replacement/`
+ * alone, because another process may be using it.
  */
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,8 +1,8 @@
 /**
  * Finds expired tokens by scanning the index `expiry/<hour>/<second>/<id>` from the start.
  *
- * Invariant: the cost of a scan depends only on the number of expired tokens. The `<hour>` values of the index are
- * cached. While all of them are in the future, a scan does not read storage.
+ * Invariant: the cost of a scan depends only on the number of expired tokens. The hours that appear in the index are
+ * cached. If the earliest hour is still in the future, a scan does not read storage at all.
  */
 import type { Storage } from '../storage/storage.ts'
 import { hourOf, secondOf } from './record.ts'
@@ -21,7 +21,7 @@ export class ExpiryIndex {
     this.#hours = new Set(storage.list('expiry/').map((name) => name.slice(0, -1)))
   }
 
-  /** Records an expiry time. Must be called before storing any token with a new expiry time. */
+  /** Records an expiry time. Call this before storing a new token or changing a token's expiry time. */
   note(expireTime: number | null): void {
     if (expireTime !== null) this.#hours.add(hourOf(expireTime))
   }

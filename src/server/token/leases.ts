@@ -63,8 +63,8 @@ export class TokenLeases {
 }
 
 /**
- * Returns a token's lease ID: the request path that created the token, followed by the token's ID. A trailing slash in
- * the path, which a list request would have, is removed.
+ * Returns a token's lease ID: the request path that created the token, followed by the token's ID. The path of a list
+ * request ends in a slash, which is dropped.
  */
 function leaseIdOf({ path, id }: TokenEntry): string {
   return `${withoutSlash(path)}/${id}`

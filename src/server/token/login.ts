@@ -17,7 +17,7 @@ export interface LoginOptions {
   /** The token type configured on the mount (`default-batch`, `service`, ...), if any. */
   readonly tokenType?: string
   /**
-   * Returns the ID of the identity entity that is logging in. Called only after the login result has been validated
+   * Returns the entity ID of the client that is logging in. Called only after the login result has been validated
    * (security statement S19). If this function is omitted, the token has no entity.
    */
   readonly entity?: () => string | Promise<string>

@@ -14,7 +14,8 @@
  *     wrapped/<id>                             a wrapping token's response (wrapping.ts), deleted with it
  *     salt                                     see salt.ts
  *
- * A batch token is not stored. The token itself is the same record: `hvb.` followed by the encrypted JSON in base64url.
+ * A batch token is not stored. Instead, it contains its own record: the token is `hvb.` followed by the JSON above,
+ * encrypted and encoded as base64url.
  */
 import type { TokenEntry } from '../logical/logical.ts'
 import type { Write } from '../storage/storage.ts'
@@ -103,8 +104,8 @@ export function putRecord(entry: TokenEntry): Write {
 }
 
 /**
- * Returns the writes that store a token, with the index entries first. A token without its index entries could not be
- * revoked. In this order, a partial write would leave only harmless stray index entries.
+ * Returns the writes that store a token. The index entries come first, because a token without them could not be
+ * revoked. If the writes were interrupted, they would leave only unused index entries, which are harmless.
  */
 export function insertWrites(entry: TokenEntry, accessorName: string, more: readonly Write[]): Write[] {
   return [

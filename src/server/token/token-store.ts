@@ -194,8 +194,8 @@ export class TokenStore {
    * @throws {LogicalError} 403 if the token is no longer valid
    */
   changeIfActive({ id }: TokenEntry, change: () => Promise<void>): Promise<void> {
-    // Treat a token with no uses left as valid until it is revoked. Its last request must still be able to write to the
-    // cubbyhole.
+    // During its last request, a token already has no uses left. That request must still be able to write to the
+    // cubbyhole, so accept the token until it is revoked.
     const isThere = (): boolean => {
       const entry = this.#records.read(id)
       return entry !== undefined && this.#isAlive(this.isSpent(entry) ? { ...entry, numUses: 0 } : entry)
@@ -265,7 +265,7 @@ export class TokenStore {
         },
       )
       await inTurns()
-      // Orphan the children a second time, in case a new child token was stored during the first call.
+      // A new child token may have been stored while the others were being orphaned, so repeat that step.
       await this.#records.orphanChildren(id)
     })
   }

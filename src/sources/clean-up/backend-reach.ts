@@ -7,7 +7,7 @@ import { objectFolder, type ObjectKind } from '../../hub/layout.ts'
 import type { BackendArguments } from '../read/found.ts'
 import type { Store } from './lookups.ts'
 
-/** The Kubernetes Secret in which earlier releases of Plenum passed the backend's keyword arguments to pods. */
+/** The Kubernetes Secret that held the backend's keyword arguments in earlier releases of Plenum. */
 export const OLD_SECRET = 'plenum-airflow'
 
 export type Kwargs = Readonly<Record<string, unknown>>
@@ -60,8 +60,8 @@ export function readsOnlyHub(kwargs: Kwargs, vault: Hub['vault'], kind: ObjectKi
  * Filters `stored` to the entries that one Airflow process can find in Vault. `own` contains the backend settings of
  * that process. `all` contains the backend settings of every process.
  *
- * With team isolation, a process is not expected to find other teams' entries. It is then enough that any process finds
- * the entry. This exception applies only to a process that reads exclusively from the hub's paths in Vault.
+ * With team isolation, a process is not expected to find other teams' entries. So if this process reads only from the
+ * hub's paths in Vault, the result includes every entry that any process can find.
  */
 export function reachableEntries(
   stored: Store,

@@ -50,8 +50,9 @@ export function editCompose(
   }
   kept.push(...keepAnchors(found, toRemove))
   const notes = removeUnusedAnchors(found, toRemove, lineOf)
-  // If the removed entry follows a block scalar (`|`), the blank lines after the entry can become part of that scalar.
-  // A comment ends the scalar, so the fallback is to replace the entry with a comment.
+  // If deleting the entries is unsafe, try replacing them with comments. This helps when an entry follows a block
+  // scalar (`|`). Deleting that entry can add the blank lines below it to the scalar, whereas a comment ends the
+  // scalar.
   const modes: readonly TextMode[] = hasComments ? [mode, 'comment'] : ['remove']
   for (const one of modes) {
     const edits = editsOf(text, found, toRemove, one)
@@ -78,8 +79,8 @@ function sameNamed({ items }: ComposeItems, { collection, name }: Item): Item[] 
 }
 
 /**
- * Keeps the entries whose values are still needed by a YAML alias (`*name`). Deletes those entries from `toRemove` and
- * returns them.
+ * An entry must stay in the file if a YAML alias (`*name`) still needs its value. Takes such entries out of `toRemove`
+ * and returns them.
  */
 function keepAnchors({ anchors, uses }: ComposeItems, toRemove: Map<Item, Target>): Kept[] {
   const kept: Kept[] = []

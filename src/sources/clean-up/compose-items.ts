@@ -2,8 +2,8 @@
  * Finds the entries in a compose file or chart values that may set environment variables, and records their positions.
  * Such an entry has the form `NAME: value` in a mapping, and `- NAME=value` or `- name: NAME` in a list. Pure.
  *
- * Entries from all mappings and lists are returned, not only from `environment`, because an `x-…` block may be merged
- * into `environment`. The importer that read the file has already determined which entries are environment variables.
+ * Every mapping and list is searched, because a variable may be defined in an `x-…` block and merged into
+ * `environment`. The caller knows from the import which of the entries really are environment variables.
  *
  * Invariant: deleting the range from `start` to `end` of a block-style entry removes that entry and nothing else.
  * `isAlone` is false if other content precedes the entry on its first line.
@@ -281,7 +281,10 @@ function firstProperty(tokens: Tokens): number | undefined {
   return tokens.find(({ type }) => !LAYOUT.has(type))?.offset
 }
 
-/** Returns the offset just after the colon or dash, and after any anchor or tag that follows it. */
+/**
+ * Returns the offset just after the `:` or `-` that introduces a YAML value. If an anchor or tag follows, returns the
+ * offset after that instead.
+ */
 function endOfProperties(tokens: Tokens): number | undefined {
   const last = tokens.findLast(({ type }) => !LAYOUT.has(type))
   return last === undefined ? undefined : last.offset + last.source.length

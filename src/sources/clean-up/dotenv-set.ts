@@ -44,8 +44,8 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
 }
 
 /**
- * Returns the possible ways to quote `value` in a `.env` file, best first. Compose and shells also read `.env` files,
- * and only single quotes stop them from expanding `$`.
+ * Returns the possible ways to quote `value` in a `.env` file, best first. Single quotes come first if the value
+ * contains `$`, because Compose and shells would otherwise expand it.
  */
 function spellings(value: string, quote: string): string[] {
   const single = `'${value.replaceAll(/'|\\(?=[\\']|$)/g, '\\$&')}'`

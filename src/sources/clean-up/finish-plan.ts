@@ -145,7 +145,10 @@ export function skippedLocation(
 }
 
 export interface ValueConsumers {
-  /** Code files and Kubernetes manifests that define pods. These pods may use Secrets that the Helm chart creates. */
+  /**
+   * The files that may define pods, either in code or as Kubernetes manifests. These pods may use Secrets that the Helm
+   * chart creates.
+   */
   readonly podFiles?: readonly CodeFile[]
   /** The services in the available compose files. */
   readonly services: readonly ServiceReader[]

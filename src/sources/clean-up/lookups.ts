@@ -67,8 +67,8 @@ function fromEnvironment({ environment }: AirflowProcess, { kind, id }: Lookup):
 /**
  * Returns one change for each lookup whose result differs between `before` and `after`.
  *
- * Two differences are ignored for a process that runs no DAG code: finding a value that was missing before, and getting
- * a different value in place of one from the database.
+ * The check is less strict for a process that runs no DAG code. Such a process may find a value that used to be
+ * missing. It may also get a different value if the old one came from the database.
  */
 export function lookupChanges(
   lookups: readonly Lookup[],

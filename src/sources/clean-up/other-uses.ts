@@ -11,8 +11,8 @@ import { withoutComments } from './reading-code.ts'
 const NAME = String.raw`AIRFLOW_(?:CONN|VAR)_\w+`
 const KEY = String.raw`(?:^|(?<!\$)\{|,|\\n|ata: ["'])[ \t]*["']?${NAME}["']?[ \t]*:(?![-=?+])`
 /**
- * Text to ignore when searching for scripts that read a variable. The patterns match variable definitions and key
- * names. They also match `$(NAME)` and `${NAME}`, which are checked separately when the file is edited.
+ * Text that mentions a variable but does not show that a script reads it: the variable's definition, or a key with its
+ * name. The references `$(NAME)` and `${NAME}` are ignored too, because the code that edits the file checks for them.
  */
 const NO_USE: Readonly<Record<'values' | 'compose', readonly string[]>> = {
   values: [KEY, String.raw`\b(?:name|envName|secretKey|key)["']?:\s*["']?${NAME}`, String.raw`\$\(${NAME}\)`],
@@ -64,7 +64,8 @@ function needsKey({ path, text }: CodeFile, holder: string, key: string): boolea
     const names = new Set(text.match(new RegExp(String.raw`(?<![\w.-])${name}(?![\w.-])`, 'g')))
     return [...names].some((one) => usesKey({ path, shown: path, bytes: Buffer.from(text) }, one, key, 'other'))
   }
-  // If the code does not specify a key right after the Secret's name, assume that it uses all keys.
+  // Code usually specifies a key right after the Secret's name. If there is no key there, assume that all keys are
+  // used.
   const uses = new RegExp(String.raw`["']${name}["'](\s*,\s*(?:key\s*=\s*)?["'])?`, 'g')
   const namesKey = text.includes(`"${key}"`) || text.includes(`'${key}'`)
   return [...text.matchAll(uses)].some(([, oneKey]) => namesKey || oneKey === undefined)

@@ -69,8 +69,8 @@ export function stillReadOf(
 }
 
 /**
- * Finds the compose services that use a variable. Look them up by the file and line that sets the variable (`of`), or
- * by the name in a `${NAME}` reference (`taking`).
+ * An index of compose services by the variables that they use. `of` searches by the file and line where a variable is
+ * set. `taking` searches by the name in a `${NAME}` reference.
  */
 class ServiceIndex {
   readonly #byPlace = new Map<string, Set<ServiceReader>>()

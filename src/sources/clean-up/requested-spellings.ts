@@ -37,8 +37,8 @@ export function requestedSpellings(defined: readonly Lookup[], { code, uses, pro
     // Hooks request their default connection even if the code never mentions it.
     if (isSpelled && kind === 'connection' && /_default$/i.test(id)) add(id.toLowerCase(), 'Airflow')
     for (const use of patterns.filter((one) => one.kind === kind)) {
-      // In a call such as `Variable.get(name)`, the id is unknown. If the id appears as a literal elsewhere in the
-      // code, assume that the call uses that spelling. Add another spelling only if the file converts case, as with
+      // A call such as `Variable.get(name)` could request any id. If the code spells out this entry's id elsewhere,
+      // assume that the call uses the same spelling. Add another spelling only if the file converts case, as with
       // `.lower()`.
       const isPassedThrough = isSpelled && !/[a-z]/i.test(use.id)
       const text = texts.get(use.file) ?? ''

@@ -1,5 +1,5 @@
 /**
- * Undoes a clean-up in one file, or reapplies an interrupted clean-up. Pure.
+ * Undoes a clean-up in one file, or makes the edits that an interrupted clean-up had planned for the file. Pure.
  *
  * A file that has not changed since the clean-up is restored byte for byte. In a file that has changed, each hunk (a
  * block of removed lines) is restored separately. To find a hunk's position, Plenum looks for the lines that replaced

@@ -113,7 +113,7 @@ export function withHunks(bytes: Buffer, hunks: readonly Hunk[]): Buffer {
   return Buffer.from(lines.join(''), 'latin1')
 }
 
-/** Splits a string into lines, keeping each line's `\n`. The last line may not have one. */
+/** Splits a string into lines. Every line keeps its trailing `\n`, if it has one. */
 export function linesOf(text: string): string[] {
   return text === '' ? [] : text.split(/(?<=\n)/)
 }
@@ -141,7 +141,8 @@ function byteOffsets(file: TextFile): (at: number) => number {
   for (const [index, bytes] of byteLines.entries()) {
     const line = textLines[index] ?? ''
     starts.push(start)
-    // If a line has more bytes than its decoded text, the extra bytes are a leading byte order mark.
+    // Skip a leading byte order mark. Decoding drops the mark, so its size is the difference between the raw line and
+    // the decoded line.
     byteStarts.push(byteStart + (bad.has(index + 1) ? 0 : bytes.length - Buffer.byteLength(line)))
     start += line.length
     byteStart += bytes.length

@@ -169,14 +169,14 @@ function isTargeted({ origin: { place } }: FoundEntry, goals: readonly Goal[], i
 }
 
 /**
- * Returns a `Goal` for removing `found`, a definition that took effect when its override was removed. The line numbers
- * in the result refer to the unedited file.
+ * Removing a definition can reveal another one that it used to override. Returns a `Goal` for removing the revealed
+ * definition, `found`. The line numbers in the result refer to the unedited file.
  */
 function goalUnder(found: FoundEntry, goals: readonly Goal[], planned: PlannedFiles, imported: ImportedValues): Goal[] {
   const { place } = found.origin
   const above = place.kind === 'lines' ? goals.find(({ name }) => name === place.name) : undefined
-  // Skip Helm values. All definitions of a variable in them are removed at once (see `parts`), so none is left to take
-  // effect.
+  // Skip Helm values files. There, the clean-up removes all definitions of a variable at once, so no overridden
+  // definition is left to take effect.
   if (place.kind !== 'lines' || above === undefined || above.editor === 'values') return []
   const hunks = [...planned].find(([file]) => file.path === place.file)?.[1].hunks ?? []
   const drift = hunks.reduce(
@@ -240,8 +240,8 @@ function isTree({ path }: TextFile): boolean {
 
 /**
  * Removes duplicates from the list of definitions to remove. Duplicates arise when several services share a definition
- * through a YAML anchor. In a `.env` file, definitions with the same name are duplicates too, because they are removed
- * by name.
+ * through a YAML anchor. A variable in a `.env` file is also listed only once, because all of its assignments are
+ * removed together.
  */
 function distinct(goals: readonly Goal[]): Goal[] {
   return [

@@ -118,9 +118,8 @@ export async function writeUndo(
   const path = indexPath(store, record.id)
   const there = await readSecret(store.client, store.mount, path)
   if (there.kind !== 'found') await put(store, path, encodeIndex(index), 0)
-  // Vault already has an `index` secret under this id, so check that it belongs to the same undo record. The progress
-  // fields of the index change over time, so compare only the record's size. `put` has already compared the record's
-  // content.
+  // An index already exists under this id, so check that it describes the same undo record. Comparing the size is
+  // enough, because `put` has already compared the content. The progress fields may differ, as they change over time.
   else if (decodeIndex(there.data.reveal(), record.id).bytes !== bytes.length) throw taken(path)
 }
 
@@ -280,6 +279,6 @@ function isTexts(value: Json | undefined): value is readonly string[] {
 
 function broken(id: string): never {
   throw new FinishError('finish-undo-broken', `undo record ${id} is incomplete or corrupt`, {
-    hint: 'the undo record is stored in several Vault secrets: check whether older versions of those secrets still exist',
+    hint: 'the undo record is stored in several Vault secrets: check whether you can restore them from their older versions',
   })
 }

@@ -82,8 +82,8 @@ function editFile(file: TextFile, toRemove: readonly ValuesTarget[], mode: TextM
  * Helm values can embed YAML in a block string, as in `extraEnv: |`. If such a string contains a variable to remove,
  * this function turns the string into ordinary YAML.
  *
- * All offsets stay the same. The `|` becomes a space, and each `{{ … }}` template becomes filler letters or a comment.
- * Returns the new text and the line number of each replaced `|`.
+ * All offsets stay the same. The `|` becomes a space. A `{{ … }}` template on its own line becomes a comment, and any
+ * other template is overwritten with `xxx…`. Returns the new text and the line number of each replaced `|`.
  */
 function unfolded(text: string, targets: readonly PlacedTarget[]): { text: string; headers: Set<number> } {
   const lineOf = lineCounter(text)

@@ -32,8 +32,8 @@ export interface Use extends Step {
   /** The id, with `*` for any part that is only known at run time, as in `*_key`. */
   readonly id: string
   /**
-   * `read` fetches the value directly, `named` passes the id to an operator or hook, and `template` is a Jinja
-   * reference.
+   * How the code uses the id. `read` fetches the value directly, `named` passes the id to an operator or hook,
+   * `template` is a Jinja reference, and `written` changes the value.
    */
   readonly how: 'read' | 'named' | 'template' | 'written'
   /** The name of the function, operator or hook that uses the id. */
@@ -83,8 +83,8 @@ export interface OwnClient extends Step {
 
 export interface DagFacts {
   /**
-   * The paths of the DAG files, the plugins, and the modules that they import. The other results come from these files
-   * and from template files. The `uses` list also includes results from scripts.
+   * The paths of the DAG files, the plugins, and the modules that they import. The lists below describe what was found
+   * in these files and in template files. `uses` also covers scripts.
    */
   readonly files: readonly string[]
   readonly uses: readonly Use[]

@@ -7,8 +7,8 @@ const NOT_SECRET_WORD =
   /(?:next|page|continuation|sync|request|idempotency)_token|_(?:usage|limit|var|env|location|project|channel|bucket)$/
 
 /**
- * Checks whether a name suggests a secret. The value is unknown here, so the rule is stricter than `isSecretName`. For
- * example, `sheet_key` and `next_token` do not match.
+ * Checks whether a name suggests a secret. There is no value to confirm the guess, so this function matches fewer names
+ * than `isSecretName`. For example, `sheet_key` and `next_token` do not match.
  */
 export function suggestsSecret(name: string): boolean {
   const words = name

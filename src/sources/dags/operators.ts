@@ -1,7 +1,9 @@
 /**
- * The operator arguments that Airflow renders as templates, and therefore stores with the DAG. `plenum doctor` checks
- * all of them for secrets. When Plenum edits a DAG, it puts templates only in the arguments listed in `fields`. That
- * list is checked against Airflow 2 and 3 in test/airflow/code-edits.test.ts.
+ * The operator arguments that Airflow renders as templates. Airflow stores such arguments with the DAG, so `plenum
+ * doctor` checks them for secrets.
+ *
+ * When Plenum edits a DAG, it puts templates only in the arguments listed in `Operator.fields`. Those lists are checked
+ * against Airflow 2 and 3 in test/airflow/code-edits.test.ts.
  */
 
 /**
@@ -12,8 +14,8 @@ type ArgumentType = 'text' | 'texts' | 'script' | 'any'
 
 export interface Operator {
   /**
-   * Arguments that every provider version renders as templates, including old versions. The operator does not inspect
-   * these arguments before they are rendered.
+   * The arguments in which a template is always safe. Every provider version renders them, and the operator uses their
+   * values only after rendering.
    */
   readonly fields?: Readonly<Record<string, ArgumentType>>
   /** Arguments that current providers render as templates but older ones may not. */

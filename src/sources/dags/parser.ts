@@ -39,8 +39,8 @@ async function load(): Promise<ParsePython> {
 }
 
 /**
- * Returns the path of the Python grammar. The build copies it next to this module. When running from source, it comes
- * from the tree-sitter-python package, which users do not install.
+ * Returns the path of the Python grammar. When running from source, the grammar is in the tree-sitter-python package.
+ * Users do not install that package, so the build copies the grammar next to this module.
  */
 function grammarFile(): string {
   const beside = join(import.meta.dirname, 'tree-sitter-python.wasm')

@@ -73,8 +73,8 @@ export function accessesOf(code: Follower, here: Value, step: Call | Item, name:
 }
 
 /**
- * Returns the location of the string literal in an expression such as `"x"`, `os.getenv("A", "x")` or `a or "x"`. The
- * literal is either the value or its fallback.
+ * Finds the hard-coded value or default in an expression, and returns its location. For example, finds the literal
+ * `"x"` on its own, in `os.getenv("A", "x")` and in `a or "x"`.
  */
 function literalOf(code: Follower, value: Value, depth = 0): TextSpan | undefined {
   const found = code.follow(value)

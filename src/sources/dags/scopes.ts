@@ -1,6 +1,6 @@
 /**
- * Reduces a Python file to the information needed to resolve values: its scopes, the names that each scope binds, and
- * the calls that it makes. As in Python, parameter defaults and decorators belong to the enclosing scope.
+ * Reduces a Python file to the information needed to resolve values: a set of scopes, each with its name bindings and
+ * calls. As in Python, parameter defaults and decorators belong to the enclosing scope.
  */
 import { part, type Syntax } from './syntax.ts'
 import { append } from '../../base/collections/groups.ts'

@@ -16,8 +16,8 @@ const SECRET_STORE_RESPONSE =
 const MAX_VALUES = 500
 
 /**
- * Returns a description of the first secret in the value. With `byName`, a fetched value also counts as a secret if it
- * is assigned to a name such as `access_token`.
+ * Returns a description of the first secret in the value. With `byName`, the result of any call or subscript also
+ * counts as a secret if it is assigned to a name such as `access_token`.
  */
 export function secretIn(code: Follower, value: Value, byName = false): string | undefined {
   const waiting = [value]

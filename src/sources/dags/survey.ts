@@ -38,8 +38,8 @@ const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\
  * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
  * to the importing file wins.
  *
- * In a monorepo, the module may be anywhere, so the function can also search the whole project. That search is limited
- * to `airflowModules`, because a name such as `config` would match too many files.
+ * To support monorepos, the files in `airflowModules` are found wherever they are in the project. Doing that for every
+ * file would give too many matches for a name such as `config`.
  */
 export function moduleFinder(
   paths: Iterable<string>,

@@ -7,8 +7,8 @@ import type { Node } from './parser.ts'
 export interface Syntax {
   readonly type: string
   /**
-   * The node's field name in its parent, such as `right` or `body`. Null if the node's position among its siblings is
-   * enough to identify it.
+   * The node's field name in its parent, such as `right` or `body`. Recorded only if the parent's type matches
+   * `WITH_FIELDS`. Other nodes have null here, and are identified by their position.
    */
   readonly field: string | null
   readonly start: number

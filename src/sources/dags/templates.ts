@@ -38,8 +38,8 @@ export function isYamlDag(text: string): boolean {
 }
 
 /**
- * Finds the DAG ids in a YAML DAG, and its references to connections and variables. dag-factory substitutes variables
- * and `$NAME` at parse time, so those references are reported as `read`.
+ * Finds the DAG ids in a YAML DAG, and its references to connections and variables. A reference is reported as `read`
+ * if dag-factory fetches the value at parse time, as it does for `variables_as_arguments` and `$NAME`.
  */
 export function readYamlDag(text: string): { mentions: Mention[]; dags: string[]; errorAt: number | undefined } {
   const mentions: Mention[] = []

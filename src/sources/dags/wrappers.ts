@@ -30,7 +30,10 @@ function referencesOf(code: Follower, here: Value, step: Call | Item, depth: num
 
 interface OpenStep {
   readonly step: Call | Item
-  /** The ids that `step` looks up. A `*` stands for an unknown part, which the caller's arguments may supply. */
+  /**
+   * The ids that this call or subscript looks up, such as `*_key`. A `*` stands for an unknown part, which may come
+   * from an argument of the enclosing function.
+   */
   readonly open: readonly string[]
 }
 

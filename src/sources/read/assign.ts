@@ -4,7 +4,7 @@
  * `holding`.
  *
  * Invariant: if an id or its DAGs suggest two projects, Plenum does not guess between them. A wrong guess would expose
- * a secret to the wrong client. Entries in the fallback project are reported and can be moved later.
+ * a secret to the wrong project. Entries in the fallback project are reported and can be moved later.
  *
  * Project names match as whole words: `trading` matches `project_trading_api` and `Trading-API`, but not `tradings`. If
  * both `trading` and `trading-eu` match, the longer name wins.

@@ -109,7 +109,7 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
       found,
       'import-other-team',
       text,
-      `remove the declaration, or assign the entry to the project that declares it: ${rule}`,
+      `remove the entry from that project file, or assign the entry to that project with ${rule}`,
     )
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)

@@ -80,8 +80,9 @@ function agreed(detected: readonly DetectedVersion[], of: DetectedVersion['of'])
 }
 
 /**
- * Returns the more precise of two versions, or undefined if they conflict. Two versions are compatible if one is a
- * patch release of the other (`2.9.3` and `2.9`), or if Airflow reads secrets the same way in both.
+ * Returns the more precise of two compatible versions, or undefined if they are incompatible. A version is compatible
+ * with its patch releases, such as `2.9` with `2.9.3`. Two versions are also compatible if Airflow reads secrets the
+ * same way in both.
  */
 function moreExact(a: string, b: string, of: DetectedVersion['of']): string | undefined {
   if (a.startsWith(`${b}.`) || briefVersion(a, of) === briefVersion(b, of)) return a

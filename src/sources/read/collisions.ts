@@ -13,8 +13,8 @@ import type { Declared, EntryKind } from './selection.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
 /**
- * An entry to compare with other entries that have the same id. Its value may combine several values from the import
- * source.
+ * An entry to compare with other entries that have the same id. One entry can have several `origins`, because its data
+ * may be assembled from several imported values.
  */
 export interface Comparable {
   readonly kind: EntryKind
@@ -104,8 +104,9 @@ export function idConflictsOf(
   const obstacles = new Map<string, IdConflict>()
   for (const own of claimed) {
     const [address = ''] = own
-    // An entry that plenum.yaml already declares is never blocked. Neither is a service secret: its name contains no
-    // `/`, and is never uppercased into an Airflow environment variable.
+    // An entry that plenum.yaml already declares is never blocked. Service secrets cannot conflict at all. Their names
+    // contain no `/`, so they cannot be nested. They may also differ only in case, because Airflow never uppercases
+    // them.
     if (own.some((one) => declared.has(one)) || address.startsWith('secret:')) continue
     const twins = (byCase.get(address.toLowerCase()) ?? []).filter((one) => !own.includes(one))
     const higher = above(address).find((one) => known.has(one))

@@ -1,7 +1,7 @@
 /**
  * Finds the DAG folder that uses each id, so that `assign.ts` can choose the id's project. An id belongs to a top-level
- * folder if every file that mentions the id is in that folder. An id gets no folder if it appears in several folders,
- * as common words do, or in a file at the root.
+ * folder if every file that mentions the id is in that folder. An id that appears in several folders, as common words
+ * do, belongs to none. The same is true if a file directly in the root mentions the id.
  *
  * Python is not parsed. The .py, .sql, .yaml and .json files are searched for the id as a whole word, and for the name
  * of its environment variable.
@@ -35,7 +35,8 @@ export function mentionsOf(
 ): ReadonlyMap<string, string> {
   const index = new IdIndex(ids)
   /**
-   * The folder of each id, or `undefined` if the id is mentioned in several folders or in a file directly in the root.
+   * Maps each id to the top-level folder whose files mention it. The value is `undefined` if several folders mention
+   * the id, or if a file directly in the root does.
    */
   const folders = new Map<string, string | undefined>()
   for (const { path, text } of files) {
@@ -52,7 +53,10 @@ export function mentionsOf(
 
 class IdIndex {
   readonly #ids: ReadonlySet<string>
-  /** The ids by the name of their environment variable. Ids that differ only in case share a name. */
+  /**
+   * Maps the name of an environment variable to the ids that it stands for. There can be several, such as `my_db` and
+   * `MY_DB`.
+   */
   readonly #byEnvName = new Map<string, string[]>()
   readonly #longest: number
 

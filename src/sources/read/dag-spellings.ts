@@ -4,8 +4,8 @@
  *
  * Python is not parsed. The files are searched for string literals and YAML values that equal the id, and for template
  * references (`{{ var.value.X }}`, `{{ conn.X.host }}`). Identifiers, comments and `os.environ["X"]` are ignored. A
- * mapping key, like `X` in `env={"X": "{{ var.value.x }}"}`, is usually not a lookup. It is used only if nothing else
- * matches the id.
+ * mapping key, like `X` in `env={"X": "{{ var.value.x }}"}`, is usually not a lookup. The key's spelling counts only if
+ * the id appears nowhere else.
  *
  * Invariant: when in doubt, a spelling is included. An extra spelling only creates an unused entry, but a missing
  * spelling breaks a DAG.

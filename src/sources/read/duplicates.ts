@@ -3,9 +3,9 @@
  * shown.
  *
  * A match is reported only if at least one of the values is a credential: twenty variables with the value `eu` are not
- * a problem. A credential is any field of a service secret, or a field or variable with a name such as `password`.
- * Credentials are compared with each other, and with all variables and environment variables. Short values are ignored,
- * because they are usually ordinary words.
+ * a problem. Every field of a service secret counts as a credential. Other fields and variables count if they have a
+ * name such as `password`. Credentials are compared with each other, and with all variables and environment variables.
+ * Short values are ignored, because they are usually ordinary words.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { isSecretName } from '../../airflow/detect/index.ts'

@@ -22,8 +22,8 @@ export interface EntryMetadata {
 }
 
 /**
- * The number of keys left for imported metadata. Vault allows 64. Plenum reserves its own keys, such as `managed-by`,
- * and one temporary key that it sets while copying an entry's version history.
+ * The maximum number of metadata keys to import. Vault allows 64, but Plenum needs some for its own metadata, such as
+ * `managed-by`. It needs one more temporarily, while it copies an entry's version history.
  */
 const MAX_KEYS = MAX_METADATA_KEYS - OWN_KEYS.length - 1
 

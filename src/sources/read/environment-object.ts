@@ -42,8 +42,8 @@ export function environmentEntry(
 }
 
 /**
- * Parses a connection or variable whose exact id is known. An id derived from an environment variable name would have
- * lost its capitalization.
+ * Parses a connection or variable and keeps its id exactly as given. Use this when the source states the id itself,
+ * rather than an upper-case name such as `AIRFLOW_CONN_MY_DB`.
  */
 export function entryWithId(
   { kind, id, team }: Pick<Address, 'kind' | 'id' | 'team'>,

@@ -1,7 +1,8 @@
 /**
  * Reports Airflow settings in the environment: `AIRFLOW__SECTION__KEY`, and variables such as `FERNET_KEY`. Settings
- * are not imported, because Airflow needs them before it can connect to Vault. A secret setting should come from a
- * command (`…_CMD`). Airflow supports such commands only for the options that it marks as sensitive.
+ * are not imported, because Airflow needs them before it can connect to Vault. If a setting contains a secret, the
+ * report suggests reading it from a command (`…_CMD`). Airflow supports such commands only for the options that it
+ * marks as sensitive.
  */
 import { indirectOption, SENSITIVE_OPTIONS } from '../../airflow/index.ts'
 import { classifyName, findStandIn } from '../../airflow/detect/index.ts'
@@ -34,7 +35,7 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
     text: `${name} contains a plaintext secret; it is an Airflow setting, so it is not imported`,
     hint: SENSITIVE_OPTIONS.has(option)
       ? `set ${name}_CMD to a command that prints the secret`
-      : 'store the value where only the deployment can read it; Airflow has no _CMD variant of this option',
+      : 'Airflow cannot read this option from a command (_CMD), so store the value where only the deployment can read it',
   }
 }
 
@@ -81,7 +82,7 @@ export function startupSecretFinding(name: string, where: string, what: string):
 function containsSecret(option: string, value: Sensitive<string>): boolean {
   if (findStandIn(value.reveal()) !== undefined) return false
   if (ALWAYS.test(option)) return true
-  // For an option on Airflow's list of sensitive options, ignore the name and check whether the value looks like a
-  // secret. For other options, check both the name and the value.
+  // An option that Airflow marks as sensitive may still have a harmless value, so judge it by its value alone. Judge
+  // other options by both name and value.
   return classifyName(SENSITIVE_OPTIONS.has(option) ? 'value' : option, value).kind === 'secret'
 }

@@ -1,6 +1,6 @@
 /**
  * The types that every import source returns. Connections, variables and secrets are already in the format for Vault.
- * Ordinary environment variables, which Airflow does not read, have their own kind.
+ * Ordinary environment variables, which Airflow does not read, are returned as entries of kind `name`.
  *
  * Invariants: a value is wrapped in `Sensitive` as soon as it is read. Notes and findings never contain any part of a
  * value. An entry that cannot be read becomes a finding, and the other entries are still read.
@@ -96,7 +96,7 @@ interface FoundAs<Kind extends string> {
   /**
    * The entry's id. Its meaning and the form of `data` depend on `kind`:
    *
-   * - connection: the conn_id. `data` has Airflow's eight keys, without empty ones. `extra` is an object, or the
+   * - connection: the conn_id. `data` has the connection's non-empty fields. `extra` is an object, or the
    *   original JSON string if parsing would change its numbers.
    * - variable: the key. `data` is `{"value": "<text>"}`.
    * - secret: `<project>/<name>` or `<name>`. `data` is unchanged.
@@ -109,9 +109,11 @@ interface FoundAs<Kind extends string> {
    */
   readonly environmentName?: string | undefined
   /**
-   * The variables that the value depends on, but that no file defines. Each came from the user's shell or fell back to
-   * its default. Includes variables that are referenced indirectly through `.env`, and a bare `NAME` that is passed
-   * through from the shell. Absent if there are none.
+   * The variables that the value depends on and that no file defines. Their values came from the user's shell or from a
+   * default, as in `${NAME:-default}`. Absent if there are no such variables.
+   *
+   * The list includes indirect references through `.env`. It also includes a `NAME` that is listed without a value,
+   * because the shell supplies that value.
    */
   readonly fromShell?: readonly string[]
   readonly data: Sensitive<JsonObject>

@@ -3,19 +3,20 @@ import type { CodeFile, Use } from '../facts.ts'
 
 export interface EditOptions {
   /**
-   * Airflow's major version. It determines which import to add when an edited file needs one, such as the import of
-   * `Variable`. Airflow 2 imports also work on Airflow 3.
+   * Airflow's major version. If an edit has to import a class such as `Variable`, the version determines the module to
+   * import it from. Airflow 2 imports also work on Airflow 3.
    */
   readonly airflow: 2 | 3
   /**
    * The environment variables that the caller can store in Vault. Each has a non-empty value in Airflow's environment.
-   * Code that reads any other environment variable is left unchanged. Omit both this option and `variables` to get only
-   * the edits that work without new Vault entries.
+   * Code that reads any other environment variable is left unchanged.
+   *
+   * If this option and `variables` are both omitted, no edit will require a new Vault entry.
    */
   readonly environment?: ReadonlySet<string>
   /**
-   * The Airflow variables that the caller can store in Vault. An Airflow variable can become a field of a connection
-   * only if it is listed here.
+   * The Airflow variables that the caller can store in Vault. An edit may combine variables such as `db_user` and
+   * `db_password` into one connection, but only if they are listed here.
    */
   readonly variables?: ReadonlySet<string>
   /**
@@ -30,7 +31,7 @@ export interface EditOptions {
    * moved to Vault.
    */
   readonly stays?: (read: Use) => boolean
-  /** Ids that are already used for other values. An edit never asks for a new entry under one of these ids. */
+  /** Ids that are already used for other values. Edits never choose one of these ids for a new Vault entry. */
   readonly taken?: { readonly connections: ReadonlySet<string>; readonly variables: ReadonlySet<string> }
 }
 
@@ -65,7 +66,8 @@ export interface CodeEdits {
   /** Only the files that changed, with their new text. */
   readonly files: readonly CodeFile[]
   /**
-   * The places in the code that were edited. Each `what` is a complete sentence, like each `why` in the `left` list.
+   * `made` lists the places in the code that were edited, and `left` lists those that were not. The `what` and `why`
+   * fields are complete sentences.
    */
   readonly made: readonly (ReadLocation & { readonly what: string })[]
   readonly left: readonly (ReadLocation & { readonly why: string })[]

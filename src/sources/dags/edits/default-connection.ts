@@ -1,7 +1,9 @@
 /**
- * Rewrites a DAG that overrides a default connection through the environment. The rewritten DAG sets the connection in
- * `default_args` instead. `default_args` affects operators but not hooks or subprocesses, so a file is rewritten only
- * if it uses nothing but known operators.
+ * Rewrites a DAG that overrides a default connection through the environment, so that it sets the connection in
+ * `default_args` instead.
+ *
+ * Unlike the environment, `default_args` does not reach hooks or subprocesses. A file is therefore rewritten only if it
+ * uses nothing but known operators.
  */
 import type { Node } from '../parser.ts'
 import { fullName, type Module } from './module.ts'

@@ -59,8 +59,8 @@ export function entriesFor(
   const needs: NeededEntry[] = []
   const targets = new Map<Candidate, Target>()
   for (const [id, alike] of groupBy(values.filter(fitsConnection), stemOf)) {
-    // Hooks fall back to ids such as `postgres_default`, so creating a connection with such an id would affect other
-    // tasks.
+    // Never create a connection with an id like `postgres_default`. Hooks use such ids by default, so the new
+    // connection would affect other tasks.
     const members = taken.connections.has(id) || id.endsWith('_default') ? [] : readTogether(alike)
     const fields = members.map((value) => {
       const field = fieldFor(partOf(value), members.map(partOf))
@@ -85,8 +85,8 @@ export function entriesFor(
 }
 
 /**
- * Checks whether a value can become a connection field. The code must always read the value without a default, without
- * JSON deserialization and outside templates.
+ * Checks whether a value can become a connection field. It cannot if any code reads it with a default, deserializes it
+ * as JSON, or needs it in a template.
  */
 const fitsConnection = (value: Value): boolean =>
   stemOf(value) !== '' &&
@@ -108,7 +108,8 @@ function readTogether(alike: readonly Value[]): Value[] {
   if (password === undefined || new Set(parts).size < parts.length) return []
   const functions = new Set(functionsOf(password))
   const members = alike.filter((value) => functionsOf(value).some((one) => functions.has(one)))
-  // A name that merely ends in `_key` is often a spreadsheet or object key rather than a credential.
+  // The suffix `_key` alone does not indicate a credential: `sheet_key` and `s3_key` are identifiers. Require a
+  // matching `_secret` too.
   const isLogin = partOf(password) !== 'key' || members.some((value) => partOf(value) === 'secret')
   return members.length > 1 && isLogin ? members : []
 }

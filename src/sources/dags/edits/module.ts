@@ -1,6 +1,6 @@
 /**
  * Resolves the names in one Python file. A name resolves to its import only if nothing else in the file binds the name.
- * The rule is strict because a wrong edit does more harm than a wrong finding.
+ * The rule is strict because the result is used to edit code, where a mistake could break a DAG.
  */
 import type { CodeFile } from '../facts.ts'
 import type { Node } from '../parser.ts'
@@ -90,7 +90,8 @@ export function fullName(module: Module, node: Node | undefined): string {
 function meaningOf(module: Module, name: string): string {
   const [first, ...others] = module.imports.filter(({ local }) => local === name).map(({ dotted }) => dotted)
   if (first === undefined || mentionsOf(module, name).some(isBound)) return ''
-  // Code that supports both Airflow 2 and 3 imports the same class from two different modules.
+  // All imports of the name must agree. Imports from different Airflow modules are accepted, because code that supports
+  // both Airflow 2 and 3 imports the same class from two places.
   const agree = others.every((other) => other === first || [first, other].every((one) => one.startsWith('airflow.')))
   return agree ? first : ''
 }
@@ -105,8 +106,8 @@ export const decoratorsOf = (module: Module, definition: Node): string[] =>
     .map((decorator) => {
       const [written] = partsOf(decorator)
       const [head, ...rest] = (field(written, 'function') ?? written)?.text.split('.') ?? []
-      // Ignore rebinding here: `dag = my_dag()` and `for task in …` are common, and do not affect earlier `@dag` and
-      // `@task` decorators.
+      // Use the import even if the file later reassigns the name. `dag = my_dag()` and `for task in …` are common, and
+      // do not affect earlier `@dag` and `@task` decorators.
       const dotted = [module.imports.find(({ local }) => local === head)?.dotted, ...rest].join('.')
       return /^airflow\.(?:decorators|sdk|models\.dag)\.(.+)/.exec(dotted)?.[1] ?? ''
     })

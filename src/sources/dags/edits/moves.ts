@@ -25,15 +25,15 @@ import {
 } from './tree.ts'
 
 /**
- * A place in a task where the edited code will read a value. Either the call is already there, or the edit copies a
- * top-level assignment into the task.
+ * A place in a task where the edited code will read a value. With `in-place`, the task already reads the value there.
+ * With `copied`, the edit copies a top-level assignment into the task.
  */
 export type TaskSite = {
   /** The offset of the enclosing task function. */
   readonly scope: number
   /**
-   * Where to insert a line that looks up the connection once, for this statement and later ones. `block` is the offset
-   * of the enclosing block.
+   * Where to insert a line such as `connection = …`, so that this statement and later ones can share one lookup.
+   * `block` is the offset of the enclosing block.
    */
   readonly lead: (LineStart & { readonly block: number }) | undefined
 } & (
@@ -146,8 +146,8 @@ function isInOwnProcess(project: Project, module: Module, use: Node): boolean {
 }
 
 /**
- * Checks that a statement always runs when its file or DAG loads, and that its block would still have a statement
- * without it.
+ * Checks whether a statement can be moved. It must always run when its file or DAG loads, and moving it must not leave
+ * an empty block.
  */
 function standsAlone(module: Module, statement: Node): boolean {
   const opensDag = (node: Node): boolean =>

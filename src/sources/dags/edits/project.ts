@@ -37,7 +37,10 @@ export function projectOf(files: readonly CodeFile[], dagCode: readonly string[]
   }
 }
 
-/** Checks whether `accepts` returns true for every import and use of a top-level name in other files. */
+/**
+ * Finds the places where other files import or use a top-level name of the file `home`. Returns true if all of those
+ * places pass `accepts`.
+ */
 export function everyUseElsewhere(
   project: Project,
   home: CodeFile,

@@ -12,7 +12,7 @@ export const REASONS = {
   operator: 'Not edited: the operator argument may not support templates. Read the value inside the task.',
   text: 'Not edited: a template always produces a string, but this code may need another type. Read the value inside the task.',
   rendered:
-    'Not edited: the value may contain Jinja or name a template file. If the value were read through {{ … }}, Airflow would no longer render that Jinja or file.',
+    'Not edited: the value may contain Jinja, or may be the path of a template file. If the value were read through {{ … }}, Airflow would no longer render that Jinja or file.',
   jinja: 'Not edited: the DAG may use custom template rendering. Read the value inside the task.',
   assigned:
     'Not edited: the Python variable is assigned more than once, or its assignment is conditional or shares a line with other code.',
@@ -32,7 +32,7 @@ export const REASONS = {
   elsewhere:
     'Not edited: other code, which cannot be edited, uses a value with the same name. Editing only this code would leave two copies of the secret that could get out of sync.',
   replaced:
-    'Not edited: other code may rely on this environment variable. Refer to the connection or value directly where it is used.',
+    'Not edited: other code may rely on this environment variable. Change that code to look up the connection or value through Airflow.',
   broken: 'Not edited: the edit would cause a syntax error.',
 } as const
 

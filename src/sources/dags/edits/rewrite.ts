@@ -24,8 +24,8 @@ const IMPORT_MODULES = {
 } as const
 
 export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3): Splice[] {
-  // A file with Airflow 2 imports runs on both Airflow 2 and 3. Add an Airflow 2 import to such a file, so that it
-  // still runs on both.
+  // If the file already uses Airflow 2 import paths, use them for new imports too. Those paths work on both versions,
+  // whereas an Airflow 3 path would break the file on Airflow 2.
   const airflow = module.imports.some(({ dotted }) => /^airflow\.(?:models|hooks|decorators)\b/.test(dotted))
     ? 2
     : version

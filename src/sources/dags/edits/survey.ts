@@ -85,8 +85,8 @@ export function mayReferTo(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): bo
 }
 
 /**
- * Checks whether the file creates its own DAG, all of the DAG's arguments are visible in the code, and the DAG has no
- * custom Jinja settings.
+ * Checks whether the file creates its own DAG with the default Jinja settings. To be sure of that, all of the DAG's
+ * arguments must be visible in the code.
  */
 const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   /\bDAG\(|@dag\b/.test(file.text) &&
@@ -95,8 +95,8 @@ const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   project.importersOf(file).length === 0
 
 /**
- * Checks whether the module has no Airflow import and may be loaded by a script. Adding an Airflow import would break
- * that script.
+ * Checks whether the module has no Airflow import and may be loaded by a script. The script may run where Airflow is
+ * not installed, so adding an Airflow import could break it.
  */
 const loadsWithoutAirflow = (project: Project, module: Module): boolean =>
   !module.imports.some(({ dotted }) => /^airflow\b/.test(dotted)) &&

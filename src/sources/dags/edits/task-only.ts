@@ -1,7 +1,9 @@
 /**
  * Verifies that a function only ever runs in an Airflow task process. Every use of the function must be a recognized
- * task entry point. Ruling out parse time is not enough: scripts, tests and virtualenv tasks cannot read secrets
- * through Airflow.
+ * task entry point.
+ *
+ * It is not enough to know that the function never runs at parse time. It could still run in a script, a test or a
+ * virtualenv task, where it cannot read secrets through Airflow.
  */
 import type { Node } from '../parser.ts'
 import { decoratorsOf, fullName, mentionsOf, type Module } from './module.ts'
@@ -35,7 +37,10 @@ export function runsInTask(project: Project, module: Module, node: Node): boolea
   )
 }
 
-/** Checks whether Airflow is the function's only caller, which means that the function runs once per process. */
+/**
+ * Checks whether the function is called only by Airflow, to start a task. Each task has its own process, so such a
+ * function never runs twice in one process.
+ */
 export function startsTask(module: Module, definition: Node): boolean {
   const uses = usesOf(module, definition)
   return isTask(module, definition) || (uses.length > 0 && uses.every((use) => isPythonCallable(module, use)))

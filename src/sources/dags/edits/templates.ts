@@ -73,8 +73,8 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
 }
 
 /**
- * Returns the Jinja expression that reads a value, without the braces. A key such as `a-b` is written as `['a-b']`,
- * which fails if the key is missing. On Airflow 3, `.get('a-b')` would hide that error.
+ * Returns the Jinja expression that reads a value, without the braces. A key such as `a-b` is written as `['a-b']`
+ * rather than `.get('a-b')`. A missing key must raise an error, and on Airflow 3 `.get` would not raise one.
  */
 export function jinjaOf({ kind, name, isJson, fallback }: Read, { steps, quote }: TemplateSite): string {
   const quoted = (text: string): string => (quote === '"' ? `'${text}'` : `"${text}"`)
@@ -126,8 +126,8 @@ function literalText(part: Node): string {
 }
 
 /**
- * Returns the keyword argument that contains the node, if Airflow would render the node. Airflow renders list items and
- * dict values, but not dict keys.
+ * Returns the keyword argument that contains `node`, either directly or as a list item or dict value. Returns undefined
+ * for a dict key, because Airflow does not render templates in keys.
  */
 function argumentOf(node: Node): Node | undefined {
   const holder = parentAs(node, 'pair', 'value')?.parent

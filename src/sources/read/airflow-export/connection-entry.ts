@@ -2,7 +2,7 @@
  * Reads one connection from an export.
  *
  *   json, yaml   Airflow 2.7 to 3.3: all eight fields (`null` if empty), with `extra` as the original string. Lossless
- *   env          a URI, or with `--serialization-format json` the same fields as one line of JSON
+ *   env          a URI by default. `--serialization-format json` writes the fields as one line of JSON instead
  *
  * Users also write these files themselves, for `airflow connections import`. In such files an entry may be a URI: on
  * its own, in a one-item list, or under the key `uri`. `extra` may be an object and may be called `extra_dejson`. An
@@ -68,8 +68,8 @@ function read(id: string, node: YamlNode, plain: PlainReading, format: ExportFor
 }
 
 /**
- * The result for an entry that is not a connection. The id is left out of the report, because what looks like an id may
- * be part of a multiline secret.
+ * The result for an entry that is not a connection. The report omits the entry's id, because the "id" may really be a
+ * fragment of a multiline secret.
  */
 const NO_CONNECTION: WrittenConnection = {
   kind: 'refused',
@@ -109,8 +109,8 @@ function readFields(id: string, node: YamlMap, plain: PlainReading): WrittenConn
 }
 
 /**
- * Puts a port of 0 back into the parsed connection. Airflow normally drops port 0 when it parses a JSON connection, but
- * keeps it when importing an export file.
+ * Preserves `port: 0`. Airflow keeps that port when it imports an export file, although its usual parser for JSON
+ * connections drops it.
  */
 function withPort(written: WrittenConnection, port: YamlNode | undefined, plain: PlainReading): WrittenConnection {
   if (written.kind === 'refused' || port?.kind !== 'scalar' || !port.isPlain || plain(port.text) !== '0') return written

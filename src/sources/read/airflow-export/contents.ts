@@ -16,15 +16,15 @@ export type ExportKind = 'connections' | 'variables'
  *
  *   certain    all eight fields, as in every export
  *   fields     some of the fields, including the type, and no other keys
- *   uri        a string that could be a connection in a user-written file, on its own or under the key `uri`
+ *   uri        a string that looks like a connection, either as the whole entry or under the key `uri`
  *   misspelt   the key for the type is spelled in a way that Airflow rejects
  *   none       a variable, or something that Airflow cannot read
  */
 type Likeness = 'certain' | 'fields' | 'uri' | 'misspelt' | 'none'
 
 /**
- * Returns whether a file contains connections or variables, or undefined if that is unclear. For an empty file, tries
- * `what`, then the file name, and finally assumes connections.
+ * Returns whether a file contains connections or variables, or undefined if that is unclear. For an empty file, the
+ * `--what` flag decides, or else the file name. If neither does, the result is `connections`.
  */
 export function kindOf(
   { format, entries }: Entries,
@@ -35,8 +35,8 @@ export function kindOf(
   const areOnly = (...some: readonly Likeness[]): boolean => [...seen].every((one) => some.includes(one))
   if (seen.size === 0) return what ?? named ?? 'connections'
   if (seen.has('certain') && areOnly('certain', 'fields')) return 'connections'
-  // `--what` applies to all files on the command line, so ignore `--what connections` for a file that clearly contains
-  // variables.
+  // Ignore `--what connections` for a file that clearly contains variables. The flag was probably meant for another
+  // file on the same command line.
   const areValues = format !== 'env' && seen.has('none') && areOnly('none', 'uri')
   if (what === 'variables' || (what === 'connections' && !areValues)) return what
   if (named !== undefined) return named

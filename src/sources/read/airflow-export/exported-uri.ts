@@ -4,9 +4,9 @@
  * `get_uri` percent-encodes the login, password, host and schema. If the host starts with a protocol such as `http://`,
  * the protocol stays unencoded. Since Airflow 3.1, a protocol that equals the connection type is dropped.
  *
- * Airflow's parsers lose information in two ways. They lowercase the host, and they find no host in
- * `http://http://example.com`. Airflow up to 3.0 exports exactly that URI for an http connection with the host
- * `http://example.com`. This module preserves both the capitalization and the protocol.
+ * Airflow's parsers lowercase the host, and can lose a host that has a protocol. For example, take an http connection
+ * with the host `http://example.com`. Airflow up to 3.0 exports it as `http://http://example.com`, and the parsers find
+ * no host in that URI. This module preserves both the capitalization and the protocol.
  *
  * A URI that does not look like the output of `get_uri` is parsed with Airflow's rules.
  */
@@ -39,8 +39,8 @@ function withPlainHost(uri: string): string {
 }
 
 /**
- * Percent-encodes the first capital letter of the host. This preserves the host's case, because URI parsers stop
- * lowercasing a host at its first `%`.
+ * Stops URI parsers from lowercasing the host. They lowercase only the text before the first `%`, so this function
+ * percent-encodes the first capital letter: `myHost` becomes `my%48ost`.
  */
 function keepCase(host: string): string {
   const upper = host.search(/[A-Z%]/)
@@ -59,7 +59,7 @@ function hostIn(id: string, uri: Sensitive<string>): string | undefined {
 
 /**
  * Returns the value of the URI's last `__extra__` query parameter, which holds the extra field as JSON. Returns
- * undefined for an ordinary query such as `?a=1&b=2`, whose values are all strings.
+ * undefined if there is no such parameter, as in `?a=1&b=2`.
  */
 export function extraInUri(uri: string): string | undefined {
   const query = /\?([^#]*)/.exec(uri)?.[1]

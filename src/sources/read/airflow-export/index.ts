@@ -7,8 +7,8 @@
  * Invariant: every entry in a file is either returned or reported as a finding. If the export format may have lost
  * data, the entry gets a `lossy` note.
  *
- * Plenum never edits an export to remove its plaintext secrets. An entry's location is therefore just the file, with no
- * position in it.
+ * An entry's location is just the file. A position would be needed only to remove the entry, and Plenum never edits an
+ * export.
  */
 import type { Finding, FoundEntry, Problem, Reading } from '../found.ts'
 import { type FileContent, readEach, type TextFile } from '../text-files.ts'

@@ -1,11 +1,12 @@
 /**
- * Interprets unquoted YAML scalars like PyYAML's safe loader (YAML 1.1 with corrections), because Airflow reads and
- * writes YAML exports with PyYAML. Exports quote strings such as `yes`, but a user may have edited the file.
+ * Interprets unquoted YAML scalars like PyYAML's safe loader (a variant of YAML 1.1), because Airflow reads and writes
+ * YAML exports with PyYAML. Exports quote strings such as `yes`, but a user may have edited the file.
  *
  *   yes, no, on, off    true, false        012       octal, 10      1:30    base 60, 90
  *   1_000               1000               0o12      string         1e3     string: PyYAML requires 1.0e+3
  *
- * The only difference is that dates stay strings. PyYAML converts them to objects, which Airflow cannot store.
+ * The only difference from PyYAML is that dates stay strings. PyYAML converts them to objects, which Airflow cannot
+ * store.
  */
 
 const BOOLEAN = /^(?:(?<yes>yes|Yes|YES|true|True|TRUE|on|On|ON)|(?:no|No|NO|false|False|FALSE|off|Off|OFF))$/
@@ -43,8 +44,8 @@ function integer(text: string): string | undefined {
 }
 
 /**
- * Parses digits in the base given by `prefix`. At least one digit is required: PyYAML fails on `0x_`, but reads `0_` as
- * 0.
+ * Parses digits in the base given by `prefix`, ignoring underscores. If there are only underscores, the result follows
+ * PyYAML: the octal `0_` is 0, but `0x_` is invalid.
  */
 function whole(digits: string | undefined, prefix: string): bigint | undefined {
   const plain = digits === undefined ? undefined : withoutUnderscores(digits)

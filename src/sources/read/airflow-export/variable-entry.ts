@@ -128,8 +128,9 @@ function losses(kind: ValueText['kind'], isWrapped: boolean, file: VariableFile)
 }
 
 /**
- * Checks whether a string value is itself a quoted JSON string, such as `"\"a\""`. Airflow before 3.3.2 removes one
- * level of quotes on export. Those versions export such a value only if the stored variable was quoted twice.
+ * Checks whether a string value is itself a quoted JSON string, such as `"\"a\""`. Such a value suggests that the
+ * export preserved quotes. Airflow before 3.3.2 removes one level of quotes, so it exports this form only for a
+ * variable that was quoted twice.
  */
 function isQuotedText(node: YamlNode): boolean {
   if (node.kind !== 'scalar' || node.isPlain) return false

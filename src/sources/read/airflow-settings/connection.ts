@@ -23,8 +23,8 @@ import {
 import { type Entry, fieldOf, fieldText, isFilled, originOf, problem } from './entry.ts'
 
 /**
- * Maps the Astro CLI's field names to those of Airflow's JSON format. The order is that of the `airflow_settings.yaml`
- * that the CLI generates.
+ * Maps the Astro CLI's field names to those of Airflow's JSON format. The fields are in the same order as in the CLI's
+ * template for `airflow_settings.yaml`.
  */
 const FIELDS = {
   conn_type: 'conn_type',
@@ -40,8 +40,8 @@ type FieldName = keyof typeof FIELDS
 const KNOWN: ReadonlySet<string> = new Set([...Object.keys(FIELDS), 'conn_id', 'conn_uri', 'conn_extra'])
 
 /**
- * `airflow connections list` prints some fields under names that the Astro CLI ignores. Maps each of those names to the
- * name that the Astro CLI expects.
+ * Maps field names from the output of `airflow connections list` to the names that the Astro CLI expects. The Astro CLI
+ * ignores a field that has the wrong name.
  */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   id: 'conn_id',
@@ -124,7 +124,8 @@ function portOf(text = '0'): number | undefined {
 
 interface Extra {
   /**
-   * The extra field as JSON text. It encodes either an object, or a string that is expected to contain a JSON object.
+   * `conn_extra`, serialized as JSON. A YAML mapping becomes a JSON object. A YAML string stays a string, and its
+   * content is not parsed here.
    */
   readonly json: string | undefined
   readonly notes: readonly Note[]

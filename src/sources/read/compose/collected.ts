@@ -1,9 +1,9 @@
 /**
  * Collects the environment variables of services, images and dev containers, and turns them into entries to import.
  *
- * Invariants: there is one entry for each location and value, even if several services share it through an env file or
- * a YAML anchor. If a name has several values, all are returned, and a finding lists the services that use each value.
- * A value that is only partly known is not imported.
+ * Invariants: services can share a definition through an env file or a YAML anchor. If they get the same value from it,
+ * the definition yields only one entry. If a name has several values, all are returned, and a finding lists the
+ * services that use each value. A value that is only partly known is not imported.
  */
 import { environmentEntry } from '../environment-object.ts'
 import type { Finding, FoundEntry, Note, Origin } from '../found.ts'
@@ -104,8 +104,8 @@ export class ComposeCollector {
 }
 
 /**
- * The hint for a variable that has different values in different services. It does not suggest renaming the variable,
- * because the services' images read it by name.
+ * The hint for a variable that has different values in different services. Only the value in Vault needs a unique name.
+ * The variable in the container must keep the name that the service's image expects.
  */
 const DIFFERENT_VALUES_HINT =
   'each service keeps using its own value; to read one of the values from Vault, give it a unique name'

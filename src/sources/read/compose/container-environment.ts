@@ -35,8 +35,8 @@ export function containerEnvironment(service: Service, scope: Scope): readonly S
 }
 
 /**
- * Checks whether compose would start the service with the active profiles. A missing env file is an error only for such
- * a service. Plenum still reads the values of inactive services.
+ * Checks whether a service is active, meaning that compose would start it with the current profiles. Plenum reads
+ * inactive services too, but a missing env file is an error only for an active service.
  */
 function isActive({ profiles }: Service, { projectLookup }: Scope): boolean {
   const active = (projectLookup('COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim())

@@ -86,8 +86,8 @@ function expanded(written: string, env: EnvSource): Expanded {
       const value = env.get(name)
       if (value === undefined && fallback === undefined) isMissing = true
       if (value !== undefined) used.push(name)
-      // Treat the text as a variable name only if that variable is set or the text is in upper case. Anything else may
-      // be part of the secret, and must not be recorded.
+      // Record `name` only if it is in upper case or a variable with that name is set. Otherwise, `name` may really be
+      // part of the secret.
       const isName = value !== undefined || /^[A-Z_][A-Z\d_]*$/.test(name)
       traces.push({ fromShell: isName ? [name] : [], hasEmpty: (value ?? fallback) === '' })
       return value ?? fallback ?? ''

@@ -99,8 +99,8 @@ function endsIn(lines: readonly string[]): Ends {
 
 /**
  * Returns the index of the first line after the instruction's heredocs. A `<<` starts a heredoc only if a matching
- * terminator follows. Otherwise it may be an arithmetic shift. `endsIn` indexes the terminators in advance, which keeps
- * the running time linear.
+ * terminator follows. Otherwise it may be an arithmetic shift. Terminators are looked up in a precomputed map, which
+ * keeps the running time linear.
  */
 function lineAfterHeredocs({ exact, untabbed }: Heredocs, start: number, rest: string): number {
   let at = start

@@ -45,8 +45,8 @@ export interface EnvFileContent {
 }
 
 /**
- * Parses an env file. To expand `$NAME`, tries the `lookup` function, then earlier lines of the file, then the `before`
- * function. `traceOf` must be able to locate any variable that either function provides.
+ * Parses an env file. The value of `$NAME` comes from the first of these that defines it: `lookup`, an earlier line of
+ * the file, `before`. For a variable from `lookup` or `before`, `traceOf` must return where it is defined.
  */
 export function parseEnvFile(
   text: string,

@@ -50,8 +50,8 @@ const MIN_INTEGER = -(2n ** 63n)
 const MAX_INTEGER = 2n ** 64n - 1n
 
 /**
- * Parses an integer. Returns undefined if `digits` is not an integer, or if it is too large for Go's integers. Go
- * parses such a large number as a float.
+ * Parses an integer, or returns undefined if `digits` is not one. As in Go, a number that needs more than 64 bits
+ * counts as a float, not an integer.
  */
 function integerOf(digits: string): bigint | undefined {
   const groups = INTEGER.exec(digits)?.groups
@@ -82,7 +82,7 @@ function goFloat(value: number): string {
   return `${mantissa}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`
 }
 
-/** Returns the significant digits of a number, without sign, decimal point, exponent, and leading or trailing zeros. */
+/** Returns the significant digits of a number: `-0.0120e5` gives `12`. */
 function significant(number: string): string {
   return number
     .replace(/[eE].*$/, '')

@@ -111,7 +111,8 @@ function listSetting(reader: ServiceContext, item: YamlItem, what: string): Sett
     return []
   }
   const written = writtenOf(reader.scope, node, 'the item')
-  // Report the list item without an id. Its name could not be parsed, and its text may contain a secret.
+  // The finding has no id, because the item's name could not be parsed. The item's text may contain a secret, so it
+  // cannot serve as the id.
   const refuse = ({ code, text, hint }: Extract<Written, { kind: 'refused' }>): [] => {
     reader.scope.findings.push({ severity: 'error', code, where: whereIs(spot), id: undefined, text, hint })
     return []

@@ -177,8 +177,9 @@ function problem({ kind, name, spot }: Resource, what: ProblemKind, hint = PROBL
 }
 
 /**
- * Creates the entry for a compose secret or config. The entry has no line range on purpose. With one, `plenum import
- * finish` would delete the line that supplies the value, leaving an invalid item under `secrets`.
+ * Creates the entry for a compose secret or config. The entry deliberately has no line range, so that `plenum import
+ * finish` does not delete the line that supplies the value. Deleting that line would leave an invalid item under
+ * `secrets`.
  */
 function object(
   { kind, name, spot }: Resource,

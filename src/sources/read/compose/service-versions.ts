@@ -8,8 +8,8 @@ import type { Service } from './service.ts'
 import { settingsOf, whereIs } from './setting.ts'
 
 /**
- * Detects versions from the compose services and from the Dockerfiles given on the command line. A Dockerfile that
- * appears in both is read only once.
+ * Detects versions from the compose services and from the Dockerfiles given on the command line. Each Dockerfile is
+ * read only once, even if a service also uses it.
  */
 export function versionsOf(
   services: Iterable<Service>,

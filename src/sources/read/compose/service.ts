@@ -109,8 +109,8 @@ export function mergeService(below: Service, top: Service): Service {
 /**
  * Merges a service (`top`) over the definition that it inherits through `extends` or `include` (`below`).
  *
- * Any `!override` and `!reset` tags in the inherited definition are ignored. Tagging the whole service `!override`
- * discards only its definitions in earlier compose files. The inherited definition still applies.
+ * Any `!override` and `!reset` tags in `below` are ignored. `top` inherits from `below` even if `top` itself is tagged
+ * `!override`. That tag discards only the service's definitions in earlier compose files.
  */
 export function extendService(below: Service, top: Service): Service {
   const { isFresh } = top
@@ -137,8 +137,8 @@ export function untagged(service: Service): Service {
 
 /**
  * Prepares a service to be extended or included by another file. Removes the `!override` and `!reset` tags, which apply
- * only in the service's own file. Makes the env file paths relative to `folder`, because compose compares relative
- * paths.
+ * only in the service's own file. Makes the env file paths relative to `folder`, because compose detects duplicate env
+ * files by their relative paths.
  */
 export function rebaseService(folder: string, service: Service): Service {
   const { uses } = service.envFiles

@@ -1,7 +1,7 @@
 /**
- * Lists the services in compose files, with whether each may run Airflow and where its environment variables are set.
- * Before Plenum removes an imported variable from a file, it checks this list for other programs that may need the
- * variable.
+ * Lists the services in compose files. For each service, records whether it may run Airflow and where its environment
+ * variables are set. Before Plenum removes an imported variable from a file, it checks this list for other programs
+ * that may need the variable.
  */
 import { dirname } from 'node:path'
 import type { TextFile } from '../text-files.ts'

@@ -72,8 +72,8 @@ export interface Layer {
   readonly isFresh: boolean
   readonly settings: Settings
   /**
-   * Whether these variables were written as a YAML list, or merged from several definitions. In both cases, compose
-   * cannot remove an individual variable with `!reset`.
+   * True if these variables were written as a YAML list or were merged from several definitions. Compose then does not
+   * support `!reset` on an individual variable.
    */
   readonly isListed: boolean
 }
@@ -107,7 +107,8 @@ function hiding(below: Setting | 'gone' | undefined, top: Setting): Setting {
 }
 
 /**
- * Checks whether two locations are equal, which happens when a service and its base service use the same YAML anchor.
+ * Checks whether two locations are equal. Two settings share a location if a service and its base service use the same
+ * YAML anchor.
  */
 function isSamePlace(a: ComposeLocation, b: ComposeLocation): boolean {
   return a.file.path === b.file.path && a.line === b.line && a.column === b.column

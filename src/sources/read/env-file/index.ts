@@ -3,7 +3,7 @@
  * value that Airflow or the project's own code would see. Nothing is executed.
  *
  * Invariant: each name in a file produces one entry, from its last assignment. If a line is not an assignment or is not
- * valid UTF-8, it is reported with its line number. A value that includes such a line is not imported.
+ * valid UTF-8, it is reported with its line number. A multiline value is not imported if any of its lines is invalid.
  *
  * If Docker Compose, a shell or Node would read a different value, the entry gets a note. This matters because a hub is
  * often deployed with one of these tools and developed with another.

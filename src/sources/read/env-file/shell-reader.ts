@@ -8,8 +8,8 @@ import type { Assignment } from './assignment.ts'
 export type ShellReading =
   | { readonly kind: 'value'; readonly text: string }
   /**
-   * The shell would not assign a literal value. `text` gives the reason, such as "would report an unclosed quote". The
-   * caller puts "a shell" in front.
+   * The shell would not assign a literal value. `text` gives the reason by completing the sentence "a shell …", for
+   * example with "would report an unclosed quote".
    */
   | { readonly kind: 'other'; readonly text: string }
 

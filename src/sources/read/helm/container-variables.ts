@@ -22,8 +22,8 @@ export type ChartVariableValue =
   /** A reference to a key of a Kubernetes Secret or ConfigMap, as written in the values. */
   | { readonly kind: 'reference'; readonly holder: SecretOrConfigMap; readonly key: string }
   /**
-   * A key in a Kubernetes Secret or ConfigMap whose value cannot be decoded to text. The problem is reported only if
-   * the key is used.
+   * A value in a Kubernetes Secret or ConfigMap cannot be decoded to text. The problem is reported only if the value is
+   * used.
    */
   | { readonly kind: 'unreadable'; readonly written: Sensitive<string>; readonly finding: Finding }
 
@@ -85,8 +85,8 @@ export function collectChartVariables(
 const NO_COMPONENTS: ReadonlySet<string> = new Set(['env', 'config', 'extraSecrets', 'extraConfigMaps', 'airflow'])
 
 /**
- * How to handle Helm templates and values that cannot be decoded. `strict` reports them as findings. `lenient` returns
- * a template as written, and an undecodable value as `unreadable`.
+ * What to do if a value is a Helm template or cannot be decoded. `strict` reports both cases as findings. `lenient`
+ * returns a template as written, and an undecodable value as `unreadable`.
  */
 type Strictness = 'strict' | 'lenient'
 

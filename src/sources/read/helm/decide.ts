@@ -2,9 +2,8 @@
  * Chooses among several definitions of one environment variable in Helm values. Plenum imports the value that Airflow
  * tasks would see.
  *
- * From lowest to highest priority, a container's variables come from `extraEnvFrom`, `env`, `secret`, `extraEnv`, and
- * the component's own `env`. Tasks run in the workers, so `workers.env` ranks highest. The `env` of any other component
- * ranks below all of these.
+ * Tasks run in the workers, so `workers.env` has the highest priority. It is followed by `extraEnv`, `secret`, `env`
+ * and `extraEnvFrom`, in that order. The lists of other components, such as `scheduler.env`, come last.
  */
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
@@ -78,7 +77,7 @@ export const MANIFEST = 'manifest '
 export const IN_MANIFEST =
   'once Airflow reads from Vault, remove the variable from the pods, then remove the key from the Secret; if the manifest is in Git, check the Git history for the value too'
 const DIFFERS =
-  'the chart sets this variable to different values, and Vault stores only one of them; remove the definitions once that one value is all you need'
+  'the chart sets this variable to different values, and Vault stores only one of them; remove the variable from the chart once the other values are no longer needed'
 const UNREACHED =
   'the chart values do not pass this Secret or ConfigMap to any container; remove the key once you are sure that nothing else reads it'
 

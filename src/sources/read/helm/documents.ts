@@ -33,7 +33,8 @@ export function sortDocuments(file: YamlFile, findings: Finding[]): Documents {
   ]
   const extras = values
     .flatMap((one) => EXTRA_MANIFESTS.flatMap((path) => allBelow(one, path)))
-    // Ignore warnings about unrendered Helm templates here. Most manifests that are embedded in values are not Secrets.
+    // Discard warnings about unrendered Helm templates. They would mostly be noise, because few embedded manifests are
+    // Secrets.
     .flatMap((one) => parsed(one, [], true))
   return { values, manifests: [...objects, ...extras.filter(isManifest)] }
 }
@@ -54,7 +55,8 @@ const ARGO_SOURCES = ['spec.source', 'spec.sources.*', 'spec.template.spec.sourc
 
 /**
  * Where each kind of manifest embeds Helm values. `sources` lists the paths of the sections that specify a chart.
- * `values` lists the paths of the values within such a section. For a HelmRelease, the two combine to `spec.values`.
+ * `values` lists the paths of the values within such a section. For example, a HelmRelease has its values at
+ * `spec.values`.
  */
 const RELEASES: Readonly<Record<string, readonly [sources: readonly string[], values: readonly string[]]>> = {
   Application: [ARGO_SOURCES, ['helm.valuesObject', 'helm.values']],
@@ -130,8 +132,8 @@ export function isOfficialValues(root: MergedMap): boolean {
 }
 
 /**
- * Checks whether these Helm values configure Airflow. Recognizes the official chart and the User-Community chart, also
- * as subcharts.
+ * Checks whether these Helm values configure Airflow. Recognizes the official chart and the User-Community chart, even
+ * if they are used as subcharts.
  */
 export function isAirflowValues(values: MergedMap): boolean {
   return rootsOf(values).some(

@@ -20,8 +20,8 @@ export const CHART_KEY: RegExp =
  * Checks whether a file refers to `key` in the Secret or ConfigMap named `holder`. A reference counts even if another
  * values file overrides it. If the file cannot be parsed, checks whether its text contains both names.
  *
- * `envFrom`, which loads all keys, counts as a reference only for non-Airflow pods (`pods` is `'other'`). Airflow's
- * pods read the value from Vault instead.
+ * `envFrom` loads all keys without naming them. It does not count as a reference in Airflow's pods, which can get the
+ * value from Vault once the key is removed. It does count in other pods (`pods` is `'other'`).
  */
 export function usesKey(source: TextFile, holder: string, key: string, pods: 'airflow' | 'other' = 'airflow'): boolean {
   const file = readYamlFile(source, [])

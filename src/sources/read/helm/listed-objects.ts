@@ -3,7 +3,7 @@
  * chart's sync job, which writes these lists to Airflow's database. Connection types are kept as written.
  *
  * The job fills in `${NAME}` from Kubernetes if `connectionsTemplates` or `variablesTemplates` defines `NAME`. Plenum
- * cannot see those values, so it reports such items as findings.
+ * cannot see those values, so an item that uses one is reported as a finding.
  *
  * Invariant: each item becomes an entry or a finding. As in the chart, the last item wins if several have the same id.
  */
@@ -97,7 +97,10 @@ function readEntry(
   return 'kind' in read ? read : { severity: 'error', where, id, ...read }
 }
 
-/** Returns the item's scalar fields. Like the chart, it omits optional fields that Go templates treat as false. */
+/**
+ * Returns the item's scalar fields. As in the chart's templates, an optional field counts as unset if it is empty,
+ * `false` or `0`.
+ */
 function fieldsOf({ entries }: YamlMap, needed: string): Fields {
   const fields = [...entries].flatMap(([name, { node }]) => {
     if (node.kind !== 'scalar') return []

@@ -147,7 +147,7 @@ function sealedFinding(object: LocatedNode): Finding {
     code: 'import-helm-reference',
     where: placeOf(object),
     id: undefined,
-    text: `cannot read values from the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))}; they are available only in the resulting Secret in the cluster`,
+    text: `cannot read values from the ${textBelow(object, 'kind')} ${JSON.stringify(textBelow(object, 'metadata', 'name'))}; they are available only in the Secret that this resource creates in the cluster`,
     hint: 'import the Secret instead: `kubectl get secret NAME -o yaml | plenum import helm -`',
   }
 }

@@ -99,7 +99,7 @@ function replaced(before: LocatedNode, after: LocatedNode, path: readonly string
       where: formatYamlLocation(before),
       id: name,
       text: `this value is not read, because it is ${what} by ${formatYamlLocation(after)}`,
-      hint: 'remove this value, or move it to the later values file if you still need it; Helm merges mappings, but replaces lists and scalars',
+      hint: 'Helm merges only mappings, not lists or scalars: move this value to the later values file if you still need it, or else remove it',
     },
   ]
 }

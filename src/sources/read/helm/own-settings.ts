@@ -18,8 +18,8 @@ export interface OwnSettings {
 }
 
 /**
- * The paths in the official chart's values that hold a plaintext secret. The chart can read each of these secrets from
- * a Kubernetes Secret instead.
+ * The official chart's settings that take a secret in plaintext. The chart can read each of these secrets from a
+ * Kubernetes Secret instead.
  */
 const SECRETS = [
   'apiSecretKey',

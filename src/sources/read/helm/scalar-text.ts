@@ -1,8 +1,8 @@
 /**
  * Converts a scalar in chart values to the string that a container gets.
  *
- * Helm formats numbers and booleans as Go does. YAML that is embedded in a string is passed to Kubernetes unchanged,
- * and Kubernetes accepts only strings as environment variable values.
+ * For unquoted numbers and booleans, the result depends on which program parses them. Helm formats them as Go does.
+ * YAML that is embedded in a string is parsed by Kubernetes instead, which rejects them as environment variable values.
  */
 import { goScalar, type ScalarText } from '../go-scalar.ts'
 import type { YamlScalar } from '../located-tree.ts'
@@ -26,7 +26,7 @@ export function scalarText(node: YamlScalar, readBy: ReadBy): ScalarText {
 }
 
 function refused(written: string, what: string): ScalarText {
-  const text = `the value is an unquoted ${what}, which Kubernetes rejects here; it is imported as written`
+  const text = `the value is an unquoted ${what}: Kubernetes requires a string here, but Plenum imports the value as written`
   return { text: written, notes: [{ kind: 'dialect', text }] }
 }
 
