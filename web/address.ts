@@ -13,8 +13,8 @@ const fragment = new URLSearchParams(location.hash.slice(1))
 if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
 
 /**
- * Returns the wrapping token for `env` from the link that opened this page. A second call for the same token returns
- * null. `env` defaults to the environment in the URL.
+ * Returns the wrapping token for `env` from the link that opened this page. Each token is returned only once, and later
+ * calls return null. `env` defaults to the environment in the URL.
  */
 export function takeWrapped(env?: string): string | null {
   const name = env === undefined ? 'wrap' : `wrap.${env}`

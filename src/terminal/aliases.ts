@@ -14,8 +14,8 @@ export type Aliases<T> = T extends readonly (infer Item)[]
     : never
 
 /**
- * Returns a copy of `value` with each alias inserted after its original field. For an alias that ends in `At`, a
- * timestamp in milliseconds is converted to an ISO string.
+ * Returns a copy of `value` in which each field listed in `aliases` is repeated under a second name, its alias. If the
+ * alias ends in `At` and the field is a timestamp in milliseconds, the alias gets an ISO string.
  */
 export function withAliases<T extends object>(value: T, aliases: NoInfer<Aliases<T>>): object {
   return copy(value, aliases)

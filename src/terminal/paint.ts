@@ -10,8 +10,8 @@ import type { Paint } from '../core/plan/index.ts'
 
 const START = '\u001b['
 /**
- * The random number that identifies Plenum's own colour codes. It must contain only digits, so that the table layout
- * still recognises the codes and gives them zero width.
+ * The random number that Plenum inserts into its own colour codes to identify them. It must contain only digits. With
+ * any other character, the table layout would count a colour code as visible text.
  */
 const KEY = String(randomInt(10 ** 13, 10 ** 14))
 const ESCAPED_OWN_START = `${printable(START)}${KEY}`

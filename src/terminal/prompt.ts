@@ -10,8 +10,8 @@ import type { Io } from './io.ts'
 import { EMPTY_LINE, type Line, pause, receive, textOf } from './line-editor.ts'
 
 /**
- * Input counts as paused after this long without a new character. The gaps within a paste are shorter than this. The
- * wait is still too short for the user to notice after pressing Enter.
+ * Input counts as paused after this long without a new character. This is longer than the gaps within a paste, but
+ * short enough that the user notices no delay after pressing Enter.
  */
 const PAUSE_MS = 150
 
@@ -63,8 +63,8 @@ function readLine(stdin: Io['stdin'], draw: (line: Line) => void, signal: AbortS
     }
     const onData = (chunk: Buffer | string) => {
       line = receive(line, decoder.write(chunk))
-      // During a multi-line paste, do not show the line count yet. The user might see it and press Enter too early. A
-      // terminal without bracketed paste would make that Enter look like part of the paste.
+      // Show the line count only after a multi-line paste has ended. If the count appeared earlier, the user might
+      // press Enter during the paste. Without bracketed paste, that Enter would be mistaken for a pasted line break.
       if (!line.isInBurst || !textOf(line).includes('\n')) draw(line)
       stopWaiting()
       // On a busy machine, the timer can fire while input is still waiting to be read. A `setImmediate` callback runs

@@ -33,8 +33,9 @@ export interface TestSecrets {
    */
   readonly variables?: TestSecretRecord | undefined
   /**
-   * Airflow configuration values to store in Vault. Each key is the value of a `*_secret` option, such as
-   * `sql_alchemy_conn_value`. If you pass any, Airflow's role gets read access to `airflow/config`.
+   * Airflow configuration values to store in Vault, by secret name. For example, with `sql_alchemy_conn_secret = db` in
+   * Airflow's configuration, use the key `db`. If you pass any values, Airflow's role gets read access to
+   * `airflow/config`.
    */
   readonly configs?: Readonly<Record<string, string | Sensitive<string>>> | undefined
   /**

@@ -227,8 +227,8 @@ async function prepareTestServer(
 }
 
 /**
- * Enables an audit device that is configured for standard output. `auditPlace` captures the device's entries and stores
- * them in the test's `AuditRecord`.
+ * Enables the `memory/` audit device. Its `file_path` is `stdout`, but nothing is printed: `auditPlace` redirects the
+ * entries to the test's `AuditRecord`.
  */
 async function enableMemoryAudit(client: VaultClient): Promise<void> {
   await client.request('POST', 'sys/audit/memory', { body: { type: 'file', options: { file_path: 'stdout' } } })

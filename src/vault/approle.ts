@@ -88,8 +88,8 @@ export async function writeRoleId(
 /**
  * Generates a secret ID. Throws 'vault-not-found' if the role does not exist.
  *
- * Retrying after a lost response could leave an unused secret ID behind. The request is therefore retried only when the
- * cluster had no active node.
+ * After a lost response, a retry could create a second secret ID and leave the first one unused. The request is
+ * therefore not retried, except after a "no active node" error.
  */
 export async function generateSecretId(
   client: VaultRequester,

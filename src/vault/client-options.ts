@@ -93,8 +93,8 @@ export interface VaultRequestOptions {
   /** The JSON body. If it is `Sensitive`, its values are also redacted from the server's error messages. */
   readonly body?: Json | Sensitive<Json> | undefined
   /**
-   * Transfers a binary snapshot. To upload a snapshot, pass its bytes. To download one, pass 'wanted' and read
-   * `archive` in the response (at most 1 GiB).
+   * Transfers a binary snapshot. To upload a snapshot, pass its bytes. To download one (at most 1 GiB), pass 'wanted'.
+   * The response then has the bytes in its `archive` field.
    *
    * Snapshot requests can take up to ten minutes and are sent without a namespace. They do not work with an in-process
    * server.

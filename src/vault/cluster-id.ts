@@ -11,8 +11,8 @@ import { noToken } from './token-providers.ts'
 type Connection = Omit<VaultClientOptions, 'tokens'>
 
 /**
- * The timeout for requesting the cluster ID from a configured address. Users often override the configured address
- * because a firewall blocks it. The request then hangs, so keep this timeout short.
+ * The timeout for requesting the cluster ID from a configured address, to compare it with the ID at VAULT_ADDR. Keep it
+ * short: users often set VAULT_ADDR because a firewall blocks the configured address, which makes this request hang.
  */
 const PROBE_TIMEOUT_MS = 3000
 

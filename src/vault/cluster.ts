@@ -47,7 +47,7 @@ export class Cluster {
 
   /**
    * Returns how long to delay `request`, in ms, so that related earlier writes have time to reach every node. The delay
-   * is needed only if `lags` returns true.
+   * is needed only if the server's standbys can return stale data (see `lags()`).
    */
   arrivesIn(request: OwnRequest, now: number): number {
     return this.#index === undefined ? this.#own.remaining(request, now) : 0

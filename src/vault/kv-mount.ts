@@ -80,8 +80,8 @@ export interface KvMount {
   /** Creates the error for a secret that has changed since it was read. */
   conflict(path: string): Error
   /**
-   * Whether to try PATCH first for custom metadata. Set this if the token may belong to a person, because people
-   * have no permission to create or replace custom metadata.
+   * Whether to try updating custom metadata with PATCH before falling back to replacing it. Set this if the token may
+   * belong to a person: people may patch custom metadata, but may not create or replace it.
    */
   readonly patchesMarks: boolean
   /**
@@ -94,8 +94,8 @@ export interface KvMount {
    */
   readonly isConnection?: ((path: string) => boolean) | undefined
   /**
-   * Which kinds of write may be retried after a lost response. Before each retry, a read must confirm that the write
-   * was not applied.
+   * Which kinds of write may be retried after a lost response. A write is retried only if reading the secret shows that
+   * the previous attempt had no effect.
    */
   readonly resends: 'everything' | 'metadata' | 'nothing'
 }
@@ -107,9 +107,8 @@ export function isSameData(a: SecretData | undefined, b: SecretData | undefined)
 /**
  * Writes a new version with check-and-set.
  *
- * If the response is lost, the write may still have succeeded, and a retry would then report a false conflict. This
- * function therefore reads the secret first. If version `cas + 1` contains exactly `data`, the write counts as
- * successful.
+ * After a lost response, this function reads the secret to find out what happened. If version `cas + 1` contains
+ * exactly `data`, the write succeeded. Simply retrying a successful write would report a false conflict.
  */
 export async function writeChecked(kv: KvMount, path: string, data: SecretData, cas: number): Promise<KvWritten> {
   let lost: unknown

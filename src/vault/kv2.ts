@@ -389,20 +389,18 @@ function decodeDeleted(metadata: Field): SecretRead {
 }
 
 /**
- * Infers from a version's timestamps whether `delete_version_after` scheduled its deletion. If it did, the deletion
- * time is a whole number of seconds after the creation time.
+ * Infers from a version's timestamps whether `delete_version_after` scheduled its deletion. A scheduled deletion is a
+ * whole number of seconds after the version's creation.
  *
  * Some servers, including the embedded server, have only millisecond precision, so a manual deletion could match by
- * chance. For those timestamps, the difference must be a whole number of minutes.
+ * chance. On these servers, a deletion counts as scheduled only if the difference is a whole number of minutes.
  */
 function isScheduledDeletion(created: Field, deleted: Field): boolean {
   const life = deleted.time() - created.time()
   return isWholeSecondsLater(created, deleted) && (fractionOf(created).length > 3 || life % 60_000 === 0)
 }
 
-/**
- * Checks whether the deletion is an exact number of seconds after the creation, as it is with `delete_version_after`.
- */
+/** Checks whether the time from creation to deletion is a whole number of seconds. */
 function isWholeSecondsLater(created: Field, deleted: Field): boolean {
   return deleted.time() > created.time() && fractionOf(created) === fractionOf(deleted)
 }

@@ -2,8 +2,8 @@
  * Prevents repeated logins with a bad secret ID from locking out the role.
  *
  * By default, Vault locks a role ID after five failed logins. The count resets after a successful login, or after 15
- * minutes without a failure. This module therefore waits 15 minutes before it retries rejected credentials. The wait
- * applies only to the same credentials on the same server.
+ * minutes without a failure. This module waits slightly longer, 16 minutes, before it retries rejected credentials. The
+ * wait applies only to the same credentials on the same server.
  */
 import { createHash } from 'node:crypto'
 import { lstatSync, rmSync, utimesSync, writeFileSync } from 'node:fs'

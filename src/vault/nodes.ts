@@ -3,9 +3,9 @@
  * needs no token. They are checked again if the selected node stops responding, is sealed, or reports that no node is
  * active.
  *
- * The first choice is the active node. The second is a standby, which forwards the requests that it cannot serve. As a
- * last resort, each address is tried in turn. This step comes last because it may reach a node that was removed from
- * the cluster and has stale data.
+ * The first choice is the active node. The second is a standby, which forwards the requests that it cannot serve. If
+ * neither is found, each address is tried in turn. This is a last resort, because an address may belong to a removed
+ * node with stale data.
  */
 
 /** Returns the HTTP status of `sys/health`, or undefined if the node does not respond. */

@@ -10,7 +10,10 @@
 /** The time to allow for replication. The highest standby lag measured on a busy machine was half a second. */
 const LAG_MS = 600
 
-/** Matches POST requests that do not count as writes, such as logins and lookups. They never delay later requests. */
+/**
+ * Matches POST requests that do not count as writes, such as logins and lookups. Later requests do not need to wait for
+ * them to be replicated.
+ */
 const NO_WRITE = /\/login$|\/lookup$|^sys\/capabilities/
 
 export interface OwnRequest {

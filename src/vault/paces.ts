@@ -3,8 +3,8 @@ import { AdaptiveLimit } from '../base/concurrency/index.ts'
 
 export const CONNECTIONS = 32
 /**
- * The maximum number of connections to one server. A client reaches this limit only when latency is high, and any
- * server can handle this many connections.
+ * The maximum number of connections to one server. It is low enough for any server to handle. A client opens this many
+ * only when latency is high.
  */
 const MAX_CONNECTIONS = 256
 

@@ -14,8 +14,8 @@ export interface RaftMember {
 }
 
 /**
- * Queries an unsealed node. Returns the active node's address and the queried node's latest Raft log index, or
- * undefined during an election. Does not require a token.
+ * Asks an unsealed node for the active node's address. The result's `logIndex` is the latest Raft log index of the node
+ * that was asked. Returns undefined during an election. Does not require a token.
  */
 export async function readLeader(
   client: VaultClient,

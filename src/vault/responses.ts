@@ -74,8 +74,8 @@ export function isSealed(raw: RawVaultResponse): boolean {
 /**
  * Patterns for the server's size limit errors, each with a description of the limit.
  *
- * A storage backend reports its limit in a 500 response, and may quote the size of the data after encryption. Plenum's
- * error shows the size of the request instead.
+ * A storage backend rejects oversized data with a 500 response. Any size in that response may be the size after
+ * encryption, so Plenum reports the size of the request that it sent.
  */
 const LIMITS: readonly (readonly [RegExp, string])[] = [
   [

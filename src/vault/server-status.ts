@@ -29,10 +29,7 @@ export interface AuditDeviceHealth {
   readonly failingSince: number | undefined
   /** The most recent failure. Remains set after the device has recovered. */
   readonly lastFailure: { readonly time: number; readonly reason: string } | undefined
-  /**
-   * Disk space in bytes. Undefined if the audit device does not write to disk. A figure that is unknown is also
-   * undefined.
-   */
+  /** Disk space in bytes, if the audit device writes to disk. `free` and `held` are undefined when unknown. */
   readonly disk:
     | { readonly free: number | undefined; readonly reserve: number; readonly held: number | undefined }
     | undefined

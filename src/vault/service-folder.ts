@@ -121,9 +121,9 @@ export async function serviceClient(folder: string, env: NodeJS.ProcessEnv): Pro
  * Throws if VAULT_ADDR points to a different Vault than the one that issued the folder's credentials. The check
  * compares cluster IDs.
  *
- * Older releases did not save the cluster ID in the folder. In that case, the expected ID is requested from the Vault
- * addresses saved in the folder. If none of them responds, the check is skipped. Otherwise, upgrading Plenum could
- * break a container that reaches Vault only through VAULT_ADDR.
+ * A folder from an older release has Vault's addresses but no cluster ID, so the expected ID is requested from those
+ * addresses. If none of them responds, the check is skipped. This lets a container keep working after a Plenum upgrade,
+ * even if it can reach Vault only through VAULT_ADDR.
  */
 async function assertIssuingVault(folder: string, connection: Omit<VaultClientOptions, 'tokens'>): Promise<void> {
   const { addresses, clusterId } = readServiceFile(folder)

@@ -55,7 +55,8 @@ const LOGOUT_MS = 2000
 const MAX_PAUSE_MS = 2 ** 31 - 1
 
 /**
- * Logs in and reads all secrets, and throws if any cannot be read. Refreshing does not keep the process alive.
+ * Logs in and reads all secrets, and throws if any cannot be read. The secrets are then refreshed on a timer, which
+ * does not keep the process alive.
  * @throws {VaultError | VaultUsageError}
  */
 export async function openSecrets(options: ServiceOptions = {}): Promise<ServiceSecrets> {

@@ -12,8 +12,8 @@ import type { SecretData } from './kv-mount.ts'
 import { describeSizeLimit } from './responses.ts'
 
 /**
- * JSON shorter than this is not tested against the server's limits. The smallest JSON that reaches a default limit is a
- * list of 10,000 single digits, or about 20,000 characters. The limit on nesting depth is the only exception.
+ * JSON shorter than this is not tested against the server's limits. It takes about 20,000 characters (a list of 10,000
+ * single digits) to reach a default size limit. Shorter JSON can still exceed the limit on nesting depth.
  */
 const MIN_TESTED_LENGTH = 20_000
 
@@ -37,7 +37,8 @@ export async function exceededLimit(
     if (!(error instanceof VaultError)) throw error
     if (error.code === 'vault-too-large')
       return `${Buffer.byteLength(text)} bytes, ${describeSizeLimit(error.errors.join())}`
-    // Vault checks the size limits before it checks the token, so a denial means that no limit was exceeded.
+    // Vault checks the size limits before it checks the token. "Permission denied" therefore means that the data passed
+    // the size checks.
     if (error.code === 'vault-denied') return undefined
     throw error
   }

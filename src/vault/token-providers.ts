@@ -65,8 +65,8 @@ export interface AppRoleTokenOptions extends AppRoleCredentials {
   /** Returns the current time in Unix ms. */
   readonly now: () => number
   /**
-   * The folder in which to record a rejected secret ID, so that a restarted process does not retry it. Default: in
-   * memory only.
+   * The folder in which to record that a secret ID was rejected, so that a restarted process does not retry the login.
+   * Without a folder, the rejection is remembered only until the process exits.
    */
   readonly refusalFolder?: string | undefined
 }
@@ -163,8 +163,8 @@ class LoginTokens implements TokenProvider {
       this.#login ??= this.#logIn(transport).finally(() => {
         this.#login = undefined
       })
-      // Several callers may be waiting for this login. If the new token has a use limit, they may use it up, and the
-      // loop then logs in again.
+      // After the login, go around the loop to check the token again. If the token has a use limit, other waiting
+      // callers may have taken all of its uses.
       await this.#login
     }
   }

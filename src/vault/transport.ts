@@ -56,7 +56,7 @@ export interface ExchangeResponse {
   /** The `X-Vault-Index` header. */
   readonly index: string | undefined
   readonly text: string
-  /** The binary body. Set instead of `text` if an archive was requested and the status is 200. */
+  /** The binary body of a 200 response to an archive request. All other responses have their body in `text`. */
   readonly archive?: Buffer
   /** The time in ms from sending the request on an open connection to receiving the full response. */
   readonly ms: number

@@ -54,8 +54,8 @@ export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, {
 }
 
 /**
- * Returns a warning if the user changes credentials that Plenum rotates. The changed credentials may not work, and the
- * web UI cannot test them as `plenum restore` does.
+ * Returns a warning if the user changes credentials that Plenum rotates. Unlike `plenum restore`, the web UI cannot
+ * test whether the new credentials work.
  */
 export function rotationWarnings(env: string, entry: Entry, changed: readonly string[]): string[] {
   const rule = entry.declared?.rotate

@@ -1,7 +1,7 @@
 /**
- * Flattens an entry's data into fields such as `extra.sslmode`, and compares the fields. Nested objects are always
- * flattened, because a PATCH also merges objects key by key. All other values are replaced as a whole. Messages never
- * contain a value. Pure.
+ * Flattens an entry's data into fields such as `extra.sslmode`, and compares the fields. Each key of a nested object
+ * becomes a field, because a PATCH merges objects key by key. Any other value, such as an array, is a single field.
+ * Messages never contain a value. Pure.
  */
 import { isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from '../../src/airflow/connection.ts'
 import { providerOf, readStoredConnection, readStoredVariable } from '../../src/airflow/index.ts'
@@ -31,8 +31,8 @@ export function fieldsOf(data: JsonObject, above: readonly string[] = []): Field
 }
 
 /**
- * Builds nested data from flat fields. The data is always treated as a service secret, because that conversion
- * preserves every value, including `null`.
+ * Builds nested data from flat fields. Passes the kind `secret` for all entries, so that `assembleData` preserves every
+ * value, including `null`.
  */
 export function dataOf(fields: Iterable<readonly [string, Json]>): JsonObject {
   return assembleData('secret', new Map(Array.from(fields, ([name, value]) => [name, sensitive(value)]))).reveal()
@@ -85,8 +85,8 @@ export function overlap(a: string, b: string): boolean {
 }
 
 /**
- * Returns the reason why Airflow cannot use this data. Returns undefined if the data is valid, or if Airflow never
- * reads it.
+ * Returns the reason why Airflow cannot use this data, if any. Service secrets are not checked, because Airflow never
+ * reads them.
  */
 export function unusableReason({ kind, id, airflow }: Entry, data: JsonObject): string | undefined {
   if (kind === 'secret') return undefined

@@ -1,8 +1,9 @@
 /**
  * Validates a project's index. The index is a summary of the project's entries, stored in Vault. Pure.
  *
- * With `teams: apart`, each team writes its own index, so the content is untrusted. Every path must be in one of the
- * project's folders. Entries that are shared with the project may also be in the folder that all teams can read.
+ * With `teams: apart`, each team writes its own index, so the content is untrusted. The project's own entries must be
+ * in the project's folders. Entries shared with the project must be either in those folders or in the folder that all
+ * teams can read.
  */
 import { fieldsIn, parseRecord } from '../../src/base/json/record.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -179,8 +180,8 @@ function missingOf({ count, ids }: Fields): EntryIndex['missing'] {
 }
 
 /**
- * Parses an index row about a connection or variable that DAG code looks up. The id becomes part of a link, so it is
- * validated strictly.
+ * Parses an index row that records where DAG code uses an id. The id becomes part of a link, so it is validated
+ * strictly.
  */
 function needOf({ kind, id, uses, useTotals }: Fields): IndexedNeed | undefined {
   if (!isOneOf(kind, ['connection', 'variable']) || typeof id !== 'string' || id !== textOf(id)) return undefined

@@ -20,8 +20,8 @@ type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
 /**
- * Decides how to import each pasted line. Environment variables that are unrelated to Airflow become fields of one
- * service secret. The `secret` parameter is that secret's name. If it is empty, these variables are skipped.
+ * Decides how to import each pasted line. Environment variables that are unrelated to Airflow become fields of the
+ * service secret named by `secret`. Pass an empty name to skip these variables.
  */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)

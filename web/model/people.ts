@@ -9,8 +9,8 @@ export type PeopleRequest = { readonly name: string } & (
 )
 
 /**
- * Returns the `plenum people` command that makes the requested change. Pass the web UI's URL as `url` only if other
- * users can reach the web UI.
+ * Returns the `plenum people` command that makes the requested change. `url` is the web UI's URL. Pass undefined if
+ * other users cannot reach the web UI.
  */
 export function commandOf(env: string, request: PeopleRequest, url: string | undefined): string {
   const { name, change } = request

@@ -27,8 +27,8 @@ export interface Indexed {
 }
 
 /**
- * Returns the entry's current version if the index row is up to date with it. Both the version number and the write
- * time must match, because version numbers restart when a secret is removed and recreated.
+ * Returns the version in the index row if it is still the entry's current version. Both the version number and the
+ * write time must match, because version numbers restart when a secret is removed and recreated.
  */
 export function indexedVersion(
   row: IndexedEntry | undefined,
@@ -41,8 +41,8 @@ export function indexedVersion(
 /**
  * Returns the type, host and port of the current version, or undefined if they are unknown.
  *
- * These values may come from plenum.yaml, where a field can be a reference such as `env`. The result then sets
- * `isPartial`, which means that a missing field is unknown rather than empty.
+ * These values may come from plenum.yaml. If a field there is a reference such as `env`, its value is unknown, so the
+ * result omits the field and sets `isPartial`.
  */
 export function summaryOf(
   entry: Entry,
@@ -90,8 +90,8 @@ export function nextRotation(
     return unknown('The rotation status is not available in the web UI yet. Run plenum rotate to see it.')
   const checked = `Checked ${agoText(now - state.checkedAt)}.`
   const isChanged = indexedVersion(row, history) === undefined
-  // The entry may have been rotated since the index was published. If the entry has changed at all, show the problem in
-  // the past tense, such as "was overdue".
+  // The rotation status comes from the index. If the entry changed after the index was written, that change may have
+  // been a rotation. In that case, use the past tense: "was overdue" instead of "overdue".
   const problem = (text: string, detail: string, tone: 'quiet' | 'warn' | 'bad'): NextRotation =>
     isChanged
       ? {

@@ -41,8 +41,8 @@ export function publishedStale(indexed: Indexed | undefined, history: History): 
 }
 
 /**
- * Checks the copies of a shared entry at `paths`, and returns the first problem. If `copies` has no history for a path,
- * uses the project's index instead.
+ * Returns the first problem with a shared entry's copies. `paths` lists the copies to check, and `copies` holds the
+ * histories that were read from Vault. If a copy's history was not read, the project's index is used instead.
  */
 export function copyIssue(
   {
@@ -81,8 +81,9 @@ function isBehind(original: History, copy: History, path: string, indexed: Index
   const published = publishedStale(indexed, original)
   if (indexed && published) return published.includes(path) && copy.at <= indexed.at
   if (copy.at < original.at) return true
-  // A copy can be stale even if it is newer than the shared entry. Each update writes only the changed fields to the
-  // copy. If one update fails, its fields stay out of date even after other fields are updated.
+  // A copy can be stale even if it is newer than the shared entry, because an update copies only the changed fields.
+  // For example, copying a new password fails, and copying a new host later succeeds. The copy still has the old
+  // password.
   const { newest, staleCopies } = indexed?.row ?? {}
   if (indexed === undefined || newest === undefined) return false
   const later = original.versions.slice(0, RECORDED_VERSIONS).filter(({ number }) => number > newest.version)

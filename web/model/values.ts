@@ -43,8 +43,8 @@ function isSetting({ kind, id, declared }: Entry, type: string, field: string, v
 export interface KnownValue {
   readonly value: Json
   /**
-   * `reported`: taken from the writer's metadata or from plenum.yaml, so it may be wrong. `shortened`: a truncated host
-   * name.
+   * How reliable the value is. `read`: read from the entry itself. `reported`: taken from the entry's metadata or from
+   * plenum.yaml, so it may be wrong. `shortened`: a truncated host name.
    */
   readonly certainty: 'read' | 'reported' | 'shortened'
 }

@@ -29,8 +29,9 @@ interface Area {
 }
 
 /**
- * Returns the columns of the access table. To test access to a folder, the screen checks the path of each declared
- * entry in the folder. It also checks a made-up name that no policy mentions.
+ * Returns the columns of the access table, each with the paths to check access to. These are the paths of the declared
+ * entries, plus a made-up name (`~`) in each folder. No policy mentions that name, so it stands for any undeclared
+ * entry.
  */
 function areasOf(catalogs: Catalogs): Area[] {
   const pathsOf = (some: readonly Catalogs[0][], kinds: readonly Kind[]) => [

@@ -74,7 +74,7 @@ export function sharingText({ sharedBy, declared }: Entry): string | undefined {
 }
 
 interface Searchable {
-  /** The row's text in lowercase, limited to the columns that are visible at every window width. */
+  /** The row's main searchable text, in lowercase. It comes from the columns that stay visible in a narrow window. */
   readonly evident: string
   /** Other searchable strings, in lowercase, each with the label to show when it matches. */
   readonly details: readonly (readonly [text: string, label: string])[]

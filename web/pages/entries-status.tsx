@@ -10,8 +10,8 @@ import { agoText, applyCommand, entryCount, MINUTE } from '../format.ts'
 import type { Column, Row } from './entries-rows.ts'
 
 /**
- * Shows how old the list's data is. For each environment, shows the age of the least recently checked row. For `env`,
- * also shows the age of the DAG usage and rotation data.
+ * Shows how old the list's data is. An environment's age is that of its least recently checked row. The age of the DAG
+ * usage and rotation data is shown only for the selected environment, `env`.
  */
 export function Ages({ columns, rows, env }: { columns: readonly Column[]; rows: readonly Row[]; env: string }) {
   const now = useNow(MINUTE)

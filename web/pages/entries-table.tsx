@@ -29,7 +29,10 @@ interface TableProps {
   /** The environment whose details are shown. */
   readonly env: string
   readonly showsIssues: boolean
-  /** The rows whose versions must be loaded for the active filter. Defaults to the visible rows. */
+  /**
+   * The rows to load versions for. Set while a filter is active, because the filter also needs the versions of
+   * off-screen rows. If undefined, versions are loaded only for the visible rows.
+   */
   readonly needed: readonly Row[] | undefined
   readonly selected: ReadonlySet<string>
   readonly isSelectable: (row: Row) => boolean

@@ -143,8 +143,8 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
   const isJson = now?.isJson ?? row.isJson
   const put = (next: Edit | undefined) =>
     onEdits(new Map(next === undefined ? [...edits].filter(([one]) => one !== name) : [...edits, [name, next]]))
-  // If the displayed value comes from metadata or plenum.yaml, it may differ from the value in Vault. Typing that same
-  // value therefore still counts as a change.
+  // Retyping the displayed value normally cancels the edit. A `reported` value is the exception: it comes from metadata
+  // or plenum.yaml, so Vault may have a different value.
   const write = (text: string) =>
     put(stored?.certainty !== 'reported' && text === (before?.text ?? '') ? undefined : { text, isJson })
   const generate = () => {

@@ -15,8 +15,8 @@ export function EntryHistory({ history, onRestore }: HistoryProps) {
   const { versions } = history
   const linked = Number(parameter('version'))
   const events = versions.flatMap((version, index) => [
-    // Show a deletion only if the version was the latest at that time. Deleting an older version does not affect
-    // clients.
+    // Show a deletion only if it happened before the next version was written. Deleting an older version does not
+    // affect clients.
     ...(version.deletion && version.deletion.at <= (versions[index - 1]?.at ?? Number.POSITIVE_INFINITY)
       ? [<Deletion key={-version.number} number={version.number} {...version.deletion} />]
       : []),

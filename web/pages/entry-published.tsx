@@ -122,8 +122,8 @@ export function Rotation({ seen, indexed }: PublishedProps) {
   const row = indexed?.row
   const rule = entry.declared?.rotate ?? row?.rotation
   if (rule === undefined) {
-    // A missing index may mean that an older release ran the last apply. Older releases did not always store rotation
-    // rules in Vault, so the entry may still have a rule.
+    // Without an index, it is unknown whether the entry has a rotation rule. The last apply may have used an older
+    // release, which wrote no index and did not always store the rules in Vault.
     const text = isDefinedInConfig(entry) && indexed === undefined ? 'Not known until the next apply' : 'No rule'
     return <Section title="Rotation" aside={<span class="quiet">{text}</span>} />
   }

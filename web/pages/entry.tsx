@@ -126,8 +126,8 @@ function OpenEntry({ loaded, may, draft, reload }: OpenProps) {
           : [],
       ),
     )
-    // Find the type, host and port before this edit, without using plenum.yaml, which may differ from Vault. These
-    // three fields must be accurate: they are saved in the entry's metadata, and `plenum apply` later trusts that
+    // Get the connection's previous type, host and port. Do not take them from plenum.yaml, which may differ from
+    // Vault. They must be accurate, because they are saved in the entry's metadata. `plenum apply` later trusts that
     // metadata without reading the entry.
     const before = (base === seen ? reading?.summary : undefined) ?? indexedVersion(row, base.history)?.connection
     if (patch.size > 0) setReview({ write: preparePatch({ ...base, summary: before }, patch), isOfForm: true })

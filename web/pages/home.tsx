@@ -63,8 +63,8 @@ async function needsAttention(env: string, onLoaded: () => void, signal: AbortSi
     const isLive = isLocal && rows.length <= MAX_LIVE_ENTRIES
     return hasProblems(await (isLive ? checkStatus(env, 'live', signal) : readPublishedStatus(env)))
   } catch (error) {
-    // Report a problem, so that the user is sent to the overview. That screen repeats the requests and shows the error.
-    // Ignore denied requests and expired sessions, because they concern only this user.
+    // Return true to send the user to the overview, which repeats the requests and shows the error. Return false for
+    // denied requests and expired sessions, because they are not problems with the hub.
     return !isRequestFailure(error, 'denied', 'ended')
   }
 }

@@ -37,8 +37,8 @@ export function isRequired({ reason }: Gap): boolean {
 }
 
 /**
- * Finds the entries that are missing from at least one environment, and lists those environments. Declared entries that
- * are missing come first.
+ * Finds the entries that are missing from at least one environment, and lists those environments. An entry sorts first
+ * if it is declared for one of those environments.
  */
 export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[][] {
   return rows

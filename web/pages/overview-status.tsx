@@ -43,8 +43,8 @@ export interface StatusLoad extends Loaded<Status | undefined> {
 }
 
 /**
- * Loads an environment's status, and reloads it when `round` changes. Secret values are read only by `checkFully`, once
- * per call.
+ * Loads an environment's status. To reload it, increment `round`. Loading reads no secret values. Call the returned
+ * `checkFully` to run a single check that does read them.
  */
 export function useStatus(env: string, round: number): StatusLoad {
   const token = sessions.get(env)?.token

@@ -117,7 +117,7 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
         <>
           {action === 'invite' && !stage.plan.invites && (
             <Notice tone="warn">
-              {name} already has an account, so no link is created. If they need one, use “New link”.
+              {name} already has an account, so no link is created. To send them a link, use “New link”.
             </Notice>
           )}
           <Steps plan={stage.plan} failedAt={stage.failedAt} />
@@ -164,8 +164,8 @@ export function ChangeDialog({ env, task, choices, onWritten, onClose }: ChangeP
 }
 
 /**
- * Returns whether the error means that the change must be made with the CLI. This is the case if the change needs more
- * permissions, or access to the audit log.
+ * Returns whether the user must make this change with the CLI. The web UI cannot make a change that needs the audit
+ * log, or that needs more permissions than the signed-in user has.
  */
 function needsCommand(error: unknown): boolean {
   return (

@@ -42,8 +42,8 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
     }
   }, [])
   const hasLinkFailed = arrival.error !== undefined
-  // Sign-in normally completes as soon as this tab has a token, even one shared by another tab. If the sign-in link
-  // failed, stay on this screen anyway, so that the user can see the error.
+  // Leave this screen as soon as the tab has a token, unless the sign-in link failed. After a failed link, another tab
+  // may still supply a token, but the user needs to see the error.
   const isDone =
     sessions.has(env) && !isArriving && !arrival.isBusy && !hasLinkFailed && returnsTo === undefined && !isSsoTab()
   useLayoutEffect(() => {

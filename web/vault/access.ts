@@ -21,10 +21,7 @@ export interface Holder {
   readonly kind: string
   readonly isPlenums: boolean
   readonly acl: Acl
-  /**
-   * Whether `acl` is reliable. False if reading or parsing failed, either for the role, user or group itself or for one
-   * of its policies.
-   */
+  /** Whether `acl` is reliable. True only if this role, user or group and all its policies were read and parsed. */
   readonly isKnown: boolean
   readonly oldest: SecretId | undefined
 }

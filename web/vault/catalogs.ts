@@ -33,7 +33,10 @@ export interface EntrySnapshot {
    * that the catalog lists (see `allowedCopies`).
    */
   readonly copies: readonly string[]
-  /** The connection's type, host and port before a patch. Used if this version's metadata does not record them. */
+  /**
+   * The connection's type, host and port at the time of the snapshot. A patch uses these values if they are missing
+   * from the entry's metadata.
+   */
   readonly summary?: ConnectionSummary | undefined
 }
 
@@ -70,18 +73,19 @@ async function allowedCopies(env: string, { kind, path, catalog, declared }: Ent
     const history = await readHistory(env, copy).catch(expecting('denied'))
     const isOurs = history !== undefined && isCopyOf(history.marks, path)
     if (history?.state === 'there' && isCopy(history.marks)) return isOurs ? [copy] : []
-    // If the user cannot read the CI policy, their access is limited to specific projects. Outside those projects'
-    // folders, Vault lets the user write only to real copies. A path outside those folders is therefore safe to accept.
+    // A user who cannot read the CI policy has access only to specific projects, whose folders are in `open`. For such
+    // a user, it is safe to accept any path outside these folders. If the path is not meant for a copy, Vault will deny
+    // the write.
     return acl === undefined && (isOurs || !open.some((folder) => copy.startsWith(folder))) ? [copy] : []
   })
   return allowed.flat()
 }
 
 /**
- * With `teams: moving`, each connection and variable has a copy in its team's folder. Returns the copy's path, so that
- * a write can update both the entry and the copy.
+ * With `teams: moving`, connections and variables are being copied to their teams' folders. Returns the path of this
+ * entry's copy, so that a write can update both the entry and the copy.
  *
- * Returns an empty list if the entry exists but its copy does not. Only `plenum apply` may copy an existing entry.
+ * Returns an empty list for an existing entry that has not been copied yet. Only `plenum apply` may create that copy.
  */
 async function copyWhileMoving(env: string, { kind, id, path, catalog }: Entry, history?: History): Promise<string[]> {
   if (catalog?.teams !== 'moving' || kind === 'secret') return []

@@ -10,8 +10,8 @@ import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
 
 /**
- * The last queued request. The `plenum ui` process runs only a few actions at once. Sending these requests one at a
- * time leaves room for the status checks.
+ * The last queued request for plenum.yaml's declarations. Each request waits for the previous one. `plenum ui` runs
+ * only a few actions at once, so parallel requests could hold up the status checks.
  */
 let previous: Promise<unknown> = Promise.resolve()
 

@@ -88,8 +88,8 @@ export const readIndexes = cached(async (env, catalogs) => {
   const withChanges = await mapBounded([...indexes], MAX_PARALLEL_REQUESTS, async ([name, { catalog, index }]) => {
     const list = await readRecord(env, changeListPath(site.hub, name))
     const seen = typeof index === 'string' ? 0 : index.changesSeen
-    // Keep only the changes made after the index was published. The index stores the change list's version at that
-    // time. A lower version now means that the list was removed and recreated, so all its changes are new.
+    // Keep only the changes that are newer than the index. `seen` is the version that the change list had when the
+    // index was written. If the list's version is now below `seen`, the list was recreated, so all its changes are new.
     const newer = parseChangeList(list?.json).filter(({ since }) => since > seen || seen > (list?.version ?? 0))
     const named = newer.flatMap(({ path }) => entryAt(catalog ?? catalogs[0], path) ?? [])
     const changed = named.filter((entry) => isOwn(catalog, entry))
@@ -99,8 +99,8 @@ export const readIndexes = cached(async (env, catalogs) => {
 })
 
 /**
- * Returns a predicate that checks whether an entry may appear in a project's index and change list. To check the
- * hub-wide index, pass undefined as the predicate's catalog.
+ * Returns a function `(catalog, entry)` that checks whether the entry may appear in that project's index and change
+ * list. An undefined `catalog` stands for the hub-wide index.
  */
 function ownership(catalogs: Catalogs) {
   const owners = new Map<string, string>()
@@ -167,8 +167,8 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
     usesAt,
     unreadFiles: parts[0]?.unreadFiles,
     computed: parts[0]?.computed,
-    // `missing` lists the ids that DAGs use but Vault lacks. Accept it only from the hub-wide index. Teams can write
-    // their own indexes, and could otherwise show arbitrary ids to other teams.
+    // `missing` lists the ids that DAGs use but Vault lacks. Take this list only from the hub-wide index. A team can
+    // write its own index, so it could use that index to show made-up ids to other teams.
     missing: isOfHub ? parts[0]?.missing : undefined,
     rows,
     copies: parts.flatMap(({ copies }) => copies),
@@ -193,8 +193,9 @@ async function readParts(env: string, name: string, folders: Catalog): Promise<I
 }
 
 /**
- * Reads a stored JSON record. Returns an empty string as `json` if Vault rejects the request or the record contains no
- * string.
+ * Reads a secret that stores JSON text in its `json` field. Returns undefined if the secret is missing or access is
+ * denied. The returned `json` is empty if the field is not a string, or if Vault rejects the request for another
+ * reason.
  */
 async function readRecord(env: string, path: string): Promise<{ json: string; version: number } | undefined> {
   type Stored = { data: { json?: unknown } | null; metadata?: { version: number } }

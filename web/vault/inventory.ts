@@ -1,9 +1,9 @@
 /**
  * Loads all entries of one environment without sending a request per entry. If the server supports `detailed-metadata`,
- * versions come from the folder listing. Otherwise they come from the index that `plenum apply` stores in Vault. A
- * limited number of entries are then checked individually.
+ * the folder listing includes each entry's versions. Otherwise the versions come from the index that `plenum apply`
+ * stores in Vault. A limited number of entries are then checked individually.
  *
- * Invariant: each item either was just read from Vault, or has `asOf` (older data) or `lacks` (missing data) set.
+ * Invariant: an item that was not just read from Vault has `asOf` (older data) or `lacks` (missing data) set.
  */
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { Catalog } from '../../src/hub/catalog-format.ts'
@@ -103,8 +103,8 @@ const PRELOAD_TTL_MS = 2000
 const preloaded = new WeakMap<object, { readonly first: Promise<Inventory>; readonly reading: Promise<Inventory> }>()
 
 /**
- * Starts loading an environment's entries, and keeps the result for the next `readInventory` call. The home route needs
- * the entries to decide where to redirect. The next screen can then reuse them.
+ * Starts loading an environment's entries, and keeps the result for the next `readInventory` call. This way, the home
+ * route and the screen that it redirects to load the entries only once.
  */
 export function preloadInventory(env: string): Promise<Inventory> {
   const memory = memoryOf(env)
@@ -251,7 +251,8 @@ function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entr
 function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
   const known = new Map<string, Metadata | undefined>()
   for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
-    // With `teams: moving`, copies are left out when a folder that all projects use is listed.
+    // The listings include copies only with `teams: apart`. With `teams: moving`, `listFolders` skips the subfolders
+    // that hold them.
     if (typeof listed === 'string' || catalog.teams !== 'apart') continue
     const names = new Map(listed)
     for (const copy of copies) {
@@ -315,7 +316,7 @@ function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boole
     indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(indexed), at: indexed.at } : undefined
   const earlier = memoryOf(env).histories.get(entry.path)
   const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
-  // If the entry is listed now but was missing before, it has been created since, so the cached result is out of date.
+  // Ignore a cached "does not exist" result if the entry now appears in the folder listing.
   if (known === undefined || (isListed && known.history === undefined)) return
   setItemHistory(item, known.history, known === published)
   item.asOf = Math.min(known.at, item.asOf ?? Infinity)
@@ -356,8 +357,8 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
 }
 
 /**
- * Fills in the metadata of a shared entry's copies if the folder listings did not include them. Uses an earlier
- * response or the index. If neither has the metadata, flags the copies to be fetched later.
+ * Handles the copies of a shared entry for which the folder listings gave no metadata. Falls back to an earlier
+ * response or the index. If neither covers a copy, sets `item.lacks`, so that the copies are fetched later.
  */
 function fillCopiesFromCache(item: Item, history: History): void {
   const { env, entry, indexed } = item
@@ -410,7 +411,10 @@ export function isUnconfirmed(item: Item): boolean {
   return isIncomplete(item) || item.asOf !== undefined
 }
 
-/** Returns an item's problem, if any. Also returns undefined if the item was not checked (see `lacks` and `asOf`). */
+/**
+ * Returns an item's problem. Undefined means either that there is no problem or that the item was not checked. Use
+ * `item.lacks` and `item.asOf` to tell which.
+ */
 export function attentionTo(item: Item): Attention | undefined {
   const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
   if (lacks === 'history' || lacks === 'right') return undefined
@@ -425,10 +429,7 @@ export function attentionTo(item: Item): Attention | undefined {
   }
 }
 
-/**
- * Fetches the data that an item lacks. If any of the item's data came from the index, fetches that data from Vault as
- * well.
- */
+/** Fetches an item's missing data from Vault. Also refreshes any data that came from the index or the cache. */
 export async function complete(item: Item): Promise<void> {
   const { env, entry } = item
   try {

@@ -45,8 +45,8 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
   const parse = ([key, one]: (typeof stored)[number]): Version => {
     const [version, at] = [Number(key), Date.parse(one.created_time)]
     const deleted = { action: 'delete', version, at: Date.parse(one.deletion_time) } as const
-    // With `delete_version_after`, a version that is still readable has a deletion time in the future. The 5-minute
-    // margin allows for a browser clock that is behind Vault's clock.
+    // With `delete_version_after`, the deletion time can be in the future, and the version is readable until then. The
+    // browser's clock may be behind Vault's, so a time less than 5 minutes ahead still counts as deleted.
     const isDeleted = deleted.at < Date.now() + 300_000
     return {
       ...versionOf({

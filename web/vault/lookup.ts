@@ -177,8 +177,8 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
 }
 
 /**
- * Logs in with an AppRole and returns the token. Returns undefined if the user lacks permission or the role is not an
- * AppRole, and null if Vault rejects the login.
+ * Logs in with an AppRole and returns the token. Returns null if Vault rejects the login. Returns undefined if no login
+ * could be attempted: the user lacks permission, or the role is not an AppRole.
  */
 async function signInAs(env: string, role: string): Promise<string | null | undefined> {
   const path = `${ROLES}/${role}/secret-id`

@@ -1,4 +1,4 @@
-/** Checks a new entry against other entries and environments for the review dialog. Never reads a value. */
+/** The review dialog's checks for a new entry. They look at other entries and environments, but never read a value. */
 import { idErrors, type Findings, similarIdWarnings } from '../model/checks.ts'
 import { declaredEntries, type Entry, folderOf, nameOf } from '../model/entry.ts'
 import { counterpart, type EntrySnapshot } from './catalogs.ts'
@@ -9,7 +9,7 @@ import { list, signedIn } from './session.ts'
 import { findSharer } from './sharing.ts'
 import { ENVIRONMENTS } from './site.ts'
 
-/** Checks the ids of entries that are saved together for conflicts and near-duplicates. Lists each folder only once. */
+/** Finds conflicting and nearly identical ids when a batch of entries is saved. Lists each folder only once. */
 export async function idFindings(batch: readonly EntrySnapshot[]): Promise<Map<EntrySnapshot, Findings>> {
   const listings = new Map<string, string[]>()
   const namesIn = async (env: string, folder: string) => {

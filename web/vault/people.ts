@@ -104,8 +104,8 @@ function refuseAdministrator(_: unknown, name: string): never {
 /**
  * Records a removal of access in the revocation log in Vault, so that restoring a backup does not restore the access.
  *
- * Unlike the CLI, the web UI does this even if Vault has no record of any backup. Backups may exist anyway, and a
- * browser cannot check the machine that makes them.
+ * The CLI skips this step for a hub without backups. The web UI never skips it, because a browser cannot rule out
+ * backups that Vault has no record of.
  */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at

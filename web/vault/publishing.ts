@@ -1,6 +1,6 @@
 /**
- * Waits for a local `plenum ui` to write the entry indexes to Vault, then fires the `published` event. The command
- * opens the browser without waiting for these writes.
+ * A local `plenum ui` opens the browser while it is still writing the entry indexes to Vault. This module waits for
+ * those writes to finish, then fires the `published` event.
  */
 import type { UiHub } from '../../src/hub/ui-format.ts'
 import { pause } from './pause.ts'

@@ -118,8 +118,8 @@ async function readAll(env: string): Promise<Read> {
 type Named = StoredCatalog & Pick<Catalog, 'vaultName'>
 
 /**
- * Reads a project's catalog. Returns an empty list for a removed project. The catalog of such a project is deleted, but
- * Vault still lists its path.
+ * Reads a project's catalog, and returns it as a list of one. The list is empty if the project was removed: Vault still
+ * lists the catalog's path, but the catalog is deleted.
  * @throws {CatalogError}
  */
 async function readStored(env: string, vaultName: string): Promise<Named[]> {
@@ -155,9 +155,9 @@ export function projectOf(vaultName: string): string {
 /**
  * Returns the `teams:` mode that was last applied in this environment. It may differ from the mode in plenum.yaml.
  *
- * The catalogs state the mode, but in `apart` mode a team can edit its catalog to state a different one. So `apart` is
- * trusted, and any other mode is verified in Vault. If Airflow's hub-wide read policy exists, that confirms that teams
- * are not isolated.
+ * The mode comes from the catalogs. In `apart` mode, however, a team can edit its catalog to claim that teams are not
+ * isolated. If plenum.yaml says `apart`, such a claim is accepted only if Airflow's hub-wide read policy exists in
+ * Vault.
  */
 async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['teams']> {
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'

@@ -193,8 +193,9 @@ async function endLogin(env: string, { id, token, isLent }: Login): Promise<void
 }
 
 /**
- * Reports a sign-out to the web UI's server, which lists it in hub.json. Open tabs learn of a sign-out through a
- * broadcast. Closed or suspended tabs miss the broadcast and may still have a valid token, so they check hub.json.
+ * Reports a sign-out to the web UI's server, which adds `id` to `signedOut` in hub.json. Open tabs learn of a sign-out
+ * through a broadcast. A closed or suspended tab misses the broadcast and may still have a valid token, so it checks
+ * hub.json when it is restored.
  */
 async function noteSignOut(id: string): Promise<void> {
   if (site.signedOut !== undefined) await fetch(`/ui/signed-out/${id}`, { method: 'POST' })

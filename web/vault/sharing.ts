@@ -86,8 +86,8 @@ export async function locateToRead(env: string, kind: Kind, id: string, project 
 }
 
 /**
- * Returns an entry's sharing problem, such as a stale copy. `paths` limits which copies are checked (default: all). If
- * the entry is itself a copy, the check requires access to the source entry and is otherwise skipped.
+ * Returns an entry's sharing problem, such as a stale copy. `paths` limits which copies are checked (default: all). An
+ * entry that is itself a copy is checked only if the user can access the source entry.
  */
 export async function sharingIssue(seen: EntrySnapshot, paths?: readonly string[]): Promise<Attention | undefined> {
   const { env, entry, history } = seen

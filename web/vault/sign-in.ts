@@ -20,7 +20,8 @@ export const DEFAULT_SIGN_IN_METHODS: readonly [SignInMethod, ...SignInMethod[]]
 
 /**
  * Returns the sign-in methods to offer. Before login, Vault lists only the auth methods that are configured as publicly
- * visible. Other methods may be enabled too, so the UI offers them at their default mount paths.
+ * visible. The UI therefore also offers the methods in `DEFAULT_SIGN_IN_METHODS`, in case they are enabled but
+ * unlisted.
  */
 export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
   const response = await send<{ auth?: Record<string, { type: string }> }>(env, 'GET', 'sys/internal/ui/mounts').catch(

@@ -11,8 +11,8 @@ export const site = await fetch('/ui/hub.json')
 export const ENVIRONMENTS = site.environments.map(({ name }) => name)
 
 /**
- * Returns an id for an environment's Vault. Another hub may later be served at the same URL. Comparing ids ensures that
- * a token is sent only to the Vault that issued it.
+ * Returns an id for an environment's Vault. The web UI's URL is not enough to identify the Vault, because that URL may
+ * later serve another hub. Comparing ids ensures that a token is sent only to the Vault that issued it.
  */
 export function vaultIdOf(env: string): string {
   const { id, address } = site.environments.find(({ name }) => name === env) ?? {}

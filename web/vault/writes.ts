@@ -72,8 +72,8 @@ export interface Write {
   readonly warnings?: readonly string[]
   readonly notes: readonly string[]
   /**
-   * The change that a local `plenum ui` makes to plenum.yaml after the write. `add` is for an entry that has no value
-   * yet.
+   * The change that a local `plenum ui` makes to plenum.yaml after the write, such as `add` if the write creates the
+   * entry.
    */
   readonly declaration?: DeclarationRequest['change'] | undefined
   /** The steps to run. Empty if the entry is skipped. */
@@ -335,9 +335,9 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
 /**
  * Returns the custom metadata to write with a new version, or undefined to leave the metadata unchanged.
  *
- * The new version number is recorded only for entries that are checked for drift. For other entries, a recorded number
- * tells `plenum sync` that Airflow's database already has that version. The sync would then overwrite the new value in
- * Vault with the old value from the database.
+ * `WRITTEN_VERSION` is updated only for entries that are checked for drift. On any other entry, `plenum sync` takes
+ * this key to mean "Airflow's database already has this version". If the key were updated, the sync would mistake the
+ * database's old value for a new edit, and copy it over the value in Vault.
  */
 function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
@@ -350,8 +350,8 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
       [SOURCE]: UI_SOURCE,
     }
   }
-  // The entry may have been changed outside Plenum. Marking the new version as written by Plenum would hide that drift.
-  // The next apply would then overwrite the outside change without confirmation.
+  // If the entry was changed outside Plenum, do not mark the new version as written by Plenum. Doing so would hide the
+  // drift, and the next apply would overwrite the outside change without confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
   return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift

@@ -1,10 +1,10 @@
 /**
  * Adds a note if Airflow may read an imported connection's type differently: `postgresql` as `postgres`, or `-` as `_`.
  *
- * Airflow normalises the type only in a URI or in `AIRFLOW_CONN_…`. It keeps the type as written in its database, in
- * connection files and in `airflow connections add --conn-type`. Plenum therefore imports types from those three
- * sources unchanged. When reading from Vault, the HashiCorp provider keeps the type up to version 4.7.1, and normalises
- * it in later versions.
+ * Airflow normalises a type that comes from a URI or from `AIRFLOW_CONN_…`. It does not normalise a type that comes
+ * from its database, a connection file or `airflow connections add --conn-type`. Plenum therefore imports types from
+ * those three sources unchanged. However, since version 4.7.2, the HashiCorp provider normalises the types that it
+ * reads from Vault.
  */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
 import type { Note } from './found.ts'

@@ -30,8 +30,8 @@ import { encodingErrorOf } from './encoding-errors.ts'
 export interface LocatedYamlOptions extends LocatedOptions {
   /**
    * Whether to allow keys without a colon. Compose files use them to pass variables through from the environment. If
-   * false, such keys are skipped and reported: they usually come from an unquoted comma, like `b` in `{ password: a,b
-   * }`.
+   * false, such keys are skipped and reported. They are usually a quoting mistake: in `{ password: a,b }`, YAML reads
+   * `b` as a key.
    */
   readonly hasNamesAlone?: boolean
 }
@@ -126,9 +126,9 @@ type Block = CST.BlockMap | CST.BlockSequence
 const BATCH = 100
 
 /**
- * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text. To save memory, long
- * mappings and lists are converted to nodes in batches, and those tokens are discarded. Only the items after the last
- * batch are returned as tokens.
+ * Tokenizes the text. The YAML library's tokens need over 100 times as much memory as the text. To save memory, the
+ * items of long mappings and lists are converted to nodes in batches, and each batch's tokens are discarded. The result
+ * has the converted items in `beginnings`, and everything else in `tokens`.
  */
 function parse(
   text: string,
@@ -216,8 +216,8 @@ class YamlProblem extends Error {
 }
 
 /**
- * Returns the offset at which the tokens are nested too deeply, if any. Call this before the YAML library builds the
- * document, because deep nesting would overflow the stack there. This check uses no recursion.
+ * Returns the offset at which the tokens are nested too deeply, if any. Call this before building the document: the
+ * YAML library uses recursion, so deep nesting would overflow the stack. This check uses a loop instead.
  */
 function tooDeep(tokens: readonly CST.Token[], from = 0): number | undefined {
   let level: CST.Token[] = tokens.flatMap((token) => (token.type === 'document' && token.value ? [token.value] : []))

@@ -17,8 +17,8 @@ export interface MapRow {
 }
 
 /**
- * Checks whether the file is a table, such as CSV. A known file extension decides. Otherwise, every line must look like
- * a table row.
+ * Checks whether the file is a table. Returns true for `.csv` and `.tsv`, and false for `.yaml`, `.yml` and `.json`.
+ * Any other file is a table if every line looks like a table row.
  */
 export function isTable(name: string, text: string): boolean {
   if (/\.(?:csv|tsv)$/i.test(name)) return true
@@ -71,8 +71,9 @@ function recordsOf(lines: readonly string[]): WrittenRow[] {
 }
 
 /**
- * Returns the index of the last line of the row that starts at line `first`. A quoted cell can span lines, but only if
- * the closing quote ends a cell. Otherwise a stray quote could swallow the rows below it.
+ * Returns the index of the last line of the row that starts at line `first`. A quoted cell can span lines if its
+ * closing quote is followed by a separator or the end of a line. This condition stops a stray quote from merging
+ * several rows into one.
  */
 function lastLineOf(lines: readonly string[], first: number): number {
   const bare = (at: number): string => (lines[at] ?? '').replaceAll('""', '')

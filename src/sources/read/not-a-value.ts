@@ -1,7 +1,9 @@
 /**
- * Rejects values that a deployment tool would replace, such as ciphertext or an `op://…` reference (see
- * `airflow/detect/secret-references.ts`). Airflow checks Vault first. If such a placeholder were imported, Airflow
- * would use it instead of the real value. No side effects.
+ * Rejects placeholders for secrets, such as ciphertext or an `op://…` reference (see
+ * `airflow/detect/secret-references.ts`). No side effects.
+ *
+ * A deployment tool normally replaces the placeholder with the real value. If the placeholder were imported, Airflow
+ * would use it as the value, because Airflow checks Vault first.
  */
 import { findStandIn, isSecretName, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from '../../airflow/detect/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
@@ -41,11 +43,11 @@ export function standInOf(found: FoundEntry): StandIn | undefined {
 }
 
 /**
- * Detects an unresolved `${NAME}` or `{{ … }}` placeholder. It must normally fill the whole field, because real values
- * such as shell scripts and Jinja templates contain the same syntax.
+ * Detects an unresolved `${NAME}` or `{{ … }}` placeholder. Real values, such as shell scripts and Jinja templates, can
+ * contain the same syntax. A match therefore counts only if it is the field's whole value.
  *
- * In Kubernetes files, which often go through envsubst, `${NAME}` is detected anywhere in a field. JSON exports are not
- * checked: they usually come from Airflow, so their values are already final.
+ * There are two exceptions. In Kubernetes files, which often go through envsubst, `${NAME}` counts anywhere in a field.
+ * JSON exports are not checked: they usually come from Airflow, so their values are already final.
  */
 function placeholderOf({ kind, id, data, origin }: FoundEntry): StandIn | undefined {
   if (origin.source === 'airflow-export' && !('file' in origin.place && /\.ya?ml$/.test(origin.place.file)))

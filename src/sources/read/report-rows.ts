@@ -44,8 +44,8 @@ export function reportGroups(report: ImportReport): ReportGroup[] {
 }
 
 /**
- * The titles of the groups of skipped entries. Entries skipped for other reasons appear under errors, warnings or
- * conflicts.
+ * The report groups skipped entries by reason, under these titles. If a reason has no title here, its entries appear
+ * under errors, warnings or conflicts.
  */
 const LEFT_OUT_TITLES: Readonly<Partial<Record<LeftOutReason, string>>> = {
   declared: 'skipped: plenum.yaml declares another source for the value',

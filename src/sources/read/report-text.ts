@@ -26,8 +26,8 @@ export interface RenderReportOptions {
   /** The maximum number of rows per group, unless `all` is set. Default 40. */
   readonly most?: number | undefined
   /**
-   * Set when the report is for removing already imported values from their sources. Nothing is imported then, so only
-   * problems and skipped entries are shown.
+   * True during clean-up, which removes values from their sources after an import. Clean-up imports nothing, so the
+   * report shows only problems and skipped entries.
    */
   readonly isCleanUp?: boolean | undefined
 }

@@ -14,8 +14,8 @@ import { groupBy } from '../../base/collections/groups.ts'
 
 export interface Unit extends Comparable {
   /**
-   * The name of an environment variable that will become a field of a secret. Undefined once the variables have been
-   * merged into that secret.
+   * If this unit is one field of a secret, the name of the environment variable that supplies the field. Undefined once
+   * all of the secret's fields have been merged into one unit.
    */
   readonly field: string | undefined
   /** The candidates that were merged into this unit. */

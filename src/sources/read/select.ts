@@ -91,8 +91,9 @@ class Selector {
   }
 
   /**
-   * Skips an empty `AIRFLOW_VAR_X=` in `.env` if a compose file passes that variable to a container. The real value is
-   * expected to come from the shell. The missing value was already reported for the compose file.
+   * Skips an empty `AIRFLOW_VAR_X=` in `.env` if a compose file passes that variable to a container. Such a line is
+   * only a placeholder for a value that the shell sets. No new finding is added, because the compose reader has already
+   * reported that the variable has no value.
    */
   #withoutBlanks(readings: readonly Reading[]): readonly FoundEntry[] {
     const findings = readings.flatMap((reading) => reading.findings)
@@ -122,8 +123,8 @@ class Selector {
 
   /**
    * Skips environment variables that have different values in different compose services, such as POSTGRES_PASSWORD for
-   * two databases. Vault stores one value per name, and the services would not read these values from Vault anyway.
-   * `plenum import finish` never removes these variables from the files.
+   * two databases. Vault could store only one of the values under that name. The services keep getting their values
+   * from compose, so `plenum import finish` never removes these variables from the files.
    */
   #leaveToServices(units: readonly Unit[]): readonly Unit[] {
     const groups = new Map<string, Unit[]>()
@@ -231,9 +232,9 @@ class Selector {
 }
 
 /**
- * Warns if the import would expose a team's entries to other teams. Airflow hides such entries from other teams' tasks,
- * but in Vault every task can read them through Airflow's role. They stay private only with `teams: apart`, in a
- * project that has the same name as the team.
+ * Warns if the import would expose a team's entries to other teams. Before the import, Airflow lets only the team's own
+ * tasks read them. Once they are in Vault, every task can read them through Airflow's role. To keep them private, the
+ * hub needs `teams: apart`, and the entries must go to a project with the team's name.
  */
 function openedTeams(units: readonly Unit[], areApart: boolean): Finding[] {
   const teams = new Map<string, Unit[]>()

@@ -28,8 +28,8 @@ export interface Declared {
   readonly external: boolean
   readonly project: string
   /**
-   * Whether a team declared the entry in its own project file, with `teams: apart`. If the user's import rules assign
-   * the entry to another project, the team's declaration cannot override them. Default false.
+   * Whether a team declared the entry in its own project file, with `teams: apart`. The import rejects such an entry if
+   * a rule such as `--project` assigns it to another project. Default false.
    */
   readonly isByTeam?: boolean
 }
@@ -125,7 +125,7 @@ export interface LeftOut {
  * - value: one id has several values.
  * - case: ids differ only in case and have different values. They would share one environment variable, and one row in
  *   MySQL.
- * - path: one id is nested under another in Vault (`a/b` and `a`), so Airflow would treat it as a team's entry.
+ * - path: one id is nested under another in Vault (`a/b` and `a`), so Airflow would mistake `a` for a team name.
  */
 export interface Collision {
   readonly kind: 'value' | 'case' | 'path'

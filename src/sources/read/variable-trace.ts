@@ -2,8 +2,9 @@
  * Tracks which environment variables were substituted into a value. They may be set differently in the shell that
  * starts Airflow and the shell that runs Plenum. No side effects.
  *
- * Invariant: an entry is not imported if one of those variables was empty, because its value may be incomplete. Airflow
- * checks Vault first, so it would use that value instead of the complete one that it gets at startup.
+ * Invariant: an entry is not imported if one of those variables was empty, because the entry's value may be incomplete.
+ * Airflow checks Vault first, so an incomplete value in Vault would override the complete value in Airflow's
+ * environment.
  */
 import { classifyName, isSecretName } from '../../airflow/detect/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -31,10 +32,7 @@ export function mergeTraces(traces: readonly Trace[]): Trace {
   }
 }
 
-/**
- * Records where the value of a bare `NAME` (without `=value`) comes from. Such a line inherits the value of the outer
- * variable `NAME`.
- */
+/** Returns the trace for a bare `NAME` (without `=value`), which takes its value from the surrounding environment. */
 export function passedThrough(trace: Trace, value: string): Trace {
   return { ...trace, hasEmpty: trace.hasEmpty || value === '' }
 }

@@ -48,8 +48,8 @@ export function readConnectionJson(id: string, json: Sensitive<string>): Written
 }
 
 /**
- * Parses a connection that the user wrote as separate fields. The caller passes those fields as JSON. The connection
- * type is kept as written, because Airflow keeps it for such sources too (see `kept-type.ts`).
+ * Parses a connection that the user wrote as separate fields. The caller passes those fields as JSON. Like Airflow,
+ * this function leaves the type of such a connection as written (see `kept-type.ts`).
  */
 export function readConnectionFields(id: string, json: Sensitive<string>): WrittenConnection {
   const written = readJson(id, json, { keepsType: true })
@@ -140,7 +140,10 @@ const UNTYPED: WrittenConnection = {
   hint: 'start the URI with the type, using "-" instead of "_", as in google-cloud-platform://',
 }
 
-/** Converts a parsed connection to the stored format. `extra` is the original text of the extra, if it was JSON. */
+/**
+ * Converts a parsed connection to the stored format. If the connection's extra field was written as JSON, pass that
+ * JSON text as `extra`.
+ */
 function toStoredConnection(
   connection: Connection,
   extra: string | undefined,
@@ -200,7 +203,7 @@ function uriNotes(uri: string, connection: Connection, isPlainQuery: boolean): N
   if (isPlainQuery && Object.values(extra?.reveal() ?? {}).some(looksTyped)) {
     notes.push({
       kind: 'dialect',
-      text: "the URI's query contains a number, true, false or null; Plenum imports these as strings to match what tasks see, although the Airflow 3.3 API server parses them as JSON",
+      text: "the URI's query contains a number, true, false or null; tasks read such values as strings, so Plenum imports them as strings (the Airflow 3.3 API server parses them as JSON instead)",
     })
   }
   return notes

@@ -1,8 +1,8 @@
 /**
  * Reads a YAML file that may contain invalid UTF-8.
  *
- * Invariant: no value is imported with a part missing. An invalid line is reported, but is still parsed, so that
- * `isBroken` can tell which items include the line.
+ * Invariant: no value is imported with a part missing. The whole file is parsed, and each line with invalid UTF-8 is
+ * reported. Callers use `isBroken` to skip the items that include such a line.
  */
 import { decodeLossy } from '../../base/text/index.ts'
 import type { Finding } from './found.ts'

@@ -91,8 +91,8 @@ function maskTemplates(text: string): Masked | undefined {
     const isAlone = bare.trim() === '' && bare !== line
     if (isAlone && CONTROL.test(line)) return undefined
     if (isAlone && !COMMENT.test(line)) alone.push(index + 1)
-    // If a line contains only a template, put `#` in front so that YAML skips it. Inside a multiline string, `#` does
-    // not start a comment, so the line is kept.
+    // If a line contains only a template, put `#` in front to make it a YAML comment. A line inside a multiline string
+    // stays part of that string, because `#` does not start a comment there.
     lines.push(isAlone ? masked.replace(OPEN, `#${OPEN}`) : masked)
   }
   return { text: lines.join('\n'), templates, alone }

@@ -92,8 +92,8 @@ export async function readRawSecret(client: VaultClient, path: string, options: 
 async function readPlain(client: VaultClient, path: string, { mount, signal }: ReadOptions): Promise<RawSecret> {
   const data = await readPlainSecret(client, mount, path, signal, true)
   if (data === undefined) return { kind: 'absent' }
-  // Detect a KV version 2 mount that is being read as version 1. A path under metadata/ then returns these fields
-  // instead of a secret.
+  // Detect a KV version 2 mount that is being read as version 1. On such a mount, reading a path under `metadata/`
+  // returns `versions` and `current_version` instead of a secret.
   const { versions, current_version: current } = data.reveal()
   if (typeof versions === 'object' && typeof current === 'number') throw otherVersion(mount, 2)
   const newest = { version: 0, createdAt: undefined, data }

@@ -33,8 +33,8 @@ export interface Recognised {
 export interface RecogniseOptions {
   readonly mount: string
   /**
-   * The Vault folder that is being imported. Secrets outside the connection, variable and project folders use their
-   * path below this folder as their id.
+   * The Vault folder that is being imported. If a secret is outside all folders in `layout`, its id is its path
+   * relative to `prefix`.
    */
   readonly prefix: string
   readonly layout: SourceLayout

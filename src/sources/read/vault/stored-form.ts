@@ -95,8 +95,8 @@ function withPlainNumbers({ port, extra, ...record }: JsonObject): JsonObject {
 }
 
 /**
- * Removes unknown keys, which would make Airflow fail to load the connection. An empty `conn_uri` counts as unknown. If
- * `conn_uri` has a value, Airflow ignores all other keys.
+ * If `conn_uri` has a value, keeps only that key, because Airflow ignores the others. Otherwise, removes the keys that
+ * would make Airflow fail to load the connection: unknown keys and an empty `conn_uri`.
  */
 function withoutUnknownKeys(record: JsonObject): { readonly kept: JsonObject; readonly notes: Note[] } {
   const uri = record['conn_uri']
@@ -120,8 +120,8 @@ interface Texts {
 }
 
 /**
- * Converts numbers to strings in fields such as `login`. Airflow would pass the number on unchanged, but every hook
- * uses these fields as strings.
+ * Converts numbers to strings in fields such as `login`. Hooks expect strings in these fields, but Airflow would pass
+ * them a number from Vault unchanged.
  */
 function textsOf(connection: ReadConnection): Texts {
   const { connType, description, host, login, schema } = connection
@@ -161,7 +161,7 @@ function readingNotes(kept: JsonObject, connection: ReadConnection, isOwnExtra: 
 
 const URI: Note = {
   kind: 'lossy',
-  text: 'the connection is converted from a URI to separate fields; the URI may already have lost the description, capital letters in the host, and the types of values in the extra field',
+  text: 'the connection is converted from a URI to separate fields; these details may have been lost when the URI was created: the description, capital letters in the host, and the types of values in the extra field',
 }
 
 /**
