@@ -1,7 +1,7 @@
 /** Secrets of both KV versions, each as a `Thing` for `ledger.mjs`. */
 
 const filler = 'x'.repeat(200)
-const MOST_VERSIONS = 10
+const MAX_VERSIONS = 10
 
 /** A KV version 1 secret. State: the number stored in the secret, or `null` if the secret does not exist. */
 export function kv1Secret(mount, name) {
@@ -31,7 +31,7 @@ export function kv2Secret(mount, name) {
   const withVersion = (state, n) => ({
     mark: state?.mark ?? null,
     versions: [...(state?.versions ?? []), { version: (newest(state)?.version ?? 0) + 1, is: 'live', n }].slice(
-      -MOST_VERSIONS,
+      -MAX_VERSIONS,
     ),
   })
   const withIs = (state, version, is) => ({

@@ -32,7 +32,7 @@ describe('ids', () => {
     expect(checkVariableKey('project_trading/api_key')).toEqual({
       severity: 'warning',
       text: expect.stringMatching(
-        /environment variable.*\{\{ var\.value\.project_trading\/api_key \}\} as a division.*another team/,
+        /environment variable.*\{\{ var\.value\.project_trading\/api_key \}\} as a division.*a team name/,
       ) as string,
       hint: expect.stringContaining('project_trading_api_key') as string,
     })

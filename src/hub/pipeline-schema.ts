@@ -11,11 +11,9 @@ const pipeline = z.strictObject({
     examples: ['acme/hub'],
   }),
   branch: nonEmpty.meta({ description: 'The protected branch from which changes are applied.', examples: ['main'] }),
-  mount: nonEmpty
-    .optional()
-    .meta({
-      description: 'The mount path of the JWT auth method, under auth/. Default: the same as the `system` setting.',
-    }),
+  mount: nonEmpty.optional().meta({
+    description: 'The mount path of the JWT auth method, under auth/. Default: the same as the `system` setting.',
+  }),
   claims: z
     .record(nonEmpty, nonEmpty)
     .optional()

@@ -21,11 +21,9 @@ const RULE = z.strictObject({
   every: time.optional().meta({ description: 'How often to rotate, for example 90d. Default: only on request.' }),
   grace: time.optional().meta({ description: 'The minimum time for which the old value stays valid. Default: 1h.' }),
   field: name.optional().meta({ description: "The field to rotate. Default: password, or the entry's only field." }),
-  admin: name
-    .optional()
-    .meta({
-      description: 'The id of the connection that Plenum logs in with to change the passwords of the users in `users`.',
-    }),
+  admin: name.optional().meta({
+    description: 'The id of the connection that Plenum logs in with to change the passwords of the users in `users`.',
+  }),
   users: z
     .array(name)
     .min(1)

@@ -152,7 +152,7 @@ it('changes neither Vault nor the cluster in a dry run of --setup', async () => 
   const { status, stdout, said } = await run([...HELM, '--setup', '--kubectl', '--dry-run', '--trust'])
   expect(status, said).toBe(0)
   for (const change of [
-    'apply the namespace plenum-vault-auth',
+    'create or update the namespace plenum-vault-auth',
     'enable auth/own-kubernetes',
     'configure auth/own-jwt',
   ])

@@ -105,7 +105,7 @@ it('invalidates all credentials on the lost machine while Airflow stays logged i
   expect(revoked).toMatch(/^ {2}airflow .* issued by token:root on old-laptop$/m)
   expect(revoked).toContain('revoke the invite link that admin created for carol')
   expect(revoked).toMatch(
-    /link for dave\. The link has since been used.*anyone who used it knows the password.*people link dave/,
+    /link for dave\. The link has since been used.*If someone used it, they know the password.*people link dave/,
   )
   expect(revoked).not.toContain('erin')
   expect([await signsIn('carol', carol), await signsIn('dave', SECOND)]).toEqual([false, true])

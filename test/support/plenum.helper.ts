@@ -95,7 +95,7 @@ interface Warm {
  * Idle processes, most recently used first. They are shared by all test files in this process and exit when it does.
  */
 const idle: Warm[] = []
-const MOST_IDLE = 3
+const MAX_IDLE = 3
 
 /** Variables that Node or OpenSSL read only at startup. A command that is passed one of them runs in a new process. */
 const READ_AT_START = /^(?:NODE_(?!OPTIONS$)|UV_|SSL_|OPENSSL_|LD_)/
@@ -117,7 +117,7 @@ export async function runPlenum(args: readonly string[], options: RunOptions = {
     const ran = { status, stdout: drain(warm.stdout), stderr: drain(warm.stderr) }
     if (child.connected) idle.unshift(warm)
     else discard(warm)
-    for (const spare of idle.splice(MOST_IDLE)) discard(spare)
+    for (const spare of idle.splice(MAX_IDLE)) discard(spare)
     return ran
   } catch (error) {
     discard(warm)

@@ -79,7 +79,7 @@ function checkEach(
 describe('every plan', () => {
   it('leaves nothing to change once it is applied', () => {
     checkEach(({ desired, target, plan, overwrite }) => {
-      target.carryOut(plan, desired)
+      target.executePlan(plan, desired)
       const again = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite })
       expect(again.changes).toEqual([])
       expect({ ...again, unchanged: 0 }).toEqual({ ...plan, changes: [], unchanged: 0 })
@@ -90,7 +90,7 @@ describe('every plan', () => {
     checkEach(({ desired, target }) => {
       const overwriting = makePlan(desired, target.actual(desired), { ...OPTIONS, overwrite: true })
       fc.pre(overwriting.blocked.length === 0 && overwriting.missing.length === 0)
-      target.carryOut(overwriting, desired)
+      target.executePlan(overwriting, desired)
       expect(isEmptyPlan(makePlan(desired, target.actual(desired), OPTIONS))).toBe(true)
     })
   })

@@ -112,7 +112,7 @@ export class SimulatedTarget {
   }
 
   /** Executes the plan in order, except that an entry that copies a value is written after its source. */
-  carryOut(plan: Plan, desired: readonly Desired[]): void {
+  executePlan(plan: Plan, desired: readonly Desired[]): void {
     const declared = new Map(desired.map((one) => [one.address, one]))
     let left = [...plan.changes]
     while (left.length > 0) {

@@ -119,7 +119,7 @@ export async function previewFinish(
 ): Promise<string[]> {
   const all = withStoredEvents(restore, await readStoredLog(placeOf(hub, options), backup))
   const revoked = all.revoked.map((name): Revocation => ({ kind: 'revoked', name }))
-  const action = options.leaveOpen === true ? 'do not reapply' : 'reapply'
+  const action = options.leaveOpen === true ? 'not reapply' : 'reapply'
   return [
     ...targetsOf([...eventsDatedAfter(all, backup), ...revoked])
       .filter(({ kind }) => kind !== 'renamed-entry')

@@ -80,7 +80,7 @@ it('reapplies exactly the revocations made after the backup, when the store and 
   const declared = readFileSync(join(place.hub, 'plenum.yaml'), 'utf8')
   const said = await run(`${restore} --yes`)
   expect(said).toContain('the revocation log is complete only up to')
-  expect(said).toContain('even if such a value was revoked, `plenum apply` will accept it again')
+  expect(said).toContain('and then revoked, so `plenum apply` will accept them again')
   expect(said).toContain('airflow has no secret ID left')
   expect(said.match(/(?<=reapplied after the restore: ).*/g)).toEqual([
     'person:victim was revoked',

@@ -119,7 +119,7 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   }
   const bare = `config: { secrets: { backend: ${BACKEND} } }\n`
   for (const elsewhere of [bare, backend('legacy'), backend('stays', { url: 'https://other.example' })]) {
-    expect(await finish(elsewhere)).toContain('backend_kwargs do not point to this entry')
+    expect(await finish(elsewhere)).toContain('backend_kwargs setting does not point to this entry')
     expect(read('values.yaml')).toBe(VALUES + elsewhere)
   }
   mkdirSync(join(cwd, 'dags'))

@@ -115,7 +115,9 @@ describe('a hub before Plenum', () => {
 
   it('is cleaned up, and restored byte for byte', async () => {
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
-    expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain('backend_kwargs do not point to this entry')
+    expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain(
+      'backend_kwargs setting does not point to this entry',
+    )
     const kwargs = '{"connections_path":"airflow/connections","variables_path":"airflow/variables"}'
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND_KWARGS=${kwargs}\n`)
     const before = [file('.env'), file('docker-compose.yml')]

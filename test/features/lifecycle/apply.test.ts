@@ -90,13 +90,13 @@ async function planFor({ hub, access, resolved }: Declared, overwrite = false, c
   return makePlan(desired, actual, { overwrite, shadowing: [] })
 }
 
-function carryOut(plan: Plan, declared: Declared, options: Partial<ApplyOptions> = {}): Promise<ApplyReport> {
+function executePlan(plan: Plan, declared: Declared, options: Partial<ApplyOptions> = {}): Promise<ApplyReport> {
   const { client } = target
   return applyPlan(plan, { client, ...declared, concurrency: CONCURRENCY, random: randomBytes, ...options })
 }
 
 async function bringAbout(declared: Declared): Promise<void> {
-  const report = await carryOut(await planFor(declared), declared)
+  const report = await executePlan(await planFor(declared), declared)
   expect(report.results.filter(({ status }) => status !== 'applied')).toEqual([])
 }
 
@@ -170,7 +170,7 @@ describe('apply', () => {
     })
     expect(isEmptyPlan(again)).toBe(true)
     expect(again.unchanged).toBe(2 + 2 * hub.access.roles.length + hub.resolved.length)
-    expect((await carryOut(again, hub)).results).toEqual([])
+    expect((await executePlan(again, hub)).results).toEqual([])
   })
 
   it('lets CI apply everyday changes with only its own policy', async () => {
@@ -187,7 +187,7 @@ describe('apply', () => {
         'update variable:symbols',
         'delete variable:json',
       ])
-      const report = await carryOut(plan, next, { client })
+      const report = await executePlan(plan, next, { client })
       expect(report.results.map(({ status }) => status)).toEqual(['applied', 'applied'])
       expect(isEmptyPlan(await planFor(next, false, client))).toBe(true)
     } finally {
@@ -207,10 +207,10 @@ describe('apply', () => {
       ['variable:v3', 'foreign'],
     ])
     expect(plan.unmanaged).toEqual(['variable:by_hand'])
-    await carryOut(plan, next)
+    await executePlan(plan, next)
     expect([await stored(V0), await stored('airflow/variables/v3')]).toEqual([{ value: 'theirs' }, { value: 'theirs' }])
     expect(await stored('airflow/variables/v1')).toEqual({ value: 'two' })
-    await carryOut(await planFor(next, true), next)
+    await executePlan(await planFor(next, true), next)
     expect([await stored(V0), await stored('airflow/variables/v3')]).toEqual([{ value: 'two' }, { value: 'two' }])
     expect(await stored('airflow/variables/by_hand')).toEqual({ value: 'theirs' })
     expect(isEmptyPlan(await planFor(next))).toBe(true)
@@ -222,7 +222,7 @@ describe('apply', () => {
     const plan = await planFor(next)
     await write(V0, 'theirs', 1)
     await write('airflow/variables/v2', 'theirs', 0)
-    const { results } = await carryOut(plan, next)
+    const { results } = await executePlan(plan, next)
     expect(results.map(({ address, status }) => [address, status])).toEqual([
       ['variable:v0', 'drifted'],
       ['variable:v1', 'applied'],
@@ -236,7 +236,7 @@ describe('apply', () => {
     const next = declare(variables(1, 'one'))
     const plan = await planFor(next)
     await write('airflow/variables/v1', 'theirs', 1)
-    expect((await carryOut(plan, next)).results).toMatchObject([{ action: 'delete', status: 'drifted' }])
+    expect((await executePlan(plan, next)).results).toMatchObject([{ action: 'delete', status: 'drifted' }])
     expect(await stored('airflow/variables/v1')).toEqual({ value: 'theirs' })
   })
 
@@ -310,7 +310,7 @@ describe('apply', () => {
     const hub = declare(variables(1, 'one'))
     const plan = await planFor(hub)
     expect(plan.blocked.map(({ address }) => address)).toEqual([`mount:${name}`])
-    const { results } = await carryOut(plan, hub)
+    const { results } = await executePlan(plan, hub)
     expect(results.map(({ kind }) => kind)).not.toContain('variable')
   })
 
@@ -318,7 +318,7 @@ describe('apply', () => {
   it('resumes an apply of 2,000 entries that was interrupted halfway', async () => {
     const hub = declare(variables(2000, 'one'))
     const stop = new AbortController()
-    const { results } = await carryOut(await planFor(hub), hub, {
+    const { results } = await executePlan(await planFor(hub), hub, {
       signal: stop.signal,
       onProgress: (done, total) => {
         if (done > total / 2) stop.abort()

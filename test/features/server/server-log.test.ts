@@ -225,7 +225,7 @@ describe('the reserved disk space for audit logs', () => {
       })
       expect([refused.status, refused.text]).toEqual([
         400,
-        expect.stringContaining('uses this name to reserve disk space'),
+        expect.stringContaining('is the file that reserves disk space'),
       ])
 
       fill()

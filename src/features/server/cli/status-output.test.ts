@@ -72,7 +72,7 @@ describe('the status of a server', () => {
                last failure 1970-01-01T00:01:01Z: ENOSPC\\u{1b}[31m
                1.5 MiB free on disk, 256.0 KiB of 64.0 MiB reserved
   audit out/   socket tcp localhost:9000
-               1 log entries stored, 0 refused`)
+               1 log entry stored, 0 refused`)
   })
 
   it.for<[Details['kind'], Partial<typeof SEAL>, RegExp]>([

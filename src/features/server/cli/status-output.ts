@@ -72,7 +72,7 @@ function knownRows(
 
 function deviceRows(device: AuditDeviceHealth, paint: Paint): (readonly [string, string])[] {
   const { path, type, place, stored, refused, failingSince, lastFailure, disk } = device
-  const counts = `${counted(stored)} log entries stored, ${counted(refused)} refused`
+  const counts = `${counted(stored)} log ${stored === 1 ? 'entry' : 'entries'} stored, ${counted(refused)} refused`
   const reason = lastFailure === undefined ? '' : visible(lastFailure.reason)
   return [
     [`audit ${visible(path)}`, `${type} ${visible(place)}`],

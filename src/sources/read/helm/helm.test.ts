@@ -493,7 +493,7 @@ describe('unquoted scalars', () => {
   it.each(['yes', '012', '1234567'])('%s inside a YAML string is kept as written', (written) => {
     const reading = read(`extraEnv: |\n  - name: A\n    value: ${written}\n`)
     expect(only(reading).data.reveal()).toEqual({ value: written })
-    expect(notes(reading)).toEqual([expect.stringContaining('Kubernetes rejects')])
+    expect(notes(reading)).toEqual([expect.stringContaining('Kubernetes requires a string')])
   })
 })
 
