@@ -220,7 +220,7 @@ export const LOCKOUT_RULES: readonly PolicyRule[] = [
 export const WRITERS_RULE: PolicyRule = {
   path: { below: 'identity/entity/id' },
   capabilities: ['read'],
-  why: 'name the role that wrote a version',
+  why: 'show which role wrote a version',
 }
 
 export const MOUNT_RULES: readonly PolicyRule[] = [

@@ -13,9 +13,9 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key for the origin of a value that did not come from plenum.yaml: `import`, `sync` or `ui`. An entry
- * with this key is either declared `external` or not declared at all. Plenum keeps the entry in both cases, because
- * Vault may have the only copy of the value.
+ * The metadata key for the origin of a value that did not come from plenum.yaml. The origin is `import`, `sync` or
+ * `ui`. An entry with this key is either declared `external` or not declared at all. Plenum keeps the entry in both
+ * cases, because Vault may have the only copy of the value.
  */
 export const SOURCE = 'source'
 export type MarkedSource = 'import' | 'sync'

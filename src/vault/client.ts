@@ -198,8 +198,8 @@ export class VaultClient implements LoginTransport {
   }
 
   /**
-   * Sends the request, with retries. Once an attempt may have changed something on the server, any error that this
-   * method throws has `effect: 'unknown'`. Later attempts cannot rule out that change.
+   * Sends the request, with retries. The error has `effect: 'unknown'` if any attempt, not only the last, may have
+   * changed something on the server.
    */
   async #attempt(prepared: Prepared, token: Sensitive<string>, deadline: Deadline): Promise<AttemptResult> {
     let effect: VaultEffect = 'none'

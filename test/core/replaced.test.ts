@@ -183,7 +183,7 @@ describe('a revoked secret', () => {
   it('is reported when the revocation is lifted too early, and when a user sets it again', async () => {
     const hub = await applied()
     expect((await run(hub, 'revoke', 'broker')).stdout).toContain(
-      'password comes from PASSWORD in .env, any pipeline that applies prod and other checkouts',
+      'password comes from PASSWORD in .env, any pipeline that applies prod, and other checkouts',
     )
     await replace(hub, 'new')
     const { stderr } = await run(hub, 'revoke', 'broker', '--lift')

@@ -93,8 +93,8 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
       {!mayManage &&
         (kindOf(env) === 'confined' ? (
           <Notice>
-            In {env}, only Vault’s administrator can change who has access. You can prepare a change here to see what to
-            ask the administrator for.
+            In {env}, only Vault’s administrator can change who has access. You can prepare a change here and send the
+            listed steps to the administrator.
           </Notice>
         ) : (
           people !== 'hidden' && (

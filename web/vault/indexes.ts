@@ -115,7 +115,7 @@ export async function indexedEntry(env: string, entry: Entry): Promise<Indexed |
   return indexedIn(await readBareIndexes(env), entry)
 }
 
-/** Looks for an entry that has the same id and is shared with this entry's project. Searches only the index. */
+/** Checks whether another project shares an entry with this project under the same id. Searches only the index. */
 export function sharedWith(indexes: Indexes, { kind, id, catalog }: Entry): SharedEntry | undefined {
   const index = catalog && indexes.get(catalog.vaultName)?.index
   return typeof index === 'object' ? index.shared.get(`${kind} ${id}`) : undefined

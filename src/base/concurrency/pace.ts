@@ -17,7 +17,7 @@
 export interface AdaptiveLimitBounds {
   /** The initial limit. Slow responses never lower the limit below this value. */
   readonly least: number
-  /** The maximum limit. Each connection costs memory on both the client and the server. */
+  /** The maximum number of concurrent requests. Each connection costs memory on both the client and the server. */
   readonly most: number
 }
 

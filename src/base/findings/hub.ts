@@ -12,7 +12,7 @@ export const HUB = {
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would let everyone, no one, or another team log in',
+      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would admit everyone or another team, or that would block all logins',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {

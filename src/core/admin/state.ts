@@ -201,8 +201,8 @@ export function needsAdministrator({ kind }: Pick<Change, 'kind'>): boolean {
 }
 
 /**
- * Reads the desired and actual policies and roles of an optional feature. Both lists are empty if the feature is
- * unused. A feature is in use if it is listed in `adding`, or if its policy exists in Vault. User access has several
+ * Reads the desired and actual policies and roles of an optional feature. Returns empty lists if the feature is unused.
+ * A feature is in use if it is listed in `adding`, or if its policy exists in Vault. The `people` feature has several
  * policies, so only the `review` policy is checked.
  */
 async function readPart(

@@ -171,8 +171,8 @@ function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined
 }
 
 /**
- * Checks whether an entry belongs to the project. Everything in the project's own folders does, except for copies of
- * entries that other projects share. An entry in any other folder does if its custom metadata names the project.
+ * Checks whether an entry belongs to the project. The project owns everything in its own folders, except for copies of
+ * other projects' shared entries. In other folders, the entry's custom metadata names the owner.
  */
 function isOfProject(hub: Hub, project: string, path: string, metadata: ActualEntry['metadata']): boolean {
   const own = hub.teams === 'apart' ? foldersOfProject(hub, project) : [projectFolder(hub, project)]

@@ -29,5 +29,5 @@ export function variablePlaces(open: OpenHub, entry: Entry, name: string, except
     ...inFiles,
     ...(pipelines.length > 0 ? pipelines : [`any pipeline that applies ${environment}`]),
   ]
-  return `${places.join(', ')} and other checkouts`
+  return `${places.join(', ')}, and other checkouts`
 }

@@ -65,8 +65,8 @@ export interface PersonOutcome {
     | { readonly url: Sensitive<string>; readonly expiresAt: number; readonly vaultAddress: string }
     | undefined
   /**
-   * `ended`: the person's sessions were revoked. `left`: this token may not revoke them, and a warning has said how
-   * long they remain valid.
+   * `ended`: the person's sessions were revoked. `left`: the caller lacks permission to revoke them, and a warning has
+   * said how long they remain valid.
    */
   readonly sessions: 'ended' | 'left' | undefined
 }

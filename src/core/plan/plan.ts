@@ -350,7 +350,7 @@ export interface PlanOptions {
   readonly shadowing: readonly Shadow[]
   /**
    * For a single-project plan: the paths that other projects copy values from. Each path maps to one of the entries
-   * that copy from it. The plan does not delete the entries stored at these paths. Default: none.
+   * that copy from it. The plan never deletes these source paths. Default: none.
    */
   readonly usedByOthers?: ReadonlyMap<string, Address> | undefined
   /** The reasons for not writing an entry, keyed by `kind:id`. Default: none. */

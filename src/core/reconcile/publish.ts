@@ -40,7 +40,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
   // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
-  // With `teams: apart`, a single-project run skips the user policies, because a project's entries do not affect them.
+  // With `teams: apart`, applying one project skips the user policies, because a project's entries do not affect them.
   const taken =
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []

@@ -25,8 +25,8 @@ interface Other {
 /**
  * Fails if another entry or an Airflow setting uses the database user being rotated. Otherwise returns any warnings.
  *
- * The entries of `revokedProject` never block another project's rotation. If they did, the revoked team could keep a
- * password valid by copying it into one of its own entries.
+ * The entries of `revokedProject` never block another project's rotation. If they did, the revoked project could
+ * prevent the rotation by copying the credentials into one of its own entries.
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {

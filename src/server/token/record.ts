@@ -104,8 +104,8 @@ export function putRecord(entry: TokenEntry): Write {
 }
 
 /**
- * Returns the writes that store a token. The index entries come first, because a token without them could not be
- * revoked. If the writes were interrupted, they would leave only unused index entries, which are harmless.
+ * Returns the storage operations for saving a token. The index entries come first, because a token without them could
+ * not be revoked. If the writes were interrupted, they would leave only unused index entries, which are harmless.
  */
 export function insertWrites(entry: TokenEntry, accessorName: string, more: readonly Write[]): Write[] {
   return [

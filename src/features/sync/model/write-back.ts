@@ -21,7 +21,9 @@ export interface WriteBackContext {
   readonly vault: SyncVault
   readonly key: FingerprintKey
   readonly reader: RowReader
-  /** Encrypts a value the way Airflow does. Undefined if Airflow has no Fernet key and stores plaintext. */
+  /**
+   * Encrypts a value the way Airflow does. This function is absent if Airflow has no Fernet key and stores plaintext.
+   */
   readonly encrypt: ((text: Sensitive<string>) => string) | undefined
   /** Returns whether a field or variable looks like a secret, based on its name and value. */
   readonly isSecret: (name: string, value: Sensitive<string>) => boolean

@@ -169,8 +169,8 @@ const isExported = (project: Project, module: Module, name: string): boolean =>
   module.spelled('__all__').length > 0 || !everyUseElsewhere(project, module, name, () => false)
 
 /**
- * Checks whether the code at `use` may mutate the dict or connection that was read, either directly or by passing it to
- * other code.
+ * Checks whether the code at `use` may mutate the dict or connection that was read. Passing it to other code counts as
+ * a possible mutation.
  */
 function mayMutate(read: Read, use: Node): boolean {
   if (read.kind !== 'connection') return read.isJson || /[[{]/.test(read.fallback ?? '')

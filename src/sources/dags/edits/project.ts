@@ -38,8 +38,8 @@ export function projectOf(files: readonly CodeFile[], dagCode: readonly string[]
 }
 
 /**
- * Finds the places where other files import or use a top-level name of the file `home`. Returns true if all of those
- * places pass `accepts`.
+ * Finds the places where other files import or use a top-level symbol defined in the file `home`. Returns true if all
+ * of those places pass `accepts`.
  */
 export function everyUseElsewhere(
   project: Project,
