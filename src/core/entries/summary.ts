@@ -77,6 +77,16 @@ export function needsDeclaration(hub: Hub, { stored }: Entry): boolean {
   )
 }
 
+/** Returns a warning and its hint if a restored entry is not declared. `name` is the entry's name on the command line. */
+export function undeclaredWarning(hub: Hub, entry: Entry, name: string): [text: string, hint: string] | undefined {
+  if (entry.declared !== undefined) return undefined
+  const risk = needsDeclaration(hub, entry) ? ', so the next `plenum apply` will delete it' : ''
+  return [
+    `${name} is not declared in plenum.yaml${risk}`,
+    `restore its declaration from git, or run \`plenum declare ${name}\``,
+  ]
+}
+
 function problemOf(hub: Hub, entry: Entry): string | null {
   const { declared, stored } = entry
   if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'

@@ -29,6 +29,7 @@ import { originOf } from '../../hub/change-records.ts'
 import { withScratch } from './scratch.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { versionsToWrite } from './model/history.ts'
+import { undeclaredWarning } from '../../core/entries/summary.ts'
 
 interface Version {
   readonly version: number
@@ -94,6 +95,12 @@ async function restore(session: Session, fetched: Fetched, id: string, options: 
   const current = isLive(entry.stored) ? present.at(-1)?.data : undefined
   await writeVersions(session, { entry, current }, old, wanted, await begin())
   await warnOfWrittenExpiry(session.hub, [entry.path], session)
+  const undeclared = undeclaredWarning(
+    session.hub,
+    { ...entry, stored: entry.stored ?? old.stored },
+    nameOf(session, entry),
+  )
+  if (undeclared !== undefined) warn(session.observer, ...undeclared)
   const versions = wanted.map(({ version }, at) => ({ was: version, is: first + at }))
   const notes = [...notesOn(session, entry, old, saved), ...(await finishCopies(session, entry))]
   return { outcome: 'restored', name, versions, notes }

@@ -12,9 +12,9 @@ import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import type { LoginCheck } from '../rotate/index.ts'
-import { undelete } from './remove.ts'
+import { hasSavedDeclaration, undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
-import { needsDeclaration } from '../../core/entries/summary.ts'
+import { needsDeclaration, undeclaredWarning } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -66,6 +66,11 @@ async function restoreVersion(
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
     throw entryMissingError(session, entry)
   if (content !== undefined && content.data === undefined) throw await denied(session, entry, 'read')
+  const undeclared = undeclaredWarning(hub, entry, nameOf(session, entry))
+  const { project } = entry
+  const wasRemoved =
+    needsDeclaration(hub, entry) || (project !== undefined && hasSavedDeclaration(session, { ...entry, project }))
+  if (undeclared !== undefined && wasRemoved) warn(session.observer, ...undeclared)
   if (isDeleted) {
     const first = await makeReadable(session, entry, version, options)
     if (first.status !== 'saved') return first

@@ -297,3 +297,17 @@ it('lists the revocations that a restore would reapply in a dry run, also when i
   expect(resumed).toContain('would finish the restore')
   expect(resumed).toMatch(blocked)
 })
+
+it('warns that the next apply would delete a restored entry that is no longer declared', async () => {
+  const { how, open, run, restore } = await running()
+  const id = 'project_trading_symbols'
+  const warning = 'is not declared in plenum.yaml, so the next `plenum apply` will delete it'
+  await takeBackup(open(), how)
+  await run(`remove ${id} --yes`)
+  expect(await run(`${restore} --entry ${id} --yes`)).toContain(warning)
+  expect(await run(`restore ${id} 1 --yes`)).toContain(warning)
+  await run(`declare ${id} --yes`)
+  await run('apply --yes')
+  expect(await run(`restore ${id} 1 --yes`)).not.toContain(warning)
+  await run(`why ${id}`)
+})
