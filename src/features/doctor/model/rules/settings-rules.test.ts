@@ -103,6 +103,8 @@ examples(
 + compose.yaml | services: {mysql: {image: "mysql:8", environment: {MYSQL_PASSWORD: airflow}, ports: ["3306:3306"]}, api: {image: "apache/airflow:3.3.2", environment: {AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: "mysql://airflow:airflow@mysql/airflow"}}}
 - docker-compose.yml | services: {postgres: {image: "postgres:16", environment: {POSTGRES_PASSWORD: airflow}, ports: ["127.0.0.1:5432:5432"]}}
 - docker-compose.yml | services: {postgres: {image: "postgres:16", environment: {POSTGRES_PASSWORD: airflow}, expose: ["5432"]}}
+- compose.yml | services: {db: {image: "postgres:16"}, api: {environment: {POSTGRES_HOST: db, POSTGRES_PASSWORD: shop}, ports: ["8081:80"]}}
+~ compose.yml | services: {db: {image: "postgres:16"}, other: {environment: {POSTGRES_HOST: db, POSTGRES_PASSWORD: shop}, ports: ["5433:5432"]}}
 ~ compose.yml | services: {a: {environment: {POSTGRES_PASSWORD: shop}, ports: [{target: 5432, published: 5432}]}}
 - compose.yml | services: {a: {environment: {POSTGRES_PASSWORD: "$\{P:?}"}, ports: ["5432:5432"]}}`,
 )
