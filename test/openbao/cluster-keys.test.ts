@@ -245,7 +245,7 @@ describe('a node with Shamir shares', () => {
 
   it('keeps its files, certificates, tokens and process in a dry run', async () => {
     expect(await preview('config --new-ca --yes')).toMatch(
-      /would replace cluster.prod.ca.pem[^]*credential folder of ci/,
+      /would replace cluster.prod.ca.pem[^]*credential folder of role ci/,
     )
     expect(await preview('renew --force --deploy false')).toMatch(/certificate of bao-1[^]*--deploy command for bao-1/)
     expect(await preview('renew --schedule cron')).toContain('would write schedule/plenum-renew')

@@ -77,6 +77,8 @@ interface LookupRequest {
   readonly entry: Entry | undefined
   /** The existing entry with the most similar id. Set if the requested entry does not exist. */
   readonly near: Entry | undefined
+  /** Whether the user specified the kind, as in `variable:name`. */
+  readonly isKindGiven: boolean
   readonly role: HubRole
 }
 
@@ -113,7 +115,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       const role = roleOf(access, project === undefined ? centralReader(hub.hub) : readerOfProject(hub.hub, project))
       const reader = await roleReaderFor(session, access, role)
       try {
-        return await replay(session, reader, { kind, id, entry, near, role }, steps)
+        return await replay(session, reader, { kind, id, entry, near, role, isKindGiven: given !== undefined }, steps)
       } finally {
         await reader.close()
       }
@@ -229,12 +231,17 @@ const READ_STATUSES = {
   hidden: ['unchecked', 'not visible to your token'],
 } as const
 
-function whyAbsent(session: Session, { kind, id, entry, near, role }: LookupRequest): Verdict {
+function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven }: LookupRequest): Verdict {
   if (near?.id === id) return fails(`this id belongs to a ${near.kind}`, `read it as a ${near.kind} in the DAG`)
   if (near !== undefined)
     return fails(
       `${titleOf(near)} has a similar id, but Vault requires an exact match`,
       `use the id ${visible(near.id)} in the DAG`,
+    )
+  if (entry === undefined && !isKindGiven)
+    return fails(
+      'the hub has no such connection or variable',
+      `run \`plenum add connection ${id}\` or \`plenum add variable ${id}\``,
     )
   if (entry === undefined) return fails(`the hub has no such ${kind}`, `run \`plenum add ${kind} ${id}\` to add it`)
   if (!isLive(entry.stored)) {

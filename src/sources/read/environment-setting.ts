@@ -33,9 +33,11 @@ export function settingFinding(name: string, value: Sensitive<string>, { where }
     where,
     id: name,
     text: `${name} contains a plaintext secret; it is an Airflow setting, so it is not imported`,
-    hint: SENSITIVE_OPTIONS.has(option)
-      ? `set ${name}_CMD to a command that prints the secret`
-      : 'Airflow cannot read this option from a command (_CMD), so store the value where only the deployment can read it',
+    // Before Airflow 2.3, `sql_alchemy_conn` was in the `core` section. The old name supports `_CMD` too.
+    hint:
+      SENSITIVE_OPTIONS.has(option) || option === 'core.sql_alchemy_conn'
+        ? `set ${name}_CMD to a command that prints the secret`
+        : 'Airflow cannot read this option from a command (_CMD), so store the value where only the deployment can read it',
   }
 }
 

@@ -11,8 +11,10 @@ export function showProposal({ files, remarks, findings }: Proposal, screen: Scr
     (index < 2 ? bold : line.startsWith('+') ? good : line.startsWith('-') ? bad : dim)(line)
   for (const { diff } of files) screen[isData ? 'print' : 'say'](`\n${diff.split('\n').map(painted).join('\n')}`)
   if (files.length > 0) screen.say('')
-  for (const { severity, where, text, hint, code } of findings)
-    screen[severity === 'error' ? 'fail' : 'warn'](visible(`${where}: ${text}`), hint, code)
+  for (const { severity, where, id, text, hint, code } of findings) {
+    const subject = id === undefined || `${where} ${text}`.includes(id) ? where : `${where}: ${id}`
+    screen[severity === 'error' ? 'fail' : 'warn'](visible(`${subject}: ${text}`), hint, code)
+  }
   for (const line of new Set(remarks.map(({ where, text }) => `! ${where}: ${text}`))) screen.say(visible(line))
 }
 

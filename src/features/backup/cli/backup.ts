@@ -267,5 +267,5 @@ function describeRestoreTest({ proof, declared }: Backup): string {
   if (proof === undefined) return `unverified${lacks}`
   const { at, entries, versions, changedSince } = proof
   const since = changedSince === 0 ? '' : `, ${changedSince} no longer in Vault`
-  return `verified ${isoMinute(at)}: ${entries} entries, ${versions} matching versions${since}${lacks}`
+  return `verified ${isoMinute(at)}: ${entries} Vault paths, ${versions} matching versions${since}${lacks}`
 }

@@ -104,7 +104,8 @@ function conclude(
   screen: Screen,
 ): number {
   if (outcome !== undefined) reportFinishOutcome(outcome, flags, screen)
-  else if (continued.length === 0) screen.say(plan.byHand.length > 0 ? 'nothing was removed' : 'nothing to clean up')
+  else if (continued.length === 0)
+    screen.say(plan.byHand.length + plan.left.length > 0 ? 'nothing was removed' : 'nothing to clean up')
   screen.document(finishDocument(plan, continued, outcome))
   return isCleanedUp({ plan, continued, outcome, isApproved: true }) ? 0 : 1
 }

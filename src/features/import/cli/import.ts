@@ -3,7 +3,7 @@
  * plenum.yaml, and verifies the result. `import check` runs only the verification. `finish` and `undo` are in
  * `import-finish.ts` and `import-undo.ts`.
  */
-import type { ImportReport } from '../../../sources/read/index.ts'
+import { type ImportReport, isSelected } from '../../../sources/read/index.ts'
 import { NOTHING_DONE } from '../../../core/apply/result.ts'
 import { importEntries, checkImport } from '../import.ts'
 import type { ImportOptions, ImportSource } from '../options.ts'
@@ -52,6 +52,13 @@ export async function importCommand(
     const report = reportSelection(opened, options, screen)
     const run: Run = { opened, report, options, screen, signal }
     if (opened.selection.entries.length === 0) {
+      if (mode === 'check' && matchesNothing(options.only ?? [], run)) {
+        screen.fail(
+          'nothing was checked: --only matches no entry in the source or in plenum.yaml',
+          'check the pattern, or omit --only',
+        )
+        return conclude(run, undefined)
+      }
       // Fail the check if piped input has no entries: the command before the pipe probably used the wrong namespace or
       // filter. A file with no entries passes, because that is normal after `plenum import finish`.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
@@ -65,6 +72,21 @@ export async function importCommand(
     }
     return mode === 'check' ? check(run) : runImport(run)
   })
+}
+
+/**
+ * Detects a mistyped `--only`. A pattern that matches a declared entry is valid, because `import finish` may have
+ * removed that entry from the source.
+ */
+function matchesNothing(only: readonly string[], { opened, report }: Run): boolean {
+  const { found, leftOut } = report.counts
+  if (only.length === 0 || found > leftOut['not-asked']) return false
+  return !(opened.hub.current?.hub.entries ?? []).some(({ kind, id }) =>
+    isSelected([id, `AIRFLOW_${kind === 'connection' ? 'CONN' : 'VAR'}_${id.toUpperCase()}`], kind, {
+      only,
+      except: [],
+    }),
+  )
 }
 
 async function readPipe({ io }: Screen): Promise<Sensitive<Buffer>> {
@@ -132,6 +154,7 @@ function conclude(
     if (translation !== undefined) screen.warn(translation)
     if (applied !== NOTHING_DONE) screen.say(applySummary(applied))
     if (proof.length > 0) screen.say(readBackSummary(proof))
+    if (leftAlone.length > 0) screen.say(`${plural(leftAlone.length, 'change')} skipped: the import is incomplete`)
     if (opened.hub.current !== undefined) warnOfUntried(opened.hub.current, untriedReaders(proof), screen)
   }
   writeReport(report, outcome, options, screen)
