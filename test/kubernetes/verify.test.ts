@@ -250,7 +250,9 @@ it('fails for a release that is not upgraded yet', async () => {
     /! role +plenum-quay-team-docks +the role lists service accounts that do not exist: airflow\/airflow-worker-docks/,
   )
   expect(said).toMatch(/! role +plenum-quay-team-docks +permissions were not tested .*not found/)
-  expect(said).toMatch(/! account +airflow\/airflow-triggerer +runs DAG code and is allowed to create pods/)
+  expect(said).toMatch(
+    /! account +airflow\/airflow-triggerer +this account runs DAG code and is allowed to create pods/,
+  )
   expect(status).toBe(1)
 })
 
@@ -309,8 +311,8 @@ it('fails for a hidden option, a wrong role, an unbound account, and a role that
     /x workload +airflow-worker-cranes +the container is configured for role plenum-quay-airflow-shared, but should use role plenum-quay-team-cranes/,
     /x workload +airflow-triggerer +role plenum-quay-airflow-shared does not accept the workload's service account/,
     /x account +airflow\/airflow-migrate-database-job +role plenum-quay-airflow-shared does not accept this service account/,
-    /x account +airflow\/airflow-worker +can log in as plenum-quay-team-cranes/,
-    /x account +airflow\/airflow-worker-docks +can log in as plenum-quay-team-cranes/,
+    /x account +airflow\/airflow-worker +this account can log in as plenum-quay-team-cranes/,
+    /x account +airflow\/airflow-worker-docks +this account can log in as plenum-quay-team-cranes/,
     /x role +plenum-quay-team-cranes +the task policy .* does not have this role's current settings/,
     /! workload +airflow-scheduler +could not read the scheduler's pod_template_file/,
     /! account +airflow\/airflow-worker-docks +this service account belongs to team docks, but role plenum-quay-airflow-shared also accepts it/,

@@ -193,7 +193,7 @@ it('a rotation that fails halfway reports that the value may have changed', asyn
   const { status, stderr } = await plenum(hub, 'rotate key --yes')
   expect([status, stderr]).toEqual([
     1,
-    expect.stringContaining('stopped at stage write, so its value may already have changed'),
+    expect.stringContaining('stopped at stage write, so the value field may already have changed'),
   ])
 })
 

@@ -89,7 +89,7 @@ it('keeps the credentials in a dry run of up', async () => {
 it.each(Object.entries(FILES))('writes the secret ID for %s only to a private file', async (service, file) => {
   const { stdout, stderr } = await plenum(`airflow config ${service}`)
   expect(stdout).toContain(`.plenum/credentials/prod/airflow/${file}`)
-  expect(stderr).toMatch(/sets celery\.broker_url itself[^]*have not been tested against the service/)
+  expect(stderr).toMatch(/sets option celery\.broker_url itself[^]*have not been tested against the service/)
   expect(JSON.parse((await plenum(`airflow config ${service} --json`)).stdout)).toMatchObject({ service })
   expect(read(file)).toContain(read('secret_id'))
   expect(statSync(join(role, file)).mode & 0o777).toBe(0o600)
@@ -167,7 +167,7 @@ it.each<[string, Record<string, object>, string?, Record<string, string>?]>([
   ['cannot reach https://127.0.0.1', { address: { airflow_address: undefined } }],
   ['cannot isolate teams', { top: { teams: 'apart' } }],
   ['supports only AppRole login', { address: { airflow_auth: LOGIN } }],
-  ['`plenum agent` cannot run', { environment: { agent: { outage: '1h' } } }],
+  ['`plenum agent -e prod` cannot run', { environment: { agent: { outage: '1h' } } }],
   ['client certificate', { address: { client_cert: 'server.pem', client_key: 'server.key' } }],
   ['the same settings', {}, ' --project shop'],
   ['refusing to send the secret ID to VAULT_ADDR', {}, '', { VAULT_ADDR: 'http://127.0.0.1:1' }],

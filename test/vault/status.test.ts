@@ -65,7 +65,7 @@ it('suggests commands that fix drift, a deletion and a destroyed secret ID', asy
     exit: 1,
     entries: expect.stringMatching(/^problem: variable tide is deleted .*`plenum restore tide 1`/),
     drift: expect.stringMatching(/^problem: 1 changed in Vault: symbols; .*`plenum apply --overwrite`/),
-    credentials: 'problem: the secret ID of ci no longer works; run `plenum credentials renew`',
+    credentials: 'problem: the secret ID of role ci no longer works; run `plenum credentials renew`',
   })
   for (const fix of ['restore tide 1 --yes', 'apply --overwrite --yes', 'credentials renew'])
     expect(await run(fix), fix).toMatchObject({ status: 0 })

@@ -266,7 +266,7 @@ describe('with a catalog that its team has forged', () => {
       },
     )
     const person = await as('operator', 'dev/connections/broker')
-    await person.sees('Several projects have broker in dev: analytics, trading')
+    await person.sees('Several projects have an entry named broker in dev: analytics, trading')
     await person.press('Entries')
     await person.inspects(/catalog of analytics in dev contains items .* Ignored: entry "broker"/)
     await person.press('New entry')

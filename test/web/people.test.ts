@@ -225,7 +225,7 @@ describe('on a shared Vault', () => {
     const confined = await serve(hub.declare({ vault: { confined: true } }).open())
     onTestFinished(() => void hub.declare({ vault: {} }))
     const person = await visit(`${confined.address}/ui/dev/people`, { token: await tokenWith('review') })
-    await person.sees('dev is confined')
+    await person.sees('only Vault’s administrator can change who has access')
     await person.press('Invite')
     await person.type('Name', 'newcomer')
     await person.choose('trading')

@@ -146,7 +146,7 @@ it('pastes a .env file, and retries only the failed entries', async () => {
     times: 1,
   })
   await person.press('Save 2 entries')
-  await person.sees('The entry was saved. Not updated: its metadata')
+  await person.sees('The entry was saved. Not updated: the entry’s metadata')
   await person.retry()
   await person.sees('You saved 2 entries')
   expect(JSON.parse(await call(dev, `${DATA}/pasted`)).data).toMatchObject({

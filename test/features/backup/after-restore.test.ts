@@ -81,7 +81,7 @@ it('reapplies exactly the revocations made after the backup, when the store and 
   const said = await run(`${restore} --yes`)
   expect(said).toContain('the revocation log is complete only up to')
   expect(said).toContain('and then revoked, so `plenum apply` will accept them again')
-  expect(said).toContain('airflow has no secret ID left')
+  expect(said).toContain('airflow cannot log in, because it has no secret ID left')
   expect(said.match(/(?<=reapplied after the restore: ).*/g)).toEqual([
     'person:victim was revoked',
     'role:project-trading was revoked',
@@ -294,7 +294,7 @@ it('lists the revocations that a restore would reapply in a dry run, also when i
   const answers = [true, false]
   await restoreBackup(open(), { ...how, replace: true, approve: async () => answers.shift() === true })
   const resumed = await preview('--yes')
-  expect(resumed).toContain('would finish the restore')
+  expect(resumed).toContain('would finish restoring')
   expect(resumed).toMatch(blocked)
 })
 

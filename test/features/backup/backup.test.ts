@@ -285,7 +285,7 @@ it('backs up a running hub from the command line, and restores it after a total 
   const restored = await plenum(place, restore)
   expect(restored).toMatchObject({ status: 0, stderr: expect.stringContaining(`:${Number(port)}`) })
   expect(restored.stderr).toMatch(/plenum credentials renew[^]*airflow.cfg.*plenum adopt --yes/)
-  expect(restored.stderr).not.toContain('lacks')
+  expect(restored.stderr).not.toContain('backup-incomplete')
   expect(readFileSync(hub.run.portFile, 'utf8')).toBe(port)
   expect(await withVault({ hub, port: 0, observer: silent, work: (_, client) => valuesOf(client, REPORT) })).toEqual([
     1, 2, 3, 4,

@@ -66,7 +66,9 @@ it('lists the secret IDs to issue and to revoke in a dry run', async () => {
   expect(await changesOf(hub, 'credentials renew --schedule kubernetes --image plenum:1')).toMatch(/^write \S+yaml$/)
   expect(await changesOf(hub, 'credentials retire airflow')).toBe('')
   await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
-  expect(await changesOf(hub, 'credentials retire airflow')).toMatch(/^permanently revoke the old secret ID of airflow/)
+  expect(await changesOf(hub, 'credentials retire airflow')).toMatch(
+    /^permanently revoke the old secret ID of role airflow/,
+  )
   expect(await changesOf(hub, `credentials retire ci --machine ${hostname()}`)).toMatch(/^permanently revoke .* of ci/)
   expect(await states(hub)).toEqual(['replaced', 'valid'])
 })
@@ -81,7 +83,7 @@ it("keeps the old secret ID for a year, revokes it when confirmed, and spares an
   await retireCredentials(hub.open(), ['airflow'], { ...how, approve: async () => false })
   expect(await states(hub)).toEqual(['replaced', 'valid', 'valid'])
   const said = await warnings((observer) => retireCredentials(hub.open(), ['airflow'], { ...how, observer }))
-  expect(said).toMatch(/^another secret ID of airflow still works, issued .* by unknown$/)
+  expect(said).toMatch(/^another secret ID of role airflow still works, issued .* by unknown$/)
   expect(await states(hub)).toEqual(['valid', 'valid'])
   expect(await hub.problems()).toEqual([])
 })

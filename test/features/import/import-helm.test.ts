@@ -126,8 +126,8 @@ it('keeps values that the backend would not find, or that other pods need', asyn
   write('dags/pod.py', 'secrets = [Secret("env", "DB_URL", "cargo", "CARGO_URL")]\n')
   write('job.yaml', 'apiVersion: v1\nkind: Pod\nspec: { containers: [{ envFrom: [{ secretRef: { name: more } }] }] }\n')
   const output = await finish(backend('stays'))
-  expect(output).toContain('dags/pod.py needs the key CARGO_URL of cargo')
-  expect(output).toContain('job.yaml needs the key AIRFLOW_VAR_TIDE of more')
+  expect(output).toContain('dags/pod.py needs the key CARGO_URL of the Secret or ConfigMap cargo')
+  expect(output).toContain('job.yaml needs the key AIRFLOW_VAR_TIDE of the Secret or ConfigMap more')
   expect(read('values.yaml').match(/planted-\w+/g)).toEqual(['planted-cargo'])
 
   writeFileSync(join(cwd, 'values.yaml'), `\uFEFF${VALUES}${backend('stays')}`, 'utf16le')

@@ -152,7 +152,7 @@ it('init moves all stores after `store` is added, and removing it does not creat
   addKey(place)
   const whileRunning = await plenum(place, ['init'])
   await plenum(place, ['down'])
-  expectRefusal(whileRunning, { message: /server for dev is running/ })
+  expectRefusal(whileRunning, { message: /server for environment dev is running/ })
   expect(await show(place)).toMatchObject({ status: 0, stderr: expect.stringContaining('[store-unmoved]') })
 
   expect((await plenum(place, ['init'])).stderr).toContain('moved the store')
@@ -183,7 +183,7 @@ describe('a dry run', () => {
     addKey(place)
     expect(await preview(place, 'init')).toBe(`would move the store to ${storeOf(place)}\n`)
     await plenum(place, ['init'])
-    expect(await preview(cloneOf(place), 'init --trust')).toContain('would let this folder read and change')
+    expect(await preview(cloneOf(place), 'init --trust')).toContain('would let commands in this folder read and change')
     fs.rmSync(storeOf(place), { recursive: true })
     expect(await preview(place, 'init --new-store')).toContain('would replace the missing store of environment dev')
   })
@@ -244,7 +244,7 @@ describe('a missing store', () => {
     const refused = await apply(place)
     expectRefusal(refused, { message: /store-vanished[^]*existed only in the missing store: region/ })
     const [, advised = ''] = /`plenum (backup restore[^`]+)`/.exec(refused.stderr) ?? []
-    const words = advised.split(' ').map((word) => ({ DESTINATION: backups, KEY_FILE: identity })[word] ?? word)
+    const words = advised.split(' ').map((word) => ({ LOCATION: backups, KEY_FILE: identity })[word] ?? word)
     const restored = await plenum(place, [...words, '--yes'])
     expect(restored.status, restored.stderr).toBe(0)
     expect(fs.existsSync(place.vault)).toBe(false)

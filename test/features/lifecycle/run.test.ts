@@ -62,7 +62,7 @@ describe('plenum run on the embedded server', () => {
     const place = await newHub()
     const ran = await plenum(place, ['run', '--', ...PROBE, KEY])
     expect(ran).toMatchObject({ status: 0, stdout: `${VALUE}\n` })
-    expect(ran.stderr).toContain(`Airflow reads demo (dev) from http://127.0.0.1:${place.port} with role airflow`)
+    expect(ran.stderr).toContain(`Airflow reads hub demo (dev) from http://127.0.0.1:${place.port} with role airflow`)
     expectNothingLeft(place)
   })
 

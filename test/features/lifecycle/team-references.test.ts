@@ -315,7 +315,7 @@ describe("a pull request's plan", () => {
     quay.variables('cranes', 'claimed: { external: true }')
     expect((await quay.run(PLAN)).stdout.split('\n').slice(0, 5)).toEqual([
       "References that may get another team's value:",
-      '  barges  variable mine  value: $HOIST_KEY, which cranes no longer uses',
+      '  barges  variable mine  value: $HOIST_KEY, which project cranes no longer uses',
       '',
       'New external entries:',
       '  cranes  variable claimed',

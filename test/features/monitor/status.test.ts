@@ -38,7 +38,7 @@ it('does not report ok for anything that a new hub does not have yet', async () 
     shown.push(ran.stdout)
   }
   expect(shown[1]).toMatch(/nothing to check yet[^]*-- +Entries +none declared/)
-  expect(shown[3]).toMatch(/-- +Credentials +no credential files/)
+  expect(shown[3]).toMatch(/-- +Credentials +this folder has no credential files/)
 })
 
 it('gives the same advice as the other commands for declared entries that were removed', async () => {
@@ -104,7 +104,9 @@ it('reports deleted credential files while the server runs', async () => {
   renameSync(join(place.run, 'credentials'), at('away'))
   const shown = await status(1)
   renameSync(at('away'), join(place.run, 'credentials'))
-  expect(shown).toMatch(/!! +Credentials +no credential files for airflow, project-trading[^]*`plenum up`/)
+  expect(shown).toMatch(
+    /!! +Credentials +this folder has no credential files for these roles: airflow,\s+project-trading[^]*`plenum up`/,
+  )
 })
 
 it('reads the store of a stopped server without changing it', async () => {

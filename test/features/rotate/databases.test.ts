@@ -107,7 +107,7 @@ describe('PostgreSQL', () => {
   it('refuses a password that would expire before the next rotation, unless the old one has leaked', async () => {
     await create('expiring', `VALID UNTIL '${new Date(Date.now() + 30 * 86_400_000).toISOString()}'`)
     const hub = await alone(server, 'expiring', { every: '90d' })
-    expect(await refusalOf(hub, server)).toContain('(VALID UNTIL), before the next rotation')
+    expect(await refusalOf(hub, server)).toContain('(VALID UNTIL), which is before the next rotation')
     expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'expiring' }] })
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'expiring' }])
     expect(await hub.rotate('db', { begin: 'anew' })).toMatchObject({ notes: [expect.stringContaining('expires on')] })

@@ -16,7 +16,7 @@ export async function agent(
       observer: screen,
       signal,
       onListening({ address, role }) {
-        screen.say(`plenum agent: serving role ${role} at ${address}`)
+        screen.say(`plenum agent: serving ${role} at ${address}`)
         screen.document({ address, role })
       },
       onBack: () => screen.say('plenum agent: Vault is available again'),

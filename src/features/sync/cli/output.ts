@@ -14,8 +14,7 @@ const CONFLICTS: Readonly<Record<SyncConflictKind, string>> = {
 }
 
 const LEFT: Readonly<Record<SkipReason | 'secret-in-vault', string>> = {
-  'vault-ahead':
-    'Airflow uses the value in Vault; the entry was either changed only in Vault or deleted only in Airflow',
+  'vault-ahead': 'changed only in Vault, or deleted only in Airflow: Airflow uses the value in Vault',
   'deleted-in-vault': 'deleted only in Vault: delete it in Airflow too, or save it again in Airflow',
   kept: 'deleted in Airflow, but kept in Vault because sync did not create it',
   declared: "plenum.yaml defines this entry's value, so the row in Airflow's database is ignored",
