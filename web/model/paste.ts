@@ -70,7 +70,7 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     ...problems.map(({ line, text }) => ({
       line,
       name: '',
-      leftOut: `${text.replace(/^./, (first) => first.toUpperCase())}.`,
+      leftOut: `${text.replace(/^skipped this line: /, '').replace(/^./, (first) => first.toUpperCase())}.`,
     })),
     ...bare.map((line) => ({ line, name: '', leftOut: 'This line has no value.' })),
   ].sort((a, b) => a.line - b.line)

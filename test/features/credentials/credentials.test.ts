@@ -69,7 +69,9 @@ it('lists the secret IDs to issue and to revoke in a dry run', async () => {
   expect(await changesOf(hub, 'credentials retire airflow')).toMatch(
     /^permanently revoke the old secret ID of role airflow/,
   )
-  expect(await changesOf(hub, `credentials retire ci --machine ${hostname()}`)).toMatch(/^permanently revoke .* of ci/)
+  expect(await changesOf(hub, `credentials retire ci --machine ${hostname()}`)).toMatch(
+    /^permanently revoke .* of role ci/,
+  )
   expect(await states(hub)).toEqual(['replaced', 'valid'])
 })
 

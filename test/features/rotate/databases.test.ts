@@ -115,7 +115,7 @@ describe('PostgreSQL', () => {
     expect(await expectRotation(hub, server)).toBe('')
     await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
     expect(await hub.run(rotateDue)).toMatchObject({
-      checks: [{ status: 'stale', fix: expect.stringMatching(/set a new one in the database.*VALID UNTIL/) }],
+      checks: [{ status: 'stale', fix: expect.stringMatching(/VALID UNTIL.*set a new one in the database/) }],
     })
     await expect(hub.rotate('db')).rejects.toMatchObject(refused('login failed'))
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'stale' }])
