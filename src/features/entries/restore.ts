@@ -67,10 +67,7 @@ async function restoreVersion(
     throw entryMissingError(session, entry)
   if (content !== undefined && content.data === undefined) throw await denied(session, entry, 'read')
   const undeclared = undeclaredWarning(hub, entry, nameOf(session, entry))
-  const { project } = entry
-  const wasRemoved =
-    needsDeclaration(hub, entry) || (project !== undefined && hasSavedDeclaration(session, { ...entry, project }))
-  if (undeclared !== undefined && wasRemoved) warn(session.observer, ...undeclared)
+  if (undeclared !== undefined && wasDeclared(session, entry)) warn(session.observer, ...undeclared)
   if (isDeleted) {
     const first = await makeReadable(session, entry, version, options)
     if (first.status !== 'saved') return first
@@ -80,6 +77,15 @@ async function restoreVersion(
   if (old.kind !== 'found') throw noVersion(session, entry, version)
   const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
   return changeFields(session, { entry, content, changes, restored: old.data }, options)
+}
+
+/** Checks whether an undeclared entry used to be declared in plenum.yaml. */
+function wasDeclared(session: Session, entry: Entry): boolean {
+  const { project } = entry
+  return (
+    needsDeclaration(session.hub, entry) ||
+    (project !== undefined && hasSavedDeclaration(session, { ...entry, project }))
+  )
 }
 
 /**

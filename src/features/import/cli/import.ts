@@ -3,6 +3,7 @@
  * plenum.yaml, and verifies the result. `import check` runs only the verification. `finish` and `undo` are in
  * `import-finish.ts` and `import-undo.ts`.
  */
+import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'
 import { type ImportReport, isSelected } from '../../../sources/read/index.ts'
 import { NOTHING_DONE } from '../../../core/apply/result.ts'
 import { importEntries, checkImport } from '../import.ts'
@@ -82,10 +83,7 @@ function matchesNothing(only: readonly string[], { opened, report }: Run): boole
   const { found, leftOut } = report.counts
   if (only.length === 0 || found > leftOut['not-asked']) return false
   return !(opened.hub.current?.hub.entries ?? []).some(({ kind, id }) =>
-    isSelected([id, `AIRFLOW_${kind === 'connection' ? 'CONN' : 'VAR'}_${id.toUpperCase()}`], kind, {
-      only,
-      except: [],
-    }),
+    isSelected([id, kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)], kind, { only, except: [] }),
   )
 }
 

@@ -52,7 +52,7 @@ describe('a connection', () => {
     })
     expect(stored.notes?.[0]).toContain('"note" not imported: Airflow ignores all other fields when conn_uri is set')
     expect(stored.notes?.[1]).toMatch(
-      /^lossy: the connection is converted from a URI to separate fields; .*lost when the URI was created: the description/,
+      /^lossy: the connection is converted from a URI to separate fields; these details may have been lost when the URI was created: the description/,
     )
     expect(form('connection', { uri: 'http://h/' }).data).toEqual({ conn_type: 'http', host: 'h' })
     expect(form('connection', { conn_uri: '{"conn_type": "http"}' }).data).toEqual({ conn_type: 'http' })
