@@ -8,7 +8,6 @@ import { createHash } from 'node:crypto'
 import {
   copyFileSync,
   existsSync,
-  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -91,7 +90,7 @@ function filesBelow(folder) {
 }
 
 export function build() {
-  const stampFile = join(cache, 'build.stamp')
+  const stampFile = join(root, 'dist/build-id')
   const digest = createHash('sha256')
   const sources = ['src', 'web']
     .flatMap((folder) => filesBelow(join(root, folder)))
@@ -107,7 +106,7 @@ export function build() {
     digest.update(file.slice(root.length)).update(readFileSync(file))
   }
   const stamp = digest.digest('hex')
-  if (existsSync(join(root, 'dist')) && existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp) return
+  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp) return
   process.stderr.write('building ...\n')
   // Build into a separate folder and then swap it in, because a running `plenum` may still load modules from the old
   // build.
@@ -124,6 +123,5 @@ export function build() {
   copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'sources/dags/tree-sitter-python.LICENSE'))
   rmSync(join(root, 'dist'), { recursive: true, force: true })
   renameSync(fresh, join(root, 'dist'))
-  mkdirSync(cache, { recursive: true })
   writeFileSync(stampFile, stamp)
 }
