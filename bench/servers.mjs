@@ -1,7 +1,7 @@
 /**
  * Starts the servers to compare, each in its own process and all with the same interface: Plenum's embedded server
  * (LMDB), a bare node:http server, and OpenBao or Vault with Raft storage if its binary is on PATH. All except the bare
- * server write an audit log.
+ * server write an audit log by default.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -126,7 +126,7 @@ export async function plenumServer() {
 }
 
 /** Starts an OpenBao or Vault. Returns undefined when none of `programs` can be run. */
-export async function realVault(programs = ['bao', 'vault']) {
+export async function realVault(programs = ['bao', 'vault'], { audit = true } = {}) {
   const binary = programs.find((name) => spawnSync(name, ['version']).status === 0)
   if (binary === undefined) return undefined
   const version = spawnSync(binary, ['version'], { encoding: 'utf8' })
@@ -157,7 +157,7 @@ ${binary === 'bao' ? 'unsafe_allow_api_audit_creation = true' : ''}
   )
   const running = started(binary, ['server', `-config=${join(folder, 'config.hcl')}`])
   const server = {
-    name: `${version} (raft)`,
+    name: `${version} (raft${audit ? '' : ', no audit log'})`,
     address,
     token: '',
     pid: running.child.pid,
@@ -185,7 +185,7 @@ ${binary === 'bao' ? 'unsafe_allow_api_audit_creation = true' : ''}
     async () => ((await fetch(`${address}/v1/sys/health`)).status === 200 ? true : undefined),
     running,
   )
-  await auditInto(server, folder)
+  if (audit) await auditInto(server, folder)
   return server
 }
 

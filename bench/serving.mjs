@@ -1,6 +1,6 @@
 /**
  * Measures the embedded server's requests per second and memory use, compared with a bare node:http server and with
- * OpenBao or Vault if its binary is on PATH.
+ * HashiCorp Vault, or else OpenBao, if its binary is on PATH. Only the embedded server writes an audit log.
  *
  * The servers take turns, so a slowdown of the machine affects all of them. Only the ratios are meaningful.
  */
@@ -14,7 +14,7 @@ export async function serving({ quick, print, note }) {
   const SECONDS = quick ? 1 : 4
   const ROUNDS = quick ? 2 : 3
   const servers = [await plenumServer(), await bareNode()]
-  const real = await realVault()
+  const real = await realVault(['vault', 'bao'], { audit: false })
   if (real === undefined) note('neither `bao` nor `vault` is on PATH: measuring without one')
   else servers.push(real)
 
