@@ -133,7 +133,6 @@ function reportMalformedRequest(
   noteMalformed({ flaw, status, code: '', address: peerAddress })
 }
 
-const NO_STORE: readonly string[] = ['Cache-Control', 'no-store']
 const HSTS_HEADER: readonly string[] = ['Strict-Transport-Security', 'max-age=31536000; includeSubDomains']
 
 export function answerOf(
@@ -141,21 +140,13 @@ export function answerOf(
   listener: Listener,
   extra: readonly string[] = [],
 ): Answer {
-  const secure = listener.kind === 'tcp' && listener.tls !== undefined
-  return {
-    status,
-    body,
-    stream,
-    headers: [
-      ...(body === undefined ? [] : ['Content-Type', contentType]),
-      ...(stream === undefined ? [] : ['Content-Type', stream.contentType]),
-      ...NO_STORE,
-      ...(secure ? HSTS_HEADER : []),
-      ...extra,
-      ...headers,
-    ],
-    abandon: false,
-  }
+  const all: string[] = []
+  if (body !== undefined) all.push('Content-Type', contentType)
+  if (stream !== undefined) all.push('Content-Type', stream.contentType)
+  all.push('Cache-Control', 'no-store')
+  if (listener.kind === 'tcp' && listener.tls !== undefined) all.push(...HSTS_HEADER)
+  all.push(...extra, ...headers)
+  return { status, body, stream, headers: all, abandon: false }
 }
 
 function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Source {
@@ -163,23 +154,29 @@ function remoteOf({ headers, peerAddress }: Incoming, listener: Listener): Sourc
   return sourceOf(listener.forwardedFor, peerAddress, [headers['x-forwarded-for'] ?? []].flat().join(','))
 }
 
+const TIMED_OUT: CoreReply = refusal(504, 'the request timed out but may still complete')
+
 /**
  * Waits for the core's response, or returns 504 after the request timeout.
  *
  * A request that timed out may still complete, so an automatic retry could run it twice. Airflow retries 500, 502 and
  * 503, but not 504.
  */
-async function withRequestTimeout(
+function withRequestTimeout(
   answer: Promise<CoreReply>,
   { requestTimeoutMs = REQUEST_TIMEOUT_MS }: Listener,
 ): Promise<CoreReply> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<CoreReply>((resolve) => {
-    timer = setTimeout(() => resolve(refusal(504, 'the request timed out but may still complete')), requestTimeoutMs)
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, requestTimeoutMs, TIMED_OUT)
+    answer.then(
+      (reply) => {
+        clearTimeout(timer)
+        resolve(reply)
+      },
+      (error: unknown) => {
+        clearTimeout(timer)
+        reject(error)
+      },
+    )
   })
-  try {
-    return await Promise.race([answer, late])
-  } finally {
-    clearTimeout(timer)
-  }
 }

@@ -63,6 +63,8 @@ export function readBody(
     body.on('end', () => {
       resolve(chunks.length === 1 ? (chunks[0] ?? Buffer.alloc(0)) : Buffer.concat(chunks))
       stop()
+      // A complete body also emits `close`, and creating an error for it is expensive.
+      body.off('close', gone)
     })
     body.on('error', gone)
     body.on('close', gone)
