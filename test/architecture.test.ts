@@ -42,7 +42,7 @@ const TABLE = parseTable({
   'server/auth': 'server/token node:crypto lru-cache',
   // lru-cache can limit a cache by the size of its entries. quick-lru only counts them, and is cheaper where most
   // entries are used once, such as encrypted names.
-  'server/barrier': 'node:crypto lru-cache quick-lru',
+  'server/barrier': 'node:crypto quick-lru',
   'server/config': 'server/hcl server/http server/logical node:net',
   'server/core': 'server/* node:crypto node:os node:path',
   'server/engines': 'lru-cache quick-lru',

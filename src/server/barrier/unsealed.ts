@@ -12,7 +12,6 @@
  */
 import type { Storage, Write } from '../storage/index.ts'
 import { decryptSealed, encryptSealed, NoncePool, termOf } from './cipher.ts'
-import { Entries } from './entries.ts'
 import { keyCopy } from './key-bytes.ts'
 import { BarrierError, corrupt } from './errors.ts'
 import {
@@ -59,7 +58,6 @@ export interface ActiveKey {
 
 export class Unsealed {
   readonly names: Names
-  readonly entries: Entries = new Entries()
   readonly #options: UnsealedOptions
   readonly #nonces: NoncePool
   #rootKey: Buffer
@@ -180,7 +178,6 @@ export class Unsealed {
     this.#rootKey.fill(0)
     this.#keys.clear()
     this.names.wipe()
-    this.entries.forget()
   }
 
   #reserveAhead(): void {

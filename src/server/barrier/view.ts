@@ -1,6 +1,9 @@
-/** A `Storage` view of one prefix behind the barrier, so that an engine can access only its own entries. */
+/**
+ * A `Storage` view of one prefix behind the barrier, so that an engine can access only its own entries.
+ *
+ * Every read decrypts. Callers that read often cache the entries that they have parsed.
+ */
 import { checkKey, checkPrefix, sortKeys, type Storage, type Write } from '../storage/index.ts'
-import type { Changed } from './entries.ts'
 import { sealed, type Unsealed } from './unsealed.ts'
 
 /** `unsealed` returns the barrier's keys and caches, and throws while the barrier is sealed. */
@@ -9,35 +12,23 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
 
   async function commit(writes: readonly Write[]): Promise<void> {
     const state = unsealed()
-    const batch = writes.map((write) => copyWrite(prefix, write))
-    const puts = batch.filter(({ plain }) => plain !== undefined).length
+    for (const { key } of writes) checkKey(key)
+    const puts = writes.filter(({ kind }) => kind === 'put').length
+    // The caller may change its buffers during the wait below.
+    const batch = state.has(puts) ? writes : writes.map(copyWrite)
     while (!state.has(puts)) await state.reserve(puts)
     // If the barrier was sealed during the wait, the keys in `state` have been wiped.
     if (unsealed() !== state) throw sealed()
-    const encrypted = batch.map(({ path, plain }) => encrypt(state, path, plain))
-    state.entries.begin(batch)
-    let written = false
-    try {
-      await lower.commit(encrypted)
-      written = true
-    } finally {
-      state.entries.end(batch, written)
-    }
+    await lower.commit(batch.map((write) => encrypt(state, prefix + write.key, write)))
   }
 
   return {
     get(key) {
       const state = unsealed()
-      const path = prefix + key
-      // A cached path has already passed the checks below.
-      const known = state.entries.get(path)
-      if (known !== undefined) return copyOf(known)
       checkKey(key)
+      const path = prefix + key
       const bytes = lower.get(state.names.storedKey(path))
-      if (bytes === undefined) return undefined
-      const plain = state.open(path, bytes)
-      state.entries.read(path, plain)
-      return copyOf(plain)
+      return bytes === undefined ? undefined : state.open(path, bytes)
     },
     list(below) {
       const { names } = unsealed()
@@ -69,17 +60,11 @@ export function createView(prefix: string, lower: Storage, unsealed: () => Unsea
   }
 }
 
-function copyWrite(prefix: string, write: Write): Changed {
-  checkKey(write.key)
-  return { path: prefix + write.key, plain: write.kind === 'put' ? Uint8Array.from(write.value) : undefined }
+function copyWrite(write: Write): Write {
+  return write.kind === 'put' ? { ...write, value: Uint8Array.from(write.value) } : write
 }
 
-function encrypt(state: Unsealed, path: string, plain: Uint8Array | undefined): Write {
+function encrypt(state: Unsealed, path: string, write: Write): Write {
   const key = state.names.storedKey(path)
-  return plain === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: state.encrypt(path, plain) }
-}
-
-/** Returns a copy, so that callers cannot modify the cached value. */
-function copyOf(bytes: Uint8Array): Uint8Array {
-  return Uint8Array.from(bytes)
+  return write.kind === 'put' ? { kind: 'put', key, value: state.encrypt(path, write.value) } : { kind: 'delete', key }
 }
