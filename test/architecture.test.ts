@@ -24,7 +24,7 @@ const LAYERS = [
  */
 const TABLE = parseTable({
   'base/concurrency': '',
-  'base/encryption': 'base/findings base/sensitive base/text age-encryption openpgp',
+  'base/encryption': 'base/findings base/sensitive base/text node:crypto age-encryption openpgp',
   'base/findings': '',
   'base/json': 'zod',
   'base/sensitive': 'base/json node:crypto',

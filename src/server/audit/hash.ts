@@ -5,9 +5,9 @@
  *
  * As in Vault, object keys, numbers, booleans and nulls stay in plaintext.
  */
-import { createHmac } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import QuickLRU from 'quick-lru'
+import { HmacKey } from '../../base/encryption/hmac.ts'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
 export interface Hasher {
@@ -41,6 +41,7 @@ const LARGE_VALUE_COUNT = 500
 const LARGE_TEXT_LENGTH = 16_384
 
 export function createHasher(salt: Buffer): Hasher {
+  const hmacKey = new HmacKey(salt)
   const short = new QuickLRU<string, string>({ maxSize: HASH_CACHE_SIZE })
   // Maps an object to its hashed JSON. This is safe only for objects that never change: documents from the engines'
   // caches, and the large fields that `prepare` has hashed.
@@ -56,7 +57,7 @@ export function createHasher(salt: Buffer): Hasher {
   }
 
   function hmac(value: string): string {
-    return `hmac-sha256:${createHmac('sha256', salt).update(value).digest('hex')}`
+    return `hmac-sha256:${hmacKey.of(value, 'hex')}`
   }
 
   function json(value: JsonValue): string {

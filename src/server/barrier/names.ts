@@ -12,8 +12,9 @@
  * Visible on disk: the number of entries in a folder, and the length and depth of each name. The barrier cannot detect
  * that a name or an entry was deleted.
  */
-import { type Cipher, createCipheriv, createHmac, timingSafeEqual } from 'node:crypto'
+import { type Cipher, createCipheriv, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'
+import { HmacKey } from '../../base/encryption/hmac.ts'
 import { corrupt } from './errors.ts'
 import type { Keyring } from './keyring.ts'
 
@@ -28,7 +29,7 @@ const NAME_CACHE_SIZE = 8192
 const MAX_CACHED_PATH_LENGTH = 256
 
 export class Names {
-  readonly #macKey: Buffer
+  readonly #macKey: HmacKey
   /** One block cipher shared by all names, because creating a cipher takes longer than encrypting a name. */
   readonly #blocks: Cipher
   /** Maps plaintext paths to storage keys. Neither has a trailing slash. */
@@ -37,7 +38,7 @@ export class Names {
   readonly #clear = newCache()
 
   constructor({ nameMacKey, nameKey }: Keyring) {
-    this.#macKey = nameMacKey
+    this.#macKey = new HmacKey(nameMacKey)
     this.#blocks = createCipheriv('aes-256-ecb', nameKey, null).setAutoPadding(false)
   }
 
@@ -67,10 +68,9 @@ export class Names {
     return names.map((name, index) => this.#clearName(prefix, storedPrefix, name, before + index < NAME_CACHE_SIZE))
   }
 
-  /**
-   * Clears the caches and finalizes the cipher, which erases its copy of the key. The object is unusable afterwards.
-   */
+  /** Clears the caches and erases the copies of both keys. The object is unusable afterwards. */
   wipe(): void {
+    this.#macKey.wipe()
     this.#blocks.final()
     this.#stored.clear()
     this.#clear.clear()
@@ -86,8 +86,10 @@ export class Names {
   }
 
   #encrypt(path: string, name: string): string {
-    const iv = this.#iv(path)
-    return Buffer.concat([iv, this.#mask(Buffer.from(name), iv)]).toString('base64url')
+    const bytes = Buffer.allocUnsafe(IV_BYTES + Buffer.byteLength(name))
+    bytes.write(this.#iv(path), 'binary')
+    bytes.write(name, IV_BYTES)
+    return this.#mask(bytes).toString('base64url')
   }
 
   #decrypt(prefix: string, segment: string): string {
@@ -95,38 +97,40 @@ export class Names {
     const iv = bytes.subarray(0, IV_BYTES)
     if (bytes.length <= IV_BYTES || bytes.toString('base64url') !== segment)
       throw corrupt(prefix, 'contains a malformed encrypted name')
-    const name = this.#mask(bytes.subarray(IV_BYTES), iv).toString('utf8')
-    if (!timingSafeEqual(iv, this.#iv(prefix + name)))
+    const name = this.#mask(bytes).toString('utf8', IV_BYTES)
+    if (!timingSafeEqual(iv, Buffer.from(this.#iv(prefix + name), 'binary')))
       throw corrupt(prefix, 'contains an encrypted name that failed its integrity check')
     return name
   }
 
-  /** Applies counter mode: XORs `bytes` with the encryption of IV, IV + 1, and so on. Also used to decrypt. */
-  #mask(bytes: Buffer, iv: Buffer): Buffer {
-    const counters = Buffer.alloc(Math.ceil(bytes.length / IV_BYTES) * IV_BYTES)
-    for (let at = 0; at < counters.length; at += IV_BYTES) {
-      iv.copy(counters, at)
-      addTo(counters.subarray(at, at + IV_BYTES), at / IV_BYTES)
-    }
-    const stream = this.#blocks.update(counters)
-    const masked = Buffer.alloc(bytes.length)
-    for (let at = 0; at < bytes.length; at += 1) masked[at] = (bytes[at] ?? 0) ^ (stream[at] ?? 0)
-    return masked
+  /**
+   * Applies counter mode in place, to encrypt or decrypt. `bytes` starts with the IV, and the rest is XORed with the
+   * encryption of IV, IV + 1, and so on.
+   */
+  #mask(bytes: Buffer): Buffer {
+    const stream = this.#blocks.update(counterBlocks(bytes, Math.ceil(bytes.length / IV_BYTES) - 1))
+    for (let at = IV_BYTES; at < bytes.length; at += 1) bytes[at] = (bytes[at] ?? 0) ^ (stream[at - IV_BYTES] ?? 0)
+    return bytes
   }
 
-  #iv(path: string): Buffer {
-    return createHmac('sha256', this.#macKey).update(path).digest().subarray(0, IV_BYTES)
+  /** Returns one character for each byte of the IV. */
+  #iv(path: string): string {
+    return this.#macKey.of(path, 'binary').slice(0, IV_BYTES)
   }
 }
 
-/** Adds `value` to a big-endian counter block, as AES-CTR does. */
-function addTo(block: Buffer, value: number): void {
-  let carry = value
-  for (let at = block.length - 1; at >= 0 && carry > 0; at -= 1) {
-    carry += block[at] ?? 0
-    block[at] = carry & 0xff
-    carry >>>= 8
+/** Returns `count` big-endian counter blocks, as AES-CTR uses them. The first block is the start of `first`. */
+function counterBlocks(first: Buffer, count: number): Buffer {
+  const blocks = Buffer.allocUnsafe(count * IV_BYTES)
+  for (let block = 0; block < count; block += 1) {
+    let carry = block
+    for (let at = IV_BYTES - 1; at >= 0; at -= 1) {
+      carry += first[at] ?? 0
+      blocks[block * IV_BYTES + at] = carry & 0xff
+      carry >>>= 8
+    }
   }
+  return blocks
 }
 
 function newCache(): QuickLRU<string, string> {

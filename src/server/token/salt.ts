@@ -5,23 +5,23 @@
  * the salt invalidates every token and secret ID in that view. Looking up secrets by HMAC also prevents timing leaks in
  * comparisons (security statement S27).
  */
-import { createHmac } from 'node:crypto'
+import { HmacKey } from '../../base/encryption/hmac.ts'
 import type { Storage } from '../storage/storage.ts'
 
 const KEY = 'salt'
 const BYTES = 32
 
 export class Salt {
-  readonly #bytes: Buffer
+  readonly #key: HmacKey
 
-  private constructor(bytes: Buffer) {
-    this.#bytes = bytes
+  private constructor(bytes: Uint8Array) {
+    this.#key = new HmacKey(bytes)
   }
 
   /** Reads the view's salt, or returns `undefined` if none has been stored yet. */
   static read(storage: Storage): Salt | undefined {
     const bytes = storage.get(KEY)
-    return bytes === undefined ? undefined : new Salt(Buffer.from(bytes))
+    return bytes === undefined ? undefined : new Salt(bytes)
   }
 
   static async open(storage: Storage, random: (bytes: number) => Buffer): Promise<Salt> {
@@ -29,16 +29,16 @@ export class Salt {
     if (stored !== undefined) return stored
     const bytes = random(BYTES)
     await storage.commit([{ kind: 'put', key: KEY, value: bytes }])
-    return new Salt(Buffer.from(bytes))
+    return new Salt(bytes)
   }
 
   /** Returns `h` followed by the secret's HMAC as 64 hexadecimal digits. */
   name(secret: string): string {
-    return `h${createHmac('sha256', this.#bytes).update(secret).digest('hex')}`
+    return `h${this.#key.of(secret, 'hex')}`
   }
 
   /** Zeroes the salt. After this, `name` no longer returns valid keys. */
   erase(): void {
-    this.#bytes.fill(0)
+    this.#key.wipe()
   }
 }
