@@ -206,11 +206,12 @@ export class AuditBroker {
   async #store(what: Stored, line: (device: Device) => string): Promise<void> {
     if (this.#devices.size === 0) return
     const began = this.#elapsed()
-    const stored = await Promise.all(
-      Array.from(this.#devices, ([name, device]) => this.#storeOn(name, device, what, line)),
-    )
+    const writes: Promise<boolean>[] = []
+    for (const [name, device] of this.#devices) writes.push(this.#storeOn(name, device, what, line))
+    let isStored = false
+    for (const write of writes) if (await write) isStored = true
     this.#noteTime(what, began)
-    if (!stored.includes(true)) throw new LogicalError('internal', 'internal error', 'wrapped')
+    if (!isStored) throw new LogicalError('internal', 'internal error', 'wrapped')
   }
 
   /**

@@ -69,12 +69,15 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   const { prefix } = options
   const hasher = options.logRaw ? PLAINTEXT_HASHER : deviceHasher
   const callers = new WeakMap<TokenEntry, string>()
+  const tokens = new WeakMap<TokenEntry, string>()
   const mounts = new WeakMap<AuditedMount, string>()
   const grants = new WeakMap<readonly string[], string>()
   /**
    * Caches the `auth` and `request` JSON of each request's audit line, so that the line for the response can reuse it.
    */
   const subjects = new WeakMap<AuditedRequest, string>()
+  /** The time of the latest line. Under load, many lines have the same time. */
+  let latest = { time: Number.NaN, text: '' }
   const accessor = (value: string) => (options.hmacAccessor ? hasher.text(value) : value)
 
   function callerMembers(request: AuditedRequest, caller: TokenEntry): string {
@@ -109,7 +112,7 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     }
     const uses = caller.numUses <= 0 ? '' : member('remaining_uses', String(caller.numUses))
     const results = grantedBy === undefined ? '' : grantMember(grantedBy)
-    return member('auth', `{${members(callerMembers(request, caller), uses, results)}}`)
+    return `"auth":{${callerMembers(request, caller)}${next(uses)}${next(results)}}`
   }
 
   function mountMembers(mount: AuditedMount): string {
@@ -124,32 +127,37 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
   }
 
   function requestMember(request: AuditedRequest): string {
-    const { mount, caller, clientToken, data } = request
-    return member(
-      'request',
-      `{${members(
-        member('id', text(request.id)),
-        // Omit `client_id` if the token has no entity. Vault differs here: it derives a client ID from the token's
-        // policies.
-        caller === undefined ? '' : optional('client_id', caller.entityId),
-        member('operation', text(request.operation)),
-        mount === undefined ? '' : mountMembers(mount),
-        clientToken === '' ? '' : member('client_token', text(hasher.text(clientToken))),
-        caller === undefined ? '' : optional('client_token_accessor', caller.accessor, accessor),
-        NAMESPACE,
-        member('path', text(request.path)),
-        data === undefined ? '' : member('data', hashed(data, mount?.config.auditNonHmacRequestKeys)),
-        headersMember(request),
-        member('remote_address', text(request.remoteAddress)),
-        member('remote_port', String(request.remotePort)),
-        request.wrapTtl === undefined || request.wrapTtl === 0 ? '' : member('wrap_ttl', String(request.wrapTtl)),
-      )}}`,
+    const { mount, caller, clientToken, data, wrapTtl = 0 } = request
+    return (
+      `"request":{"id":${text(request.id)}` +
+      // Omit `client_id` if the token has no entity. Vault differs here: it derives a client ID from the token's
+      // policies.
+      (caller === undefined ? '' : next(optional('client_id', caller.entityId))) +
+      `,"operation":"${request.operation}"` +
+      (mount === undefined ? '' : next(mountMembers(mount))) +
+      next(
+        caller === undefined
+          ? tokenMembers(clientToken, '')
+          : getOrBuild(tokens, caller, () => tokenMembers(clientToken, caller.accessor)),
+      ) +
+      `,"namespace":{"id":"root"},"path":${text(request.path)}` +
+      (data === undefined ? '' : `,"data":${hashed(data, mount?.config.auditNonHmacRequestKeys)}`) +
+      next(headersMember(request)) +
+      `,"remote_address":${text(request.remoteAddress)},"remote_port":${request.remotePort}` +
+      (wrapTtl === 0 ? '}' : `,"wrap_ttl":${wrapTtl}}`)
+    )
+  }
+
+  function tokenMembers(token: string, tokenAccessor: string): string {
+    return members(
+      token === '' ? '' : member('client_token', text(hasher.text(token))),
+      optional('client_token_accessor', tokenAccessor, accessor),
     )
   }
 
   /** Returns the `auth` and `request` members, which are the same in the request line and the response line. */
   function subject(request: AuditedRequest): string {
-    return getOrBuild(subjects, request, () => members(authMember(request), requestMember(request)))
+    return members(authMember(request), requestMember(request))
   }
 
   function responseMember(request: AuditedRequest, { data, auth, warnings, wrapInfo }: AuditedResponse): string {
@@ -213,18 +221,20 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
     return member('headers', `{${members(...entries)}}`)
   }
 
-  function line(type: 'request' | 'response', time: number, rest: readonly string[]): string {
-    return `${prefix}{${members(member('time', text(new Date(time).toISOString())), member('type', text(type)), ...rest)}}\n`
+  function line(type: 'request' | 'response', time: number, rest: string): string {
+    if (time !== latest.time) latest = { time, text: new Date(time).toISOString() }
+    return `${prefix}{"time":"${latest.text}","type":"${type}",${rest}}\n`
   }
 
   const requestLine = (about: string, { time }: AuditedRequest, error: string | undefined): string =>
-    line('request', time, [about, errorMember(error)])
+    line('request', time, about + next(errorMember(error)))
   const responseLine = (
     about: string,
     request: AuditedRequest,
     response: AuditedResponse,
     error: string | undefined,
-  ): string => line('response', response.time, [about, responseMember(request, response), errorMember(error)])
+  ): string =>
+    line('response', response.time, about + next(responseMember(request, response)) + next(errorMember(error)))
 
   function isElided({ operation }: AuditedRequest): boolean {
     return options.elideListResponses && (operation === 'list' || operation === 'scan')
@@ -242,12 +252,12 @@ export function createEntries(deviceHasher: Hasher, options: EntryOptions) {
       )
     },
     /** Formats the test entry that verifies a new device. */
-    test: (time: number): string => line('request', time, [TEST_REQUEST]),
+    test: (time: number): string => line('request', time, TEST_REQUEST),
     /** Formats a request line. `error` is set if the request was rejected before it reached a backend. */
     request: (request: AuditedRequest, error: string | undefined): string =>
-      requestLine(subject(request), request, error),
+      requestLine(getOrBuild(subjects, request, subject), request, error),
     response: (request: AuditedRequest, response: AuditedResponse, error: string | undefined): string =>
-      responseLine(subject(request), request, response, error),
+      responseLine(subjects.get(request) ?? subject(request), request, response, error),
     /** Formats both the request line and the response line. */
     exchange(
       request: AuditedRequest,
@@ -273,7 +283,6 @@ function elided(data: JsonObject): JsonObject {
 }
 
 const TEST_REQUEST = member('request', '{"operation":"update","path":"sys/audit/test"}')
-const NAMESPACE = member('namespace', '{"id":"root"}')
 
 function errorMember(error: string | undefined): string {
   return error === undefined ? '' : member('error', text(error))
@@ -289,19 +298,22 @@ function member(name: string, value: string): string {
 function optional(name: string, value: string, change: (value: string) => string = (same) => same): string {
   return value === '' ? '' : member(name, text(change(value)))
 }
+/** Joins members into a flat string, which is cheaper to reuse than a chain of concatenations. */
 function members(...parts: readonly string[]): string {
-  let out = ''
-  for (const part of parts) if (part !== '') out += out === '' ? part : `,${part}`
-  return out
+  return parts.filter((part) => part !== '').join(',')
+}
+/** Formats a member that follows another one, unless it is omitted. */
+function next(part: string): string {
+  return part === '' ? '' : `,${part}`
 }
 function text(value: string): string {
-  return JSON.stringify(value)
+  return stringifyJson(value)
 }
 
-function getOrBuild<K extends object>(kept: WeakMap<K, string>, key: K, make: () => string): string {
+function getOrBuild<K extends object>(kept: WeakMap<K, string>, key: K, make: (key: K) => string): string {
   const known = kept.get(key)
   if (known !== undefined) return known
-  const made = make()
+  const made = make(key)
   kept.set(key, made)
   return made
 }

@@ -77,16 +77,19 @@ export function createHasher(salt: Buffer): Hasher {
   }
 
   function object(value: JsonObject): string {
-    let out = '{'
-    for (const key in value) {
-      if (out.length > 1) out += ','
-      out += `${JSON.stringify(key)}:${json(value[key] ?? null)}`
-    }
-    return `${out}}`
+    // `join` returns a flat string. A cached chain of concatenations would be traversed again for every line.
+    const members = Object.keys(value).map((key) => `${stringifyJson(key)}:${json(value[key] ?? null)}`)
+    return `{${members.join(',')}}`
   }
 
   function prepare(...documents: readonly (JsonObject | undefined)[]): Promise<void> | undefined {
-    const long = documents.flatMap((data) => (data === undefined ? [] : Object.values(data).filter(isLong)))
+    const long: JsonValue[] = []
+    for (const data of documents) {
+      for (const name in data) {
+        const value = data[name] ?? null
+        if (isLong(value)) long.push(value)
+      }
+    }
     return long.length === 0 ? undefined : prepareAll(long)
   }
 

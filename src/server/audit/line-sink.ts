@@ -62,27 +62,33 @@ export interface WaitingLine {
   readonly reject: (error: Error) => void
 }
 
+interface Batch extends Omit<WaitingLine, 'line'> {
+  text: string
+}
+
 const NEWLINE = 0x0a
 
 export function createLineSink(device: LineDevice): AuditSink {
-  let waiting: WaitingLine[] = []
+  let waiting: Batch | undefined
+  /** The outcome of the latest batch, which all of its lines share. */
+  let written = Promise.resolve()
   let midLine = false
   let closed = false
 
   function flush(): void {
     const batch = waiting
-    waiting = []
-    if (batch.length === 0) return
+    waiting = undefined
+    if (batch === undefined) return
     try {
       if (closed) throw new Error('the device is closed')
       const held = device.begin()
       if (held !== 'same') midLine = held === 'torn'
-      takeAll(Buffer.from((midLine ? '\n' : '') + batch.map(({ line }) => line).join('')))
+      takeAll(Buffer.from((midLine ? '\n' : '') + batch.text))
     } catch (cause) {
-      rejectAll(batch, device, cause)
+      rejectAll([batch], device, cause)
       return
     }
-    for (const { resolve } of batch) resolve()
+    batch.resolve()
   }
 
   function takeAll(bytes: Buffer): void {
@@ -97,9 +103,13 @@ export function createLineSink(device: LineDevice): AuditSink {
 
   return {
     write(line) {
-      return new Promise((resolve, reject) => {
-        if (waiting.push({ line, resolve, reject }) === 1) setImmediate(flush)
-      })
+      if (waiting === undefined) {
+        written = new Promise((resolve, reject) => {
+          waiting = { text: line, resolve, reject }
+        })
+        setImmediate(flush)
+      } else waiting.text += line
+      return written
     },
     reopen() {
       if (!closed) device.reopen()
@@ -115,7 +125,11 @@ export function createLineSink(device: LineDevice): AuditSink {
 }
 
 /** Rejects every line in `batch` with an `AuditWriteError`. `name` is the device's name in messages. */
-export function rejectAll(batch: readonly WaitingLine[], { name }: { readonly name: string }, cause: unknown): void {
+export function rejectAll(
+  batch: readonly Pick<WaitingLine, 'reject'>[],
+  { name }: { readonly name: string },
+  cause: unknown,
+): void {
   const error = new AuditWriteError(`cannot write to ${name}: ${reasonOf(cause)}`, { cause })
   for (const { reject } of batch) reject(error)
 }
