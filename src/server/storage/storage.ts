@@ -61,8 +61,8 @@ export class StorageKeyError extends Error {
  */
 export const MAX_KEY_LENGTH = 1978
 
-const SLASH = 0x2f
-const DOT = 0x2e
+/** Matches the first segment that is empty, `.` or `..`, and captures its dots. */
+const BAD_SEGMENT = /(?:^|\/)(\.{0,2})(?:\/|$)/
 
 /**
  * Validates a storage key. A valid key is well-formed Unicode without NUL, and has 1 to `MAX_KEY_LENGTH` bytes. It must
@@ -77,19 +77,9 @@ export function checkKey(key: string): void {
   if (key.length * 3 > MAX_KEY_LENGTH && Buffer.byteLength(key) > MAX_KEY_LENGTH) {
     throw new StorageKeyError(`storage key is longer than ${MAX_KEY_LENGTH} bytes`)
   }
-  checkSegments(key)
-}
-
-function checkSegments(key: string): void {
-  let start = 0
-  for (let at = 0; at <= key.length; at += 1) {
-    if (at < key.length && key.charCodeAt(at) !== SLASH) continue
-    const length = at - start
-    if (length === 0) throw new StorageKeyError('storage key has an empty segment')
-    const dots = length <= 2 && key.charCodeAt(start) === DOT && key.charCodeAt(at - 1) === DOT
-    if (dots) throw new StorageKeyError('path cannot contain parent references')
-    start = at + 1
-  }
+  const dots = BAD_SEGMENT.exec(key)?.[1]
+  if (dots === '') throw new StorageKeyError('storage key has an empty segment')
+  if (dots !== undefined) throw new StorageKeyError('path cannot contain parent references')
 }
 
 /** @throws {StorageKeyError} unless the prefix is empty or a valid key followed by a slash */

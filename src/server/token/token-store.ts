@@ -100,12 +100,24 @@ export class TokenStore {
    */
   async create(wanted: NewToken, beside: (id: string) => readonly Write[] = () => []): Promise<IssuedToken> {
     const { random, now, cipher } = this.#options
-    const { ttl, parent, text, ...fields } = wanted
+    const { ttl, parent, text } = wanted
     const batch = wanted.type === 'batch'
     const token = text ?? newServiceToken(random)
     const creationTime = now()
     const entry: TokenEntry = {
-      ...fields,
+      // The fields are listed because extending a spread copy is slow in V8.
+      type: wanted.type,
+      policies: wanted.policies,
+      path: wanted.path,
+      meta: wanted.meta,
+      displayName: wanted.displayName,
+      numUses: wanted.numUses,
+      explicitMaxTtl: wanted.explicitMaxTtl,
+      period: wanted.period,
+      renewable: wanted.renewable,
+      boundCidrs: wanted.boundCidrs,
+      entityId: wanted.entityId,
+      noDefaultPolicy: wanted.noDefaultPolicy,
       id: batch ? '' : this.#records.idOf(token),
       accessor: batch ? '' : newAccessor(random),
       parent: parent?.id ?? '',

@@ -1,21 +1,19 @@
 /** Records who created each version and who last updated the key, as Vault 1.21 and later do. Pure. */
 import type { LogicalRequest } from '../../logical/index.ts'
-import type { KeyMetadata, Transition } from './versions.ts'
+import type { Attribution, KeyMetadata, Transition } from './versions.ts'
+
+export function authorOf({ caller, operation }: LogicalRequest): Attribution | undefined {
+  if (caller === undefined) return undefined
+  const { displayName: actor, entityId } = caller
+  return entityId === '' ? { actor, operation } : { actor, operation, entity_id: entityId }
+}
 
 /**
- * Records the caller as the author of a change to a secret. Records nothing if `transition` leaves the secret
+ * Records the caller as the author of a change to existing versions. Records nothing if `transition` leaves the secret
  * unchanged.
  */
-export function attributed(
-  { caller, operation }: LogicalRequest,
-  before: KeyMetadata | undefined,
-  transition: Transition,
-): Transition {
+export function attributed(request: LogicalRequest, before: KeyMetadata, transition: Transition): Transition {
   const { next } = transition
-  if (caller === undefined || next === before) return transition
-  const by = { actor: caller.displayName, operation, ...(caller.entityId === '' ? {} : { entity_id: caller.entityId }) }
-  const added = next.currentVersion === before?.currentVersion ? undefined : next.versions.get(next.currentVersion)
-  const versions =
-    added === undefined ? next.versions : new Map(next.versions).set(next.currentVersion, { ...added, createdBy: by })
-  return { ...transition, next: { ...next, versions, updatedBy: by } }
+  const updatedBy = authorOf(request)
+  return updatedBy === undefined || next === before ? transition : { ...transition, next: { ...next, updatedBy } }
 }

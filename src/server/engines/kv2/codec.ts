@@ -90,7 +90,7 @@ export function encodeMetadata(meta: KeyMetadata): Uint8Array {
     cas_required: meta.casRequired,
     delete_version_after: meta.deleteVersionAfter,
     custom_metadata: meta.customMetadata === null ? null : [...meta.customMetadata],
-    versions: Array.from(meta.versions, ([version, { createdTime, deletionTime, destroyed, revision, createdBy }]) => [
+    versions: [...meta.versions].map(([version, { createdTime, deletionTime, destroyed, revision, createdBy }]) => [
       version,
       createdTime,
       deletionTime ?? null,
@@ -172,8 +172,9 @@ export function decodeValue(bytes: Uint8Array): { readonly revision: number; rea
   return { revision: readHeader(buffer, 'secret version'), document: buffer.toString('utf8', HEADER_BYTES) }
 }
 
+/** The caller must fill every byte after the header. */
 function header(revision: number, length: number): Buffer {
-  const bytes = Buffer.alloc(length)
+  const bytes = Buffer.allocUnsafe(length)
   bytes.writeUInt8(FORMAT, 0)
   bytes.writeBigUInt64BE(BigInt(revision), 1)
   return bytes

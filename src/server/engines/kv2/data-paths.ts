@@ -15,7 +15,7 @@ import {
   type LogicalResponse,
 } from '../../logical/index.ts'
 import { object, versionResponse } from './responses.ts'
-import { attributed } from './attribution.ts'
+import { attributed, authorOf } from './attribution.ts'
 import { type Engine, KEY_PATH, type Operations } from './operations.ts'
 import type { KeyState } from './key-store.ts'
 import { isObject, mergeObject, subkeysOf } from './merge-patch.ts'
@@ -177,7 +177,7 @@ async function store(
   meta: KeyMetadata | undefined,
   text: string,
 ): Promise<LogicalResponse> {
-  const transition = attributed(request, meta, addVersion(meta, engine.config.current, engine.now()))
+  const transition = addVersion(meta, engine.config.current, engine.now(), authorOf(request))
   await engine.keys.change(path, transition, text)
   const { next } = transition
   const answer = versionResponse(next, next.currentVersion)

@@ -113,7 +113,8 @@ export class KeyStore {
     for (const version of prune) writes.push({ kind: 'delete', key: valueKey(path, version) })
     await this.#commit(path, writes)
 
-    const documents = new Map(this.#states.peek(path)?.documents)
+    // A new version evicts the older ones from the cache, because they are rarely read again.
+    const documents = new Map(document === undefined ? this.#states.peek(path)?.documents : undefined)
     for (const version of prune) documents.delete(version)
     if (document !== undefined) documents.set(next.currentVersion, new RawJson(document, parseJson))
     this.#states.set(path, { meta: next, documents })

@@ -91,7 +91,12 @@ export function checkCas(meta: KeyMetadata | undefined, config: MountConfig, cas
   return cas.version === (meta?.currentVersion ?? 0) ? 'ok' : 'cas-mismatch'
 }
 
-export function addVersion(meta: KeyMetadata | undefined, config: MountConfig, now: number): Transition {
+export function addVersion(
+  meta: KeyMetadata | undefined,
+  config: MountConfig,
+  now: number,
+  by?: Attribution,
+): Transition {
   const before = meta ?? emptyKey(now)
   const revision = nextRevision(meta, now)
   const currentVersion = before.currentVersion + 1
@@ -101,6 +106,7 @@ export function addVersion(meta: KeyMetadata | undefined, config: MountConfig, n
     deletionTime: deletionTime(now, config, before),
     destroyed: false,
     revision,
+    createdBy: by,
   })
   const oldestVersion = oldestKept(before.oldestVersion, currentVersion, versionsKept(config, before))
   const prune: number[] = []
@@ -109,7 +115,18 @@ export function addVersion(meta: KeyMetadata | undefined, config: MountConfig, n
     versions.delete(version)
     if (!destroyed) prune.push(version)
   }
-  return { next: { ...before, revision, currentVersion, oldestVersion, versions, updatedTime: now }, prune }
+  return {
+    next: {
+      ...before,
+      revision,
+      currentVersion,
+      oldestVersion,
+      versions,
+      updatedTime: now,
+      updatedBy: by ?? before.updatedBy,
+    },
+    prune,
+  }
 }
 
 /** Soft-deletes versions. Versions that are already deleted, destroyed or unknown are left unchanged. */
@@ -211,6 +228,7 @@ function emptyKey(now: number): KeyMetadata {
     oldestVersion: 0,
     createdTime: now,
     updatedTime: now,
+    updatedBy: undefined,
     versions: new Map(),
     maxVersions: 0,
     casRequired: false,
