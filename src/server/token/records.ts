@@ -38,6 +38,8 @@ export class TokenRecords {
   readonly #storage: Storage
   readonly #salt: Salt
   readonly #cache = new LRUCache<string, TokenEntry>({ max: MAX_CACHED_TOKENS })
+  /** The tokens with a parent whose first commit is in progress. */
+  readonly #newChildren = new Set<TokenEntry>()
 
   constructor(storage: Storage, salt: Salt) {
     this.#storage = storage
@@ -98,9 +100,21 @@ export class TokenRecords {
     return this.#storage.list(childrenPrefix(id))
   }
 
+  /** Checks whether a token has children, including any that are still being stored. */
+  hasChildren(id: string): boolean {
+    for (const { parent } of this.#newChildren) if (parent === id) return true
+    const [first] = this.#storage.pieces(childrenPrefix(id), 1)
+    return first !== undefined
+  }
+
   /** Stores a new token. The writes in `more` are part of the same commit. */
   async insert(entry: TokenEntry, more: readonly Write[]): Promise<void> {
-    await this.#storage.commit(insertWrites(entry, this.#salt.name(entry.accessor), more))
+    if (!entry.orphan) this.#newChildren.add(entry)
+    try {
+      await this.#storage.commit(insertWrites(entry, this.#salt.name(entry.accessor), more))
+    } finally {
+      this.#newChildren.delete(entry)
+    }
     this.#cache.set(entry.id, entry)
   }
 

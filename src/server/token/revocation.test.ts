@@ -20,6 +20,26 @@ describe('revocation', () => {
     expect(indexes(world)).toEqual([])
   })
 
+  it.each([0, 1])('takes one commit for a used token without children, with a use limit of %i', async (numUses) => {
+    const world = await createTokenWorld()
+    const { entry } = await make(world.tokens, { numUses })
+    await world.tokens.useOnce(entry)
+    world.shelf.cutPowerAfter(1)
+    await world.tokens.revoke(entry)
+    expect(indexes(world)).toEqual([])
+  })
+
+  it('S40: removes a child that was being created, after a crash and a restart', async () => {
+    const world = await createTokenWorld()
+    const { entry } = await make(world.tokens)
+    world.shelf.cutPowerAfter(2)
+    const birth = make(world.tokens, { parent: entry })
+    await expect(world.tokens.revoke(entry)).rejects.toThrow('power cut')
+    world.shelf.restorePower()
+    expect(alive(await world.reopen(), await birth)).toEqual([false])
+    expect(indexes(world)).toEqual([])
+  })
+
   it('S40: fails and changes nothing after a crash before the first commit', async () => {
     const world = await createTokenWorld()
     const { grandparent, parent, child } = await family(world.tokens)

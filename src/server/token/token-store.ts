@@ -5,8 +5,8 @@
  * - Only a token's salted HMAC is stored, never the token itself (`record.ts` shows the layout).
  * - A token is valid if it has not expired, has uses left, is not being revoked, and is either an orphan or has a valid
  *   parent. `lookup` checks all of this every time, so a token's descendants become invalid together with that token.
- * - Revocation survives a crash. Its first commit deletes the token and writes a marker, which the next startup uses to
- *   remove the descendants (security statement S40).
+ * - Revocation survives a crash. Its first commit deletes the token. If the token has children, that commit also writes
+ *   a marker, which the next startup uses to remove the descendants (security statement S40).
  * - Uses are counted one at a time, and are stored before the request continues (security statement S37).
  *
  * Entities are handled in `identity` and wrapped responses in `wrapping.ts`. Secrets have no leases.
@@ -252,13 +252,19 @@ export class TokenStore {
     refuseBatch(entry, 'revoked')
     const { id } = entry
     await this.#whileRevoking(id, 'tree', async () => {
-      await this.#turns.run(id, async () => {
+      const isFinished = await this.#turns.run(id, async () => {
         const stored = this.#records.read(id)
-        if (stored === undefined) return
-        await this.#records.commit([markWrite(revokingKey(id)), ...this.#records.removal(stored)])
+        if (stored === undefined) return false
+        // The token is already invalid, so it cannot get more children.
+        const isLeaf = !this.#records.hasChildren(id)
+        const writes = this.#records.removal(stored)
+        if (!isLeaf) writes.push(markWrite(revokingKey(id)))
+        else if (this.isSpent(stored)) writes.push({ kind: 'delete', key: revokingKey(id) })
+        await this.#records.commit(writes)
         this.#records.forget(id)
+        return isLeaf
       })
-      await this.#removeBelow(id)
+      if (!isFinished) await this.#removeBelow(id)
     })
   }
 
