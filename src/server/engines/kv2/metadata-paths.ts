@@ -2,6 +2,7 @@
  * The `metadata/` endpoints: read and update a key's metadata and settings, list folders, and delete keys. Lists and
  * scans are paginated, as in OpenBao.
  */
+import { parseJson, RawJson } from '../../../base/json/index.ts'
 import { objectField } from '../../logical/fields.ts'
 import { pageFields } from '../../logical/paging.ts'
 import {
@@ -73,7 +74,8 @@ async function detailed(engine: Engine, folder: string, keys: readonly string[])
   const info = object({})
   for await (const key of inSlices(keys)) {
     const meta = engine.keys.find(folder + key)?.meta
-    if (meta !== undefined) info[key] = keyResponse(meta)
+    // Serialize each key here, because text needs far less memory than objects and this loop lets other requests run.
+    if (meta !== undefined) info[key] = new RawJson(JSON.stringify(keyResponse(meta)), parseJson)
   }
   return { kind: 'list', keys, more: object({ key_info: info }) }
 }
