@@ -7,7 +7,7 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import QuickLRU from 'quick-lru'
-import { HmacKey } from '../../base/encryption/hmac.ts'
+import { HmacKey } from '../../base/sensitive/hmac.ts'
 import { ExactNumber, type JsonObject, type JsonValue, RawJson, stringifyJson } from '../../base/json/index.ts'
 
 export interface Hasher {

@@ -14,7 +14,7 @@
  */
 import { type Cipher, createCipheriv, timingSafeEqual } from 'node:crypto'
 import QuickLRU from 'quick-lru'
-import { HmacKey } from '../../base/encryption/hmac.ts'
+import { HmacKey } from '../../base/sensitive/hmac.ts'
 import { corrupt } from './errors.ts'
 import type { Keyring } from './keyring.ts'
 

@@ -171,7 +171,7 @@ function withRequestTimeout(
     answer.then(
       (reply) => {
         clearTimeout(timer)
-        resolve(reply)
+        return resolve(reply)
       },
       (error: unknown) => {
         clearTimeout(timer)

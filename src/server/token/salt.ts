@@ -5,7 +5,7 @@
  * the salt invalidates every token and secret ID in that view. Looking up secrets by HMAC also prevents timing leaks in
  * comparisons (security statement S27).
  */
-import { HmacKey } from '../../base/encryption/hmac.ts'
+import { HmacKey } from '../../base/sensitive/hmac.ts'
 import type { Storage } from '../storage/storage.ts'
 
 const KEY = 'salt'
