@@ -20,7 +20,7 @@ import { badSetting, parseAddress, parseUrl } from './address.ts'
 import type { PlainVaultClientOptions, VaultClientOptions, VaultRequestOptions } from './client-options.ts'
 import { Cluster } from './cluster.ts'
 import { type Credentials, tokensOf } from './credentials.ts'
-import { Deadline } from './deadline.ts'
+import { type Abortable, Deadline } from './deadline.ts'
 import { type VaultCall, type VaultEffect, VaultError, type VaultMethod } from './errors.ts'
 import { explainFailure } from './failures.ts'
 import { LocalTransport } from './local.ts'
@@ -192,7 +192,7 @@ export class VaultClient implements LoginTransport {
     try {
       return await deadline.race(this.#tokens.token(this))
     } catch (error) {
-      if (!deadline.signal.aborted || error instanceof VaultError) throw error
+      if (!deadline.aborted || error instanceof VaultError) throw error
       throw this.#abortError({ ...prepared, address: this.address }, deadline, 'none', error)
     }
   }
@@ -210,7 +210,7 @@ export class VaultClient implements LoginTransport {
     for (let retry = 0; ; ) {
       const last = retry >= this.#maxRetries
       const address = this.#addresses.length === 1 ? this.address : await this.#servingAddress()
-      const call = { ...prepared, address }
+      const call = { address, ...prepared }
       const arrivesIn = this.#sharesCluster ? this.#cluster.arrivesIn(call, this.#now()) : 0
       if (arrivesIn > 0 && (await this.#isBehind(call, deadline))) await this.#wait(arrivesIn, call, deadline, effect)
       await this.#waitForQuota(call, deadline, effect)
@@ -221,7 +221,7 @@ export class VaultClient implements LoginTransport {
       let delay: number | undefined
       let isRedirected = false
       try {
-        const answered = await this.#exchange(call, token, turn.signal, () => (isRedirected = true))
+        const answered = await this.#exchange(call, token, turn, () => (isRedirected = true))
         const leaderless = isLeaderless(answered.status, answered.text)
         const settingUp = isSettingUp(answered.status, answered.text)
         const sealed = isSealed(answered)
@@ -339,7 +339,7 @@ export class VaultClient implements LoginTransport {
   async #exchange(
     call: AddressedRequest,
     token: Sensitive<string>,
-    signal: AbortSignal,
+    signal: Abortable,
     onRedirect: () => void,
   ): Promise<ExchangeResponse> {
     const url = new URL(`${call.address}/v1/${call.path}${call.query}`)
@@ -352,13 +352,15 @@ export class VaultClient implements LoginTransport {
     return this.#send(call, target, token, signal)
   }
 
-  async #send(prepared: Prepared, url: URL, token: Sensitive<string>, signal: AbortSignal): Promise<ExchangeResponse> {
+  async #send(prepared: Prepared, url: URL, token: Sensitive<string>, signal: Abortable): Promise<ExchangeResponse> {
     const clear = token.reveal()
+    const headers: Record<string, string> = Object.assign({}, prepared.headers, this.#cluster.headers)
+    if (clear !== '') headers['x-vault-token'] = clear
     const answered = await this.#exchanger.exchange({
       origin: url.origin,
       method: prepared.verb,
       path: `${url.pathname}${url.search}`,
-      headers: { ...prepared.headers, ...this.#cluster.headers, ...(clear === '' ? {} : { 'x-vault-token': clear }) },
+      headers,
       body: prepared.body,
       archive: prepared.archive,
       signal,
@@ -379,7 +381,7 @@ export class VaultClient implements LoginTransport {
     redact: Redact,
   ): { error: unknown; retryable: boolean; elsewhere: boolean } {
     const where = `${call.method} ${call.path}`
-    if (error.kind === 'aborted' && !deadline.signal.aborted) {
+    if (error.kind === 'aborted' && !deadline.aborted) {
       const text = `${where}: no response from ${call.address} within ${NODE_TIMEOUT_MS} ms`
       return { error: new VaultError('vault-timeout', text, call, { effect }), retryable: true, elsewhere: true }
     }
@@ -405,7 +407,7 @@ export class VaultClient implements LoginTransport {
   /** Returns the error for an aborted call: the caller's abort reason, or a 'vault-timeout' error. */
   #abortError(call: VaultCall, deadline: Deadline, effect: VaultEffect, reason: unknown): unknown {
     if (deadline.byCaller) return deadline.signal.reason
-    if (!deadline.signal.aborted) return reason
+    if (!deadline.aborted) return reason
     const advice =
       effect === 'unknown'
         ? 'the write may have succeeded, so check the current state before retrying'

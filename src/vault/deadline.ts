@@ -10,30 +10,63 @@ import { setMaxListeners } from 'node:events'
 /** Longest delay of a Node timer, 2^31 - 1 ms. */
 const MAX_TIMER_MS = 2_147_483_647
 
-export class Deadline {
-  readonly #controller = new AbortController()
+/** The part of an `AbortSignal` that a request needs. */
+export interface Abortable {
+  readonly aborted: boolean
+  readonly reason: unknown
+  addEventListener(type: 'abort', listener: () => void): void
+  removeEventListener(type: 'abort', listener: () => void): void
+}
+
+export class Deadline implements Abortable {
+  #controller: AbortController | undefined
+  #listeners: (() => void)[] = []
   readonly #caller: AbortSignal | undefined
   readonly #timer: NodeJS.Timeout | undefined
   readonly #endsAt: number
-  readonly #onCallerAbort = (): void => this.#controller.abort(this.#caller?.reason)
+  readonly #onCallerAbort = (): void => this.#abort(this.#caller?.reason)
 
   /** A `timeoutMs` of 0 disables the timeout. */
   constructor(timeoutMs: number, caller: AbortSignal | undefined, now: number) {
     this.#caller = caller
     this.#endsAt = timeoutMs > 0 ? now + timeoutMs : Number.POSITIVE_INFINITY
     if (timeoutMs > 0) {
-      const expire = (): void => this.#controller.abort(new DOMException('the call timed out', 'TimeoutError'))
+      const expire = (): void => this.#abort(new DOMException('the call timed out', 'TimeoutError'))
       this.#timer = setTimeout(expire, Math.min(timeoutMs, MAX_TIMER_MS))
     }
     // Remove the listener limit. Many concurrent calls can share one signal, and Node prints a leak warning above ten
     // listeners.
     if (caller !== undefined) setMaxListeners(0, caller)
     if (caller?.aborted === true) this.#onCallerAbort()
-    else caller?.addEventListener('abort', this.#onCallerAbort, { once: true })
+    else caller?.addEventListener('abort', this.#onCallerAbort)
   }
 
+  /** Created on first use, because an `AbortSignal` is expensive and most calls need none. */
   get signal(): AbortSignal {
+    this.#controller ??= new AbortController()
     return this.#controller.signal
+  }
+
+  get aborted(): boolean {
+    return this.#controller?.signal.aborted === true
+  }
+
+  get reason(): unknown {
+    return this.#controller?.signal.reason
+  }
+
+  addEventListener(_: 'abort', listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  removeEventListener(_: 'abort', listener: () => void): void {
+    this.#listeners = this.#listeners.filter((one) => one !== listener)
+  }
+
+  #abort(reason: unknown): void {
+    this.#controller ??= new AbortController()
+    this.#controller.abort(reason)
+    for (const listener of this.#listeners.splice(0)) listener()
   }
 
   /** True if the call was aborted by the caller's signal rather than by the timeout. */
@@ -51,12 +84,10 @@ export class Deadline {
    * reason.
    */
   race<T>(promise: Promise<T>): Promise<T> {
-    const signal = this.signal
     return new Promise((resolve, reject) => {
-      const onAbort = (): void => reject(signal.reason)
-      if (signal.aborted) onAbort()
-      signal.addEventListener('abort', onAbort, { once: true })
-      promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
+      if (this.aborted) reject(this.reason)
+      this.#listeners.push(() => reject(this.reason))
+      promise.then(resolve, reject)
     })
   }
 

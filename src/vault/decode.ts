@@ -66,7 +66,9 @@ export class Field {
   /** Returns the value as an object of strings. A null or missing value becomes an empty object. */
   stringMap(): Readonly<Record<string, string>> {
     if (this.optional() === undefined) return {}
-    return Object.fromEntries(Object.keys(this.record()).map((key) => [key, this.at(key).string()]))
+    const record = this.record()
+    for (const key of Object.keys(record)) if (typeof record[key] !== 'string') this.at(key).refuse('a string')
+    return record as Readonly<Record<string, string>>
   }
 
   /** Parses an RFC 3339 timestamp into Unix ms. */

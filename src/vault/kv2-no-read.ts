@@ -39,26 +39,41 @@ export async function patchSecret(
   return reply.status === 404 ? undefined : decodeWritten(reply.body.at('data'))
 }
 
+export interface ListVersionsOptions {
+  /** The number of names per request. The default keeps a response below the client's size limit. */
+  readonly pageSize?: number
+  /** Called with the number of names in each response. */
+  readonly onPage?: ((names: number) => void) | undefined
+}
+
 /**
- * Returns the versions of all secrets under a folder, keyed by full path, using one request per folder. Supported by
- * OpenBao and the embedded server, but not by HashiCorp Vault.
+ * Returns the versions of all secrets under a folder, keyed by full path, using one request per page of a folder.
+ * Supported by OpenBao and the embedded server, but not by HashiCorp Vault.
  */
 export async function listSecretVersions(
   client: VaultRequester,
   mount: string,
   folder: string,
   signal?: AbortSignal,
+  { pageSize = 5000, onPage }: ListVersionsOptions = {},
 ): Promise<Map<string, SecretVersions>> {
   const found = new Map<string, SecretVersions>()
-  const folders = [folder]
-  for (const one of folders) {
-    const reply = await requestVault(client, 'LIST', inMount(mount, 'detailed-metadata', one), { signal })
+  const pages = [{ path: folder, after: '' }]
+  for (const { path, after } of pages) {
+    const query = { limit: String(pageSize), ...(after !== '' && { after }) }
+    const reply = await requestVault(client, 'LIST', inMount(mount, 'detailed-metadata', path), { query, signal })
     if (reply.status === 404) continue
     const data = reply.body.at('data')
-    for (const key of data.at('keys').strings()) {
-      if (key.endsWith('/')) folders.push(`${one}/${key.slice(0, -1)}`)
-      else found.set(`${one}/${key}`, decodeVersions(data.at('key_info').at(key)))
+    const keys = data.at('keys').strings()
+    for (const key of keys) {
+      if (key.endsWith('/')) pages.push({ path: `${path}/${key.slice(0, -1)}`, after: '' })
+      else found.set(`${path}/${key}`, decodeVersions(data.at('key_info').at(key)))
     }
+    onPage?.(keys.length)
+    const last = keys.at(-1) ?? after
+    if (keys.length < pageSize) continue
+    if (last === after) data.at('keys').refuse('the next page of names')
+    pages.push({ path, after: last })
   }
   return found
 }

@@ -117,12 +117,12 @@ export async function readSecret(
   const metadata = data.at('metadata')
   const deletion = metadata.at('deletion_time').optional()
   return {
-    ...(deletion === undefined || deletion.string() === '' ? {} : { expiresAt: deletion.time() }),
     kind: 'found',
     data: sensitive(data.at('data').record()),
     version: metadata.at('version').count(),
     createdAt: metadata.at('created_time').time(),
     customMetadata: metadata.at('custom_metadata').stringMap(),
+    ...(deletion === undefined || deletion.string() === '' ? {} : { expiresAt: deletion.time() }),
   }
 }
 

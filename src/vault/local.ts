@@ -6,6 +6,7 @@ import {
   ExchangeError,
   type TransportOptions,
 } from './transport.ts'
+import type { Abortable } from './deadline.ts'
 
 /** A server that handles HTTP requests passed as objects. Its `answer` method never rejects. */
 export interface LocalServer {
@@ -39,10 +40,10 @@ export class LocalTransport implements Exchanger {
   async close(): Promise<void> {}
 }
 
-function untilAborted<T>(answer: Promise<T>, signal: AbortSignal): Promise<T> {
+function untilAborted<T>(answer: Promise<T>, signal: Abortable): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(new ExchangeError('aborted', true, signal.reason))
-    signal.addEventListener('abort', onAbort, { once: true })
+    signal.addEventListener('abort', onAbort)
     answer.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort))
   })
 }

@@ -8,6 +8,7 @@ import { VaultUsageError } from './errors.ts'
 
 /** Percent-encodes each segment. Throws VaultUsageError for an empty segment, `.`, `..` or a lone surrogate. */
 export function encodePath(path: string): string {
+  if (/^[\w-]+(?:\/[\w-]+)*$/.test(path)) return path
   return path
     .split('/')
     .map((segment) => encodeSegment(segment, path))

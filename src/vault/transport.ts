@@ -11,6 +11,7 @@
  * decompress responses.
  */
 import type { Agent, Dispatcher } from 'undici'
+import type { Abortable } from './deadline.ts'
 
 /** The size limit for a snapshot, used instead of `maxResponseBytes`. */
 const MAX_ARCHIVE_SIZE = 1024 ** 3
@@ -40,7 +41,7 @@ export interface Exchange {
   readonly body: string | undefined
   /** See `archive` in `VaultRequestOptions`. */
   readonly archive?: Uint8Array | 'wanted' | undefined
-  readonly signal: AbortSignal
+  readonly signal: Abortable
 }
 
 /** Sends requests, either over the network (`Transport`) or to an in-process server (`LocalTransport`). */
@@ -129,7 +130,7 @@ async function openAgent(options: TransportOptions): Promise<Agent> {
 /** Collects one response. The promise is settled once, and later undici events are ignored. */
 class ExchangeHandler implements Dispatcher.DispatchHandler {
   settled = false
-  readonly #signal: AbortSignal
+  readonly #signal: Abortable
   readonly #maxBytes: number
   readonly #wantsArchive: boolean
   readonly #now: () => number
@@ -156,7 +157,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
     this.#resolve = resolve
     this.#reject = reject
     if (signal.aborted) this.#onAbort()
-    else signal.addEventListener('abort', this.#onAbort, { once: true })
+    else signal.addEventListener('abort', this.#onAbort)
   }
 
   /** Called by undici once the socket is connected, just before it writes the request headers. */

@@ -1,6 +1,7 @@
 /** Tests paginated lists and recursive lists ("scans") of KV mounts, which OpenBao supports and Vault does not. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
+import { listSecretVersions } from '../../src/vault/index.ts'
 
 let vault: Target
 let v1: string
@@ -128,4 +129,21 @@ describe('a scan', () => {
     expect(await keys(`${scan}&limit=3`, token)).toBe(403)
     expect(await keys(`${scan}&limit=3`)).toEqual(['a', 'a-b', 'a/c/d'])
   })
+})
+
+it('returns each secret of a detailed listing, wherever a page ends', async () => {
+  const mount = vault.unique('listing-pages')
+  const paths = ['a', 'a-b', 'a.b', 'a/c/d', 'a/e', 'a0', 'b &+', 'c/d', 'c-d/e', 'é'].map((name) => `f/${name}`)
+  await vault.request('POST', `sys/mounts/${mount}`, { body: { type: 'kv', options: { version: '2' } } })
+  const { client } = vault
+  try {
+    for (const path of paths)
+      await client.request('POST', `${mount}/data/${encodeURI(path)}`, { body: { data: { k: 'v' } } })
+    for (const pageSize of [1, 2, 3, 4, 100]) {
+      const found = await listSecretVersions(client, mount, 'f', undefined, { pageSize })
+      expect(new Set(found.keys()), `pages of ${pageSize}`).toEqual(new Set(paths))
+    }
+  } finally {
+    await vault.request('DELETE', `sys/mounts/${mount}`)
+  }
 })
