@@ -4,16 +4,21 @@
  * already, when it packed this folder or installed it from git. But npm 12 runs no scripts of a folder that it links,
  * and no npm does so with `ignore-scripts`: then the first call builds.
  */
-import { existsSync } from 'node:fs'
+const { existsSync } = require('node:fs')
+const path = require('node:path')
 
-const program = new URL('../dist/cli/main.js', import.meta.url)
-const build = new URL('../scripts/build.mjs', import.meta.url)
+const program = path.join(__dirname, '../dist/cli/launch.cjs')
+
+function start() {
+  // The command sets the status when it ends. One that never ends must not look like a success.
+  process.once('beforeExit', () => (process.exitCode ??= 13))
+  return require(program).runProcess()
+}
 
 if (existsSync(program)) {
-  await import(program.href)
-} else if (existsSync(build)) {
-  await import(build.href)
-  await import(program.href)
+  void start()
+} else if (existsSync(path.join(__dirname, '../scripts/build.mjs'))) {
+  void import('../scripts/build.mjs').then(start)
 } else {
   process.stderr.write(
     'plenum: this installation was never built, because npm was told to run no scripts: install it again with --ignore-scripts=false\n',

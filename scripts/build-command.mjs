@@ -1,28 +1,90 @@
 /**
- * Bundles the CLI's compiled modules into a few files in the specified folder. Without bundling, Node 20 spends a fifth
- * of a short command on finding and reading several hundred small modules. Dependencies are not bundled, so that users
- * can update them, and the library keeps its separate modules.
+ * Bundles the command's compiled modules into `cli/plenum.bundle` in the specified folder. `src/cli/bundle.ts` describes
+ * the format. The library keeps its separate modules.
  */
-import { dirname, isAbsolute, join, relative } from 'node:path'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { dirname, isAbsolute, join, posix, relative } from 'node:path'
 import { build } from 'rolldown'
 
-const folder = join(process.argv[2], 'cli')
+const dist = process.argv[2]
+const folder = join(dist, 'cli')
+
+/**
+ * The packages that most commands load, and those that CommonJS cannot load on every version of Node. They are bundled
+ * with their dependencies. All other packages are loaded from `node_modules`.
+ */
+const BUNDLED = /^(?:commander|picocolors|undici|yaml|zod|quick-lru|@bomb\.sh|@clack)(?:\/|$)/
+const isExternal = (name, importer = '') =>
+  isBuiltin(name) || (importer.startsWith(dist) && !name.startsWith('.') && !isAbsolute(name) && !BUNDLED.test(name))
 
 /** Rewrites `import.meta` paths so that bundled code still finds files relative to its original compiled module. */
-const ownPlaces = {
+const ownPlaces = (distUrl) => ({
   name: 'own-places',
   transform(code, file) {
-    const place = (path) => `new URL(${JSON.stringify(`./${relative(folder, path)}`)}, import.meta.url)`
+    const place = (path) => `new URL(${JSON.stringify(`./${relative(dist, path)}`)}, ${distUrl})`
     return code
       .replaceAll(/import\.meta\.url(?=\s*[).,;])/g, `${place(file)}.href`)
       .replaceAll('import.meta.dirname', `process.getBuiltinModule('node:url').fileURLToPath(${place(dirname(file))})`)
   },
+})
+
+const { output } = await build({
+  input: join(folder, 'process.js'),
+  platform: 'node',
+  external: isExternal,
+  plugins: [ownPlaces('$host.url')],
+  // A bundled module runs only if one of its exports is used, so no module may rely on being imported for its effects.
+  treeshake: { moduleSideEffects: (id) => id === 'reflect-metadata' },
+  output: { format: 'cjs', exports: 'named', preserveModules: true, comments: false, keepNames: true },
+  write: false,
+})
+
+const chunks = output.toSorted((a, b) => isEntry(b) - isEntry(a))
+function isEntry({ facadeModuleId }) {
+  return facadeModuleId === join(folder, 'process.js')
+}
+const indexes = new Map(chunks.map(({ fileName }, index) => [fileName, index]))
+
+function sourceOf({ fileName, code }) {
+  const linked = code
+    .replaceAll(/\brequire\("(\.[^"]+)"\)/g, (_, path) => `require(${indexes.get(posix.join(fileName, '..', path))})`)
+    .replaceAll(/\bimport\("/g, '$host.import("')
+    // A re-export must not run the module that it comes from.
+    .replaceAll(
+      /^exports\.(\w+) = (require_[\w$]+\.\w+);$/gm,
+      'Object.defineProperty(exports, "$1", { enumerable: true, get: () => $2 });',
+    )
+  return Buffer.from(`(function (exports, require, $host) { 'use strict'; ${linked}\n})\n`)
 }
 
+const sources = chunks.map(sourceOf)
+let offset = 0
+const modules = chunks.map(({ fileName }, index) => [
+  fileName.replace(/^.*?(?:dist|node_modules)\//, ''),
+  offset,
+  (offset += sources[index].length),
+])
+writeFileSync(join(folder, 'plenum.bundle'), Buffer.concat([Buffer.from(`${JSON.stringify(modules)}\n`), ...sources]))
+
+// The launcher is CommonJS, because Node then does not start its loader for ES modules.
 await build({
-  input: [join(folder, 'main.js'), join(folder, 'run.js')],
+  input: join(folder, 'launch.js'),
   platform: 'node',
-  external: (name) => !name.startsWith('.') && !isAbsolute(name),
-  plugins: [ownPlaces],
-  output: { dir: folder, chunkFileNames: 'joined-[name]-[hash].js', comments: false, keepNames: true },
+  plugins: [ownPlaces("new URL('../', import.meta.url)")],
+  treeshake: { moduleSideEffects: false },
+  output: { file: join(folder, 'launch.cjs'), format: 'cjs', comments: false },
 })
+writeFileSync(
+  join(folder, 'main.js'),
+  "#!/usr/bin/env node\nimport launch from './launch.cjs'\n\nawait launch.runProcess()\n",
+)
+
+function licenceOf(installed) {
+  const { name, version, license } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'))
+  const file = readdirSync(installed).find((one) => /^licen[cs]e/i.test(one))
+  return `${name} ${version}\n\n${file === undefined ? license : readFileSync(join(installed, file), 'utf8')}`
+}
+const foreign = chunks.flatMap(({ moduleIds }) => moduleIds).filter((id) => !id.startsWith(dist))
+const packages = new Set(foreign.flatMap((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id)?.[0] ?? []))
+writeFileSync(join(folder, 'licences.txt'), [...packages].map(licenceOf).join('\n\n'))

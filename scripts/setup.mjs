@@ -99,6 +99,7 @@ export function build() {
     'tsconfig.json',
     'tsconfig.build.json',
     'package.json',
+    'package-lock.json',
     'scripts/build-web.mjs',
     'scripts/build-command.mjs',
   ]

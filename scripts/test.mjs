@@ -24,6 +24,7 @@ const SUITE_NODE = '24.24.0'
  * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
  */
 const NODE_SMOKE = [
+  'test/cli/bundle.test.ts',
   'test/cli/canary.test.ts',
   'test/cli/transcripts.test.ts',
   'test/features/import/airflow-db-tls.test.ts',

@@ -1,4 +1,7 @@
-/** The commands of `plenum`: one line for each feature. Every export of a `spec.ts` is a top-level command. */
+/**
+ * The commands of `plenum`: one line for each feature. Every export of a `spec.ts` is a top-level command, and is named
+ * after it: `SHOW_COMMAND` for `plenum show`.
+ */
 export * from '../features/access/cli/spec.ts'
 export * from '../features/admin/cli/spec.ts'
 export * from '../features/adopt/cli/spec.ts'

@@ -1,21 +1,5 @@
 #!/usr/bin/env node
-/** The `plenum` process: runs one command line and sets the exit status. */
-import { INHERITED_DESCRIPTORS } from './inherited-descriptors.ts'
-import type { Io } from '../terminal/io.ts'
-import { watchOutput } from '../terminal/output-failures.ts'
+/** Runs `plenum` from the sources. The build replaces this file with one that starts the bundle (`launch.ts`). */
+import { runProcess } from './process.ts'
 
-// Import these modules only after listing the inherited descriptors. The modules open streams, which would otherwise
-// appear in that list.
-const { run } = await import('./run.ts')
-const io: Io = {
-  env: process.env,
-  // A getter, because Node initializes standard input on first use and most commands never need it.
-  get stdin() {
-    return process.stdin
-  },
-  stdout: process.stdout,
-  stderr: process.stderr,
-  descriptors: INHERITED_DESCRIPTORS,
-}
-const output = watchOutput(process)
-output.finish(await run(process.argv.slice(2), io))
+await runProcess()

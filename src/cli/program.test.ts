@@ -35,3 +35,10 @@ it.each([
   const failure = await (await newProgram()).parseAsync(line.split(' '), { from: 'user' }).catch(describeFailure)
   expect(failure).toMatchObject({ status: 2, problems: [{ hint: expect.stringContaining(`did you mean ${meant}?`) }] })
 })
+
+it('builds only the chosen command, also after global options', async () => {
+  for (const { name } of Object.values(COMMANDS)) {
+    const program = await buildProgram(['--json', '-e', 'test', name, 'plan'], process, () => undefined)
+    expect(program.commands.map((one) => one.name())).toEqual([name])
+  }
+})

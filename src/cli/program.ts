@@ -32,22 +32,42 @@ interface Invocation {
  * @throws {CommanderError} from `parseAsync`, if help or the version was shown instead of running a command.
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
+  const only = chosenCommand(argv)
   const program = new IoCommand('plenum', io)
     .description("Manage Airflow's connections, variables and secrets in Vault.")
-    .version(await readVersion(), '-V, --version', "print Plenum's version")
+    .version(readVersion(), '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
   program.exitOverride((error) => throwUsageError(error, program))
   // Add the global options to the program so that `plenum --hub DIR plan` works. They are also added to each command,
   // for shell completion.
   for (const option of optionsOf(GLOBAL_OPTIONS)) program.addOption(option)
-  for (const spec of Object.values(COMMANDS)) addCommand(program, spec, 'plenum', { argv, io, finish })
+  for (const spec of only === undefined ? Object.values(COMMANDS) : [only])
+    addCommand(program, spec, 'plenum', { argv, io, finish })
   program.helpCommand(true)
-  addCompletion(program, io)
+  if (only === undefined) addCompletion(program, io)
   // Configure help last. A subcommand inherits its parent's help settings when it is added, and these settings are for
   // the top level only.
   program.configureHelp({ formatHelp: (_, helper) => formatMainHelp(program, helper, argv.includes('--all')) })
   return program
+}
+
+/**
+ * Returns the command that follows the global options, so that the other commands need not be loaded. Returns undefined
+ * for the main help, for completion and for an unknown command, which need all of them.
+ */
+function chosenCommand(argv: readonly string[]): CommandSpec | undefined {
+  const globals = optionsOf(GLOBAL_OPTIONS)
+  for (let at = 0; at < argv.length; at += 1) {
+    const word = argv[at] ?? ''
+    const option = globals.find(({ short, long }) => word === short || word === long)
+    if (option === undefined) {
+      const spec: CommandSpec | undefined = Reflect.get(COMMANDS, `${word.toUpperCase()}_COMMAND`)
+      return spec?.name === word ? spec : undefined
+    }
+    if (option.required) at += 1
+  }
+  return undefined
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Schema of an environment's `agent` key. `rules/agent.ts` validates its durations and roles. */
-import { z } from 'zod'
+import * as z from 'zod'
 
 export interface AgentRule {
   readonly outage: string

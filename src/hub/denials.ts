@@ -8,7 +8,7 @@
  * Vault applies only the most specific rule, and `deny` wins only among rules for the same path. The deny rules
  * therefore use exact paths, or the same patterns as the rules that allow access.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { REVOCATION_HEAD } from './denial-mark.ts'
 
 export interface Denial {

@@ -1,5 +1,5 @@
 /** Schema of the per-environment keys `env_files` and `overrides`. `overrides.ts` validates and applies them. */
-import { z } from 'zod'
+import * as z from 'zod'
 
 const entries = {
   type: 'object',

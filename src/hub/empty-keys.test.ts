@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { HEAD, load, loaded, messagesOf, ownFile, project } from './hub-text.helper.ts'
 import { hubJsonSchema, projectJsonSchema } from './index.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { EXAMPLE, HEAD } from './hub-text.helper.ts'
 import { hubJsonSchema, projectJsonSchema } from './index.ts'
 

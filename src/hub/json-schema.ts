@@ -1,5 +1,5 @@
 /** Generates JSON Schemas (draft 2020-12) of plenum.yaml and project files, for use in editors. */
-import { z } from 'zod'
+import * as z from 'zod'
 import { EMPTY_IN_HUB, EMPTY_IN_PROJECT, type EmptyKey } from './empty-keys.ts'
 import { EDITED_HUB, EDITED_PROJECT } from './schema.ts'
 

@@ -1,5 +1,5 @@
 /** Schema of the settings that specify which repository and branch may change a Vault through CI. */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Pipeline } from './hub.ts'
 
 const nonEmpty = z.string().min(1)

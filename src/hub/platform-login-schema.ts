@@ -1,5 +1,5 @@
 /** Schema of the settings for clients that log in to Vault with Kubernetes or JWT auth. */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { WrittenPlatformLogin } from './written.ts'
 
 /** The path at which Kubernetes mounts a pod's service account token. */

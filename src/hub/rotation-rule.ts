@@ -4,7 +4,7 @@
  * In a service secret or a variable, a key named `rotate` may be ordinary data. It counts as a rotation rule only if it
  * contains `by` or `every`. In a variable, it must also be next to a reference key such as `generate`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { nearestWord } from '../airflow/index.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import { durationMs } from '../base/text/index.ts'

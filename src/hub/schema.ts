@@ -5,7 +5,7 @@
  * The schema only covers structure. Ids, paths, addresses and constraints that span several keys are checked in
  * `rules/`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
 import { AGENT, AGENT_KEYS } from './agent-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'

@@ -5,7 +5,7 @@
  * settings only if plenum.yaml sets `teams` and the mapping has exactly one other key, as in `{ value: 1, shared: true
  * }`.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
 import type { DeclaredEntry } from './hub.ts'
 import type { DocPath, Findings } from './messages.ts'

@@ -1,5 +1,5 @@
 /** The parts of the plenum.yaml schema that configure team isolation. */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { AllowList } from './hub.ts'
 import type { WrittenHub } from './written.ts'
 

@@ -45,7 +45,7 @@ export async function reportingToCi(
 }
 
 export async function writeSarif(file: string, findings: Parameters<typeof sarifLog>[0]): Promise<void> {
-  writePublicFile(file, `${JSON.stringify(sarifLog(findings, await readVersion(), uriOf), undefined, 2)}\n`)
+  writePublicFile(file, `${JSON.stringify(sarifLog(findings, readVersion(), uriOf), undefined, 2)}\n`)
 }
 
 /** Returns a relative URI for a file under the current folder, which in CI is the repository root. */

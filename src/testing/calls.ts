@@ -3,7 +3,7 @@
  * docs/reference/library.md lists the calls. After an incompatible change, increment `PROTOCOL` both here and in the
  * Python package.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { describeFailure } from '../base/findings/failure.ts'
 import { TestServerError } from './errors.ts'
 import type { Failure } from './failures.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { z } from 'zod'
+import * as z from 'zod'
 import { listOf, parseStoredJson } from './stored.ts'
 
 const listed = (item: string, count: number): string => `[${Array.from({ length: count }, () => item).join(',')}]`

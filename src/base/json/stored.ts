@@ -2,7 +2,7 @@
  * Parses large JSON files that Plenum wrote. Memory use stays proportional to the file size, even if a file was
  * tampered with.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 
 /**
  * Limits how many JSON values a file of a given size may contain. Each `{`, `[` or `,` counts as one value, and

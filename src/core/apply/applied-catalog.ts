@@ -10,7 +10,7 @@ import { parseRecord } from '../../base/json/record.ts'
 import { appliedCatalogName, type CatalogEntry, catalogFolder, catalogPath, type Hub } from '../../hub/index.ts'
 import { isIndexName } from '../../hub/entry-index.ts'
 import { listAllSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
-import { z } from 'zod'
+import * as z from 'zod'
 import { unlessDenied } from './unreadable.ts'
 
 /** The maximum number of Vault secrets that one list of entries is split across. Enough for 100,000 entries. */

@@ -3,7 +3,7 @@
  * `plenum apply`.
  */
 import { resolve } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { catalogPath, type Hub, type SourceReference, vaultNameOf } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { MAX_PARTS, parsePart, readAppliedCatalog } from './applied-catalog.ts'

@@ -3,7 +3,7 @@
  * user specifies no destination.
  */
 import { accessSync, constants, existsSync } from 'node:fs'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { DestinationSettings } from './destination.ts'
 import { BackupError } from './errors.ts'

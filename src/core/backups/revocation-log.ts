@@ -8,7 +8,7 @@
  * Invariant: an event is added to Vault's copy only together with the change that it describes. After a restore,
  * Vault's copy therefore lacks exactly the events that happened after the backup. No timestamps need to be compared.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { MAX_FILE_SIZE, sizeText, decodeLossy } from '../../base/text/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { sha256 } from './archive.ts'

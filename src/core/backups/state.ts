@@ -3,7 +3,7 @@
  * records the last backup, the newest backup that passed a restore test, and any later failed test. It contains no
  * secrets.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { changeRecord, readRecord, statePath, type VaultRecord } from './vault-record.ts'

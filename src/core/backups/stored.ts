@@ -5,7 +5,7 @@
  * Invariant: the description is written only after the snapshot has been read back, so every listed backup was complete
  * when it was stored.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { listOf, parseStoredJson } from '../../base/json/stored.ts'
 import { MAX_RECORD_SIZE, sizeText, decodeLossy } from '../../base/text/index.ts'

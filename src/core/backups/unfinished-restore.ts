@@ -6,7 +6,7 @@
  * exists, `plenum verify` fails and `plenum monitor` raises an alert.
  */
 import { existsSync } from 'node:fs'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { Problem } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { localPath, readLocal, removeLocal, writeLocal } from './local-files.ts'

@@ -3,7 +3,7 @@
  * `cluster.json`, so they need no validation of their own. Key files are created separately. File paths are relative to
  * the cluster's folder.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
 
 /** The OpenBao release that the generated files target. Plenum downloads this release if none is installed. */

@@ -2,7 +2,7 @@
  * The format of `agent.json` in a role's credential folder. The file configures `plenum agent` with settings copied
  * from plenum.yaml. It contains no secrets.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { FolderVault } from '../../vault/service-folder.ts'
 import { parseRecord } from '../../base/json/record.ts'
 

@@ -6,7 +6,7 @@
  * hub's roles, only `operator` may write that record.
  */
 import { randomBytes } from 'node:crypto'
-import { z } from 'zod'
+import * as z from 'zod'
 import { shellQuote } from '../../airflow/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
 import { isConfined, pendingRevocationsPath } from '../../hub/index.ts'

@@ -2,7 +2,7 @@
  * Validates one part of a project's entry index after it is read from Vault. The data is untrusted, because a team's
  * pipeline may have written it. Unknown keys are dropped. Pure.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import { checkedSummary } from '../../hub/connection-summary.ts'
 import type { EntryIndex } from '../../hub/entry-index.ts'

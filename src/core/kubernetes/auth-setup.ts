@@ -4,7 +4,7 @@
  * Invariant: a configured method is changed only with `reconfigure`, because another cluster may be using it.
  */
 import { createPublicKey } from 'node:crypto'
-import { z } from 'zod'
+import * as z from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/index.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'

@@ -1,6 +1,6 @@
 /** Reads the workloads in a namespace, and the values that their containers get from Secrets. */
 import { parseDocument } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'

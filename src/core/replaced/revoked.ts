@@ -11,7 +11,7 @@
  * read a record only if it may also read those values.
  */
 import { randomBytes } from 'node:crypto'
-import { z } from 'zod'
+import * as z from 'zod'
 import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'

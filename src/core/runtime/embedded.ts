@@ -242,7 +242,7 @@ async function settingsOf(
     userLockout: userLockoutOf(env.all()),
     userLockoutSettings: { approle },
     report,
-    version: await readVersion(),
+    version: readVersion(),
   }
 }
 

@@ -6,7 +6,7 @@
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { CredentialFiles } from './credential-files.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { shown } from './open-hub.ts'

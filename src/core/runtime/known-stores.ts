@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'

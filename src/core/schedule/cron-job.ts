@@ -1,7 +1,7 @@
 /** Generates the Kubernetes objects that run a command on a schedule, at the `restricted` Pod Security level. Pure. */
 import { isUtf8 } from 'node:buffer'
 import { parseAllDocuments } from 'yaml'
-import { z } from 'zod'
+import * as z from 'zod'
 import { POD_FILES } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { ACCOUNT_TOKEN_VARIABLE, CRON_JOB_VARIABLE } from '../../hub/job-account.ts'

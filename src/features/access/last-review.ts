@@ -2,7 +2,7 @@
  * Stores the result of the last access review in the hub's Vault. Used for monitoring, and to remind users when the
  * next review is due.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { type Hub, ownFolder } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, writeSecret } from '../../vault/index.ts'

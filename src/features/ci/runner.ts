@@ -1,6 +1,6 @@
 /** Gives a CI job on GitHub or GitLab access to its branch, its OIDC token and its pull request's comments. */
 import { readFileSync } from 'node:fs'
-import { z } from 'zod'
+import * as z from 'zod'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import type { EnvSource } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'

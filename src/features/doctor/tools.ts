@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { parseJsonText } from '../../airflow/index.ts'
 import { type DoctorFinding, type Facts, findingOf, kindOfFile, noteInSample } from './model/index.ts'
 import type { FilePosition } from '../../base/findings/index.ts'

@@ -2,7 +2,7 @@
  * Actions that a browser cannot perform. A local `plenum ui` runs them on behalf of the web UI. `local.ts` decides who
  * may request an action and which token the action runs with.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'

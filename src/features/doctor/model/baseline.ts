@@ -2,7 +2,7 @@
  * A baseline lists known findings, so that only new findings fail the run. It identifies a finding by code, file and
  * id. It does not use line numbers, because they change with every edit. Each baseline entry covers one finding.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 import type { DoctorFinding } from './rule.ts'
 import { listOf, parseStoredJson } from '../../../base/json/stored.ts'
 

@@ -4,7 +4,7 @@
  * The record contains no secrets, so due dates can be monitored without access to secrets. The old and new values are
  * stored separately.
  */
-import { z } from 'zod'
+import * as z from 'zod'
 
 /**
  * The stages of a rotation. Each stage is idempotent, so an interrupted rotation resumes by repeating its last saved

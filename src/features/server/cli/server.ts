@@ -72,7 +72,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
   for (const folder of auditFolders) mkdirSync(folder, { recursive: true, mode: 0o700 })
   let key = ''
   let token: Sensitive<string> | undefined
-  const version = await readVersion()
+  const version = readVersion()
   let running: EmbeddedServer | undefined
   let pidFile: PidFile | undefined
   try {

@@ -1,0 +1,22 @@
+/** The `plenum` process: runs one command line and sets the exit status. */
+import { INHERITED_DESCRIPTORS } from './inherited-descriptors.ts'
+import type { Io } from '../terminal/io.ts'
+import { watchOutput } from '../terminal/output-failures.ts'
+
+export async function runProcess(): Promise<void> {
+  // List the inherited descriptors before anything opens a stream, which would otherwise appear in that list.
+  const descriptors = INHERITED_DESCRIPTORS
+  const { run } = await import('./run.ts')
+  const io: Io = {
+    env: process.env,
+    // A getter, because Node initializes standard input on first use and most commands never need it.
+    get stdin() {
+      return process.stdin
+    },
+    stdout: process.stdout,
+    stderr: process.stderr,
+    descriptors,
+  }
+  const output = watchOutput(process)
+  output.finish(await run(process.argv.slice(2), io))
+}
