@@ -43,6 +43,7 @@ import { teamCiRules } from './team-ci-policy.ts'
 import {
   catalogRules,
   ciRulesForPeople,
+  type Grant,
   grantPolicy,
   grantRules,
   grantsOf,
@@ -164,15 +165,13 @@ export function grantPolicies(
   return new Map(
     grantsOf(hub)
       .filter((grant) => project === undefined || grant.project === project)
-      .map((grant) => [
-        grantPolicy(hub, grant),
-        markedPolicy(
-          hub,
-          `people who may ${grant.right} ${grant.project ?? 'all projects'}`,
-          confine(hub, confinedTo, grantRules(hub, grant)),
-        ),
-      ]),
+      .map((grant) => [grantPolicy(hub, grant), grantPolicyText(hub, grant, confinedTo)]),
   )
+}
+
+export function grantPolicyText(hub: Hub, grant: Grant, confinedTo?: HubAccess['confinedTo']): string {
+  const purpose = `people who may ${grant.right} ${grant.project ?? 'all projects'}`
+  return markedPolicy(hub, purpose, confine(hub, confinedTo, grantRules(hub, grant)))
 }
 
 export function purposesOf({ teams, projects, airflow }: Hub): RolePurpose[] {

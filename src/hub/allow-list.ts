@@ -2,7 +2,7 @@
 import { isAbsolute, relative, resolve, sep } from 'node:path'
 import type { HubFiles } from './env-layers.ts'
 import type { Hub, Project, Reference } from './hub.ts'
-import { OWN_ROOT, projectFolder } from './layout.ts'
+import { OWN_ROOT, projectFolder, findProject } from './layout.ts'
 import type { Complaint } from './messages.ts'
 import { isWithinFolder, realPath } from './real-path.ts'
 
@@ -37,7 +37,7 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
  * the path is reserved or the project's `allow` list excludes it. Does not check which project owns the path.
  */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
-  const project = hub.projects.find((one) => one.name === name)
+  const project = findProject(hub.projects, name)
   if (project === undefined || !isOutsidePath(hub, name, path)) return undefined
   if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this Vault path')
   return project.allow === undefined || listsVaultPath(project, path)

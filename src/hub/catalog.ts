@@ -4,13 +4,14 @@ import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { DeclaredEntry, Hub, Project } from './hub.ts'
 import { newIdsOf } from './people-policies.ts'
 import { splitIntoParts } from './record-parts.ts'
+import { entriesOfProject } from './entry-groups.ts'
 
 /**
  * Builds the project's catalog: the copy of its declarations to store in Vault. A large catalog is split into several
  * parts, and there is always at least one part.
  */
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
-  const parts = splitIntoParts(hub.entries.flatMap((one) => (one.project === name ? entryOf(hub, one) : [])))
+  const parts = splitIntoParts(entriesOfProject(hub.entries, name).map((one) => entryOf(hub, one)))
   const {
     airflow: { version, provider },
     vault,
@@ -36,5 +37,5 @@ function entryOf(
     name,
     one.kind === 'file' ? { ...one, path: relative(folder, one.path) } : one,
   ])
-  return { ...rest, fields: Object.fromEntries(named) }
+  return Object.assign(rest, { fields: Object.fromEntries(named) })
 }

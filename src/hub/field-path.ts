@@ -5,11 +5,14 @@
  * Invariant: a key list survives a round trip unchanged, whatever characters the keys contain.
  */
 
+const SPECIAL = /[\\.]/
+
 export function joinFieldPath(keys: readonly string[]): string {
-  return keys.map((key) => key.replace(/[\\.]/g, '\\$&')).join('.')
+  return keys.map((key) => (SPECIAL.test(key) ? key.replace(/[\\.]/g, '\\$&') : key)).join('.')
 }
 
 export function splitFieldPath(path: string): string[] {
+  if (!SPECIAL.test(path)) return [path]
   const keys: string[] = []
   let key = ''
   for (let index = 0; index < path.length; index += 1) {

@@ -16,6 +16,7 @@ export {
   excludedCopies,
   folderOfPolicy,
   grantPolicies,
+  grantPolicyText,
   type HubAccess,
   layoutPolicies,
   platformMethods,

@@ -13,6 +13,7 @@
  */
 import { supportsPathLists } from '../airflow/index.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
+import { derived } from '../base/collections/derived.ts'
 
 /** The name of the folder for entries that every Airflow process may read. It is a sibling of the team folders. */
 export const SHARED = 'shared'
@@ -68,7 +69,19 @@ export function vaultNameOf(
   { projects }: { readonly projects: readonly Pick<Hub['projects'][number], 'name' | 'vaultName'>[] },
   project: string,
 ): string {
-  return projects.find(({ name }) => name === project)?.vaultName ?? project
+  return findProject(projects, project)?.vaultName ?? project
+}
+
+const positionsOf = derived(
+  (projects: readonly { readonly name: string }[]) => new Map(projects.map(({ name }, at) => [name, at])),
+)
+
+/** Finds a project by name, in constant time. */
+export function findProject<One extends { readonly name: string }>(
+  projects: readonly One[],
+  name: string,
+): One | undefined {
+  return projects[positionsOf(projects).get(name) ?? -1]
 }
 
 /** Returns the name of the project whose `name` or `vaultName` equals `known`. */

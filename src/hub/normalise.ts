@@ -174,7 +174,7 @@ class EntryReader {
     this.#json(['extra'], written.extra ?? {}, [...path, 'extra'], fields)
     const declared = { kind: 'connection', id, project, ...sharingOf(written, path, this.#document.findings) } as const
     this.#add(
-      { ...declared, ...pathsOfObject(this.#hub, 'connection', declared) },
+      Object.assign(declared, pathsOfObject(this.#hub, 'connection', declared)),
       written.external === true,
       fields,
       path,
@@ -190,7 +190,7 @@ class EntryReader {
     const field = external ? undefined : this.#variableValue(written, at)
     const fields = field === undefined ? [] : [field]
     const declared = { kind: 'variable', id: key, project, ...sharing } as const
-    this.#add({ ...declared, ...pathsOfObject(this.#hub, 'variable', declared) }, external, fields, path, rule)
+    this.#add(Object.assign(declared, pathsOfObject(this.#hub, 'variable', declared)), external, fields, path, rule)
   }
 
   #secret(project: string, name: string, written: WrittenSecret, path: DocPath): void {
@@ -226,14 +226,15 @@ class EntryReader {
         : readRotationRule(rule, defaultField, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
     const override = this.#document.overrideAt?.(path)
-    const entry: DeclaredEntry = {
-      ...declared,
-      ...(override === undefined ? {} : { override }),
-      ...(rotate === undefined ? {} : { rotate }),
-      external,
-      fields: known,
-      at: this.#document.locate({ path, on: 'key' }),
-    }
+    const entry: DeclaredEntry = Object.assign(
+      declared,
+      { ...(override && { override }), ...(rotate && { rotate }) },
+      {
+        external,
+        fields: known,
+        at: this.#document.locate({ path, on: 'key' }),
+      },
+    )
     this.#entries.push({ entry, path, fields })
   }
 

@@ -22,6 +22,8 @@ import { changeListRules } from './index-rules.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { derived } from '../base/collections/derived.ts'
+import { entriesOfProject, sharedEntries } from './entry-groups.ts'
 
 /** The parts of a hub that user roles depend on. The web UI can build them from the declarations stored in Vault. */
 export interface PeopleHub extends Pick<Hub, 'name' | 'teams'> {
@@ -78,14 +80,33 @@ export function peopleMount({ name }: Pick<Hub, 'name'>): string {
  */
 export function newIdsOf(hub: PeopleHub, project: string): string | null {
   if (hub.teams === 'apart') return ''
-  const prefixOf = (name: string): string => `project_${name.replaceAll(/[.-]/g, '_')}_`
-  const others = [
-    ...hub.projects.flatMap(({ name }) => (name === project ? [] : prefixOf(name))),
-    ...hub.entries.flatMap((entry) => (entry.project === project ? [] : entry.id)),
-  ]
   const prefix = prefixOf(project)
-  return others.some((id) => id.startsWith(prefix)) ? null : prefix
+  const users = [projectsByOwnPrefix(hub.projects), projectsByIdPrefix(hub.entries)]
+  return users.some((index) => [...(index.get(prefix) ?? [])].some((name) => name !== project)) ? null : prefix
 }
+
+const PREFIX_START = 'project_'
+
+function prefixOf(project: string): string {
+  return `${PREFIX_START}${project.replaceAll(/[.-]/g, '_')}_`
+}
+
+/** Returns each start of an id that could be a project's prefix. */
+function prefixesIn(id: string): string[] {
+  return id.startsWith(PREFIX_START) ? [...id.matchAll(/_/g)].map(({ index }) => id.slice(0, index + 1)) : []
+}
+
+/** Maps each possible prefix to the projects that have an id with it. */
+const projectsByIdPrefix = derived((ids: readonly Pick<DeclaredEntry, 'id' | 'project'>[]) => {
+  const index = new Map<string, Set<string>>()
+  for (const { id, project } of ids)
+    for (const prefix of prefixesIn(id)) index.set(prefix, (index.get(prefix) ?? new Set<string>()).add(project))
+  return index
+})
+
+const projectsByOwnPrefix = derived((projects: PeopleHub['projects']) =>
+  projectsByIdPrefix(projects.map(({ name }) => ({ id: prefixOf(name), project: name }))),
+)
 
 /**
  * Returns a function that finds an id's project from the id's `project_<name>_` prefix. Used when all projects share
@@ -107,8 +128,8 @@ const MAX_SINGLE_PATHS = 500
  */
 export function singlePathsOf(hub: PeopleHub, project: string): string[] | undefined {
   const prefix = newIdsOf(hub, project)
-  const paths = hub.entries
-    .filter((entry) => entry.project === project && entry.kind !== 'secret')
+  const paths = entriesOfProject(hub.entries, project)
+    .filter((entry) => entry.kind !== 'secret')
     .flatMap(({ id, path, copies = [] }) => (prefix !== null && id.startsWith(prefix) ? copies : [path, ...copies]))
   return paths.length > MAX_SINGLE_PATHS ? undefined : paths.sort()
 }
@@ -138,6 +159,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     ]
   }
   const isApart = hub.teams === 'apart'
+  const singlePaths = singlePathsOf(hub, project) ?? []
   const newIds = isApart ? null : newIdsOf(hub, project)
   return [
     projects,
@@ -150,10 +172,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
           ...rest,
           path: { startingWith: `${vault.mount}/${api}/${objectFolder(vault, kind)}/${newIds}` },
         })),
-        ...(singlePathsOf(hub, project) ?? []).map((path) => ({
-          ...rest,
-          path: { exact: `${vault.mount}/${api}/${path}` },
-        })),
+        ...singlePaths.map((path) => ({ path: { exact: `${vault.mount}/${api}/${path}` }, ...rest })),
       ]),
     mayRead(
       `${POLICIES}/${prefix}${isApart ? `team-${vaultNameOf(hub, project)}` : 'airflow'}`,
@@ -168,7 +187,7 @@ const SHARED_ENTRIES = 'shared with other projects'
 
 /** Returns the shared entries that policies must list individually, or undefined if there are too many to include. */
 export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entries'] | undefined {
-  const shared = teams === 'apart' ? [] : entries.filter(({ sharedWith }) => sharedWith !== undefined)
+  const shared = teams === 'apart' ? [] : sharedEntries(entries)
   return shared.length > MAX_SINGLE_PATHS ? undefined : shared
 }
 

@@ -1,13 +1,14 @@
 /** Narrows a hub to a single project. Pure. */
 import { type HubAccess, projectOfRole } from './access.ts'
 import type { Hub } from './hub.ts'
+import { entriesOfProject } from './entry-groups.ts'
 
 /** Returns the hub with only this project and its entries. */
 export function hubOfProject(hub: Hub, project: string): Hub {
   return {
     ...hub,
     projects: hub.projects.filter(({ name }) => name === project),
-    entries: hub.entries.filter((entry) => entry.project === project),
+    entries: entriesOfProject(hub.entries, project),
   }
 }
 

@@ -24,6 +24,7 @@ import {
 import type { Hub } from './hub.ts'
 import { foldersOfProject, objectPath, SHARED, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { entriesOfProject } from './entry-groups.ts'
 
 /** The TTL of the secret IDs that a pipeline uses to verify its team's roles. */
 export const VERIFY_SECRET_ID_TTL = '60s'
@@ -42,7 +43,7 @@ interface TeamRoles {
 export function teamCiRules(hub: Hub, project: string, { own, readers, mounts }: TeamRoles): PolicyRule[] {
   const { mount } = hub.vault
   const folders = foldersOfProject(hub, project)
-  const entries = hub.entries.filter((entry) => entry.project === project)
+  const entries = entriesOfProject(hub.entries, project)
   const copies = entries.flatMap((entry) => entry.copies ?? []).sort()
   return [
     ...MOUNT_RULES,

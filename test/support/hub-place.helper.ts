@@ -73,7 +73,9 @@ interface How {
 /** Runs `plenum` in the hub's folder. */
 export function plenum({ hub, home }: Place, args: readonly string[], how: How = {}): Promise<Ran> {
   const { env, input, uid, redirect, isOwnProcess = false } = how
-  const options = { cwd: hub, input, env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env } }
+  // Any command may write to the cache. It is outside the place, so that tests can assert that nothing there changed.
+  const folders = { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_CACHE_HOME: join(work, 'cache') }
+  const options = { cwd: hub, input, env: { ...folders, ...env } }
   const through = [
     ...(redirect === undefined ? [] : ['sh', '-c', `"$@" ${redirect}`, 'sh']),
     ...(uid === undefined ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']),

@@ -1,14 +1,19 @@
 /**
- * The user's cache, in `$XDG_CACHE_HOME/plenum` or `~/.cache/plenum`. It only saves time: a file that is missing,
- * damaged, accessible to other users or written by another build of Plenum is a cache miss.
+ * The user's cache, in `$XDG_CACHE_HOME/plenum` or `~/.cache/plenum`. It only saves time: a record that is missing,
+ * stale, damaged, accessible to other users or written by another build of Plenum is a cache miss.
  *
- * Callers must store no secrets, and must key what they store by the content that it was computed from.
+ * Each record is encrypted with a digest of the files that it was computed from. It cannot be opened after they change,
+ * or without having them. Callers must still store no secrets.
  */
-import { createHash, randomUUID } from 'node:crypto'
+import { createCipheriv, createDecipheriv, hash, randomBytes, randomUUID } from 'node:crypto'
 import {
+  closeSync,
+  constants,
   existsSync,
+  fstatSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -19,17 +24,22 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { deserialize, serialize } from 'node:v8'
 import { isInside } from './programs.ts'
 
+/** `key` is the SHA-256 digest of everything that the value was computed from. */
 export interface Cache {
-  read(name: string): Buffer | undefined
-  /** Replaces the content of `name`. Does nothing if the cache is not writable. */
-  write(name: string, content: string | Uint8Array): void
+  /** Returns a copy of the value that was written with this name and key, or undefined. */
+  read(name: string, key: Uint8Array): unknown
+  /** Replaces the value of `name`. Does nothing if the cache is not writable. */
+  write(name: string, key: Uint8Array, value: unknown): void
 }
 
-const NO_CACHE: Cache = { read: () => undefined, write: () => undefined }
-const CHECKSUM_BYTES = 32
-const MAX_AGE_MS = 30 * 24 * 3600 * 1000
+const IV_BYTES = 12
+const TAG_BYTES = 16
+const MAX_FILE_BYTES = 256 * 1024 * 1024
+/** The number of folders whose records are kept. */
+const MAX_SUBJECTS = 50
 
 export function cacheFolder(env: NodeJS.ProcessEnv): string {
   const { XDG_CACHE_HOME: base = '' } = env
@@ -37,35 +47,56 @@ export function cacheFolder(env: NodeJS.ProcessEnv): string {
 }
 
 /**
- * Opens one section of the cache. `subject` is the folder that the command works on. The cache is not used if it is
- * inside that folder's work tree, where anyone who can commit could supply its content.
+ * Opens the cache for `subject`, the folder that the command works on. Returns undefined if the cache is turned off, or
+ * if it would be inside that folder's work tree, where anyone who can commit could supply its content.
  */
-export function openCache(section: string, subject: string, env: NodeJS.ProcessEnv): Cache {
-  if (env['PLENUM_NO_CACHE']) return NO_CACHE
-  const folder = unlessUnavailable(() => {
-    const path = join(cacheFolder(env), section)
-    return isInside(workTreeOf(withoutLinks(subject)), withoutLinks(path)) ? undefined : path
-  })
-  if (folder === undefined) return NO_CACHE
-  const fileOf = (name: string): string => join(folder, createHash('sha256').update(name).digest('hex'))
-  let isPruned = false
+export function openCache(subject: string, env: NodeJS.ProcessEnv): Cache | undefined {
+  if (env['PLENUM_NO_CACHE'] || !(env['HOME'] || env['XDG_CACHE_HOME'])) return undefined
+  const all = join(cacheFolder(env), 'parsed')
+  const isOutside = unlessUnavailable(() => !isInside(workTreeOf(withoutLinks(subject)), withoutLinks(all)))
+  if (isOutside !== true) return undefined
+  const folder = join(all, hash('sha256', resolve(subject)))
   return {
-    read: (name) =>
+    read: (name, key) =>
       unlessUnavailable(() => {
-        const stats = lstatSync(fileOf(name), { throwIfNoEntry: false })
-        if (stats?.isFile() !== true || !isPrivate(stats) || !isPrivate(lstatSync(folder))) return undefined
-        const bytes = readFileSync(fileOf(name))
-        const content = bytes.subarray(CHECKSUM_BYTES)
-        return checksumOf(name, content).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? content : undefined
+        const bytes = isPrivate(lstatSync(folder)) ? readPrivateFile(join(folder, hash('sha256', name))) : undefined
+        const plaintext = bytes && decrypt(bytes, name, key)
+        return plaintext && deserialize(plaintext)
       }),
-    write: (name, content) =>
+    write: (name, key, value) =>
       unlessUnavailable(() => {
-        if (!createOwnFolder(folder)) return
-        if (!isPruned) prune(folder)
-        isPruned = true
-        replace(fileOf(name), Buffer.concat([checksumOf(name, content), Buffer.from(content)]))
+        if (createOwnFolder(folder)) replace(join(folder, hash('sha256', name)), encrypt(serialize(value), name, key))
       }),
   }
+}
+
+function encrypt(plaintext: Buffer, name: string, key: Uint8Array): Buffer {
+  const iv = randomBytes(IV_BYTES)
+  const cipher = createCipheriv('aes-256-gcm', key, iv).setAAD(contextOf(name))
+  return Buffer.concat([iv, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()])
+}
+
+/** Returns undefined if the record is damaged, or has another name, key or build. */
+function decrypt(record: Buffer, name: string, key: Uint8Array): Buffer | undefined {
+  if (record.length < IV_BYTES + TAG_BYTES) return undefined
+  const decipher = createDecipheriv('aes-256-gcm', key, record.subarray(0, IV_BYTES))
+  decipher.setAAD(contextOf(name)).setAuthTag(record.subarray(-TAG_BYTES))
+  const plaintext = decipher.update(record.subarray(IV_BYTES, -TAG_BYTES))
+  try {
+    decipher.final()
+    return plaintext
+  } catch {
+    // `final` throws only if the tag does not match.
+    return undefined
+  }
+}
+
+let build: string | undefined
+
+function contextOf(name: string): Buffer {
+  // The build writes a digest of the sources to this file. Unbuilt sources share no cache between processes.
+  build ??= unlessUnavailable(() => readFileSync(new URL('../../build-id', import.meta.url), 'utf8')) ?? randomUUID()
+  return Buffer.from(`${build} ${process.version} ${name}`)
 }
 
 /** Returns undefined after an operating system error, such as a full disk or a read-only home folder. */
@@ -82,13 +113,26 @@ function isPrivate({ uid, mode }: Stats): boolean {
   return uid === process.getuid?.() && (mode & 0o077) === 0
 }
 
+function readPrivateFile(path: string): Buffer | undefined {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
+  try {
+    const stats = fstatSync(file)
+    return stats.isFile() && isPrivate(stats) && stats.size <= MAX_FILE_BYTES ? readFileSync(file) : undefined
+  } finally {
+    closeSync(file)
+  }
+}
+
 /** Creates nothing in another user's home folder: after `sudo -E`, that user could no longer write to `~/.cache`. */
 function createOwnFolder(folder: string): boolean {
   let existing = folder
   while (!existsSync(existing)) existing = dirname(existing)
-  const { uid } = lstatSync(existing)
-  if (uid !== 0 && uid !== process.getuid?.()) return false
-  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  if (existing !== folder) {
+    const { uid } = lstatSync(existing)
+    if (uid !== 0 && uid !== process.getuid?.()) return false
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    prune(dirname(folder))
+  }
   return isPrivate(lstatSync(folder))
 }
 
@@ -102,11 +146,13 @@ function replace(file: string, bytes: Uint8Array): void {
   }
 }
 
-function prune(folder: string): void {
-  for (const name of readdirSync(folder)) {
-    const stats = lstatSync(join(folder, name), { throwIfNoEntry: false })
-    if (stats?.isFile() === true && Date.now() - stats.mtimeMs > MAX_AGE_MS) rmSync(join(folder, name), { force: true })
-  }
+/** Removes the records of the subjects that were written least recently. */
+function prune(all: string): void {
+  const folders = readdirSync(all)
+    .filter((name) => /^[\da-f]{64}$/.test(name))
+    .map((name) => ({ name, writtenAt: lstatSync(join(all, name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .sort((a, b) => b.writtenAt - a.writtenAt)
+  for (const { name } of folders.slice(MAX_SUBJECTS)) rmSync(join(all, name), { recursive: true, force: true })
 }
 
 /** Resolves the symbolic links in the part of a path that exists. */
@@ -119,12 +165,4 @@ function withoutLinks(path: string): string {
 function workTreeOf(folder: string): string {
   for (let at = folder; at !== dirname(at); at = dirname(at)) if (existsSync(join(at, '.git'))) return at
   return folder
-}
-
-let build: string | undefined
-
-function checksumOf(name: string, content: string | Uint8Array): Buffer {
-  // The build writes a digest of the sources to this file. Unbuilt sources share no cache between processes.
-  build ??= unlessUnavailable(() => readFileSync(new URL('../../build-id', import.meta.url), 'utf8')) ?? randomUUID()
-  return createHash('sha256').update(`${build}\0${name}\0`).update(content).digest()
 }

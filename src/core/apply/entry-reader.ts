@@ -79,19 +79,20 @@ export class EntryReader {
     const common = { kind, address, path, version, metadata, team, managed, expiresAt: expiryOf(read) }
     const found: ActualEntry =
       read.kind === 'deleted'
-        ? { ...common, deleted: true, isRestorable: !read.destroyed, fields: new Map(), changedAt: read.changedAt }
+        ? { deleted: true, isRestorable: !read.destroyed, fields: new Map(), changedAt: read.changedAt, ...common }
         : {
-            ...common,
             digest: this.#digest(read),
             deleted: false,
             fields: this.#fingerprints(entry, read.data),
             changedAt: read.createdAt,
             liveSince: read.createdAt,
+            ...common,
           }
     const keptBy = await keepers.of(entry, found, located?.team)
     if (read.kind === 'found' && !isCopy(metadata)) sources.note(keptBy === undefined ? entry.path : path, read.data)
     const isElsewhere = path !== entry.path && entry.copies?.includes(path) !== true
-    if (keptBy === undefined) return { ...found, isHandedOver: isElsewhere && this.#options.handOver?.has(address) }
+    if (keptBy === undefined)
+      return Object.assign(found, { isHandedOver: isElsewhere && this.#options.handOver?.has(address) })
     // The entry belongs to another team, which no longer declares it. Only a plan that covers all projects may delete
     // the entry.
     return { ...found, keptBy, managed: found.managed && undeclared === 'read' }

@@ -1,8 +1,9 @@
 /**
  * Lists the folders of the KV mount in which entries are stored. Also converts a Vault path to the entry's kind and id.
  */
-import { type Hub, OBJECT_KINDS, objectFolder } from '../../hub/index.ts'
+import { type Hub, OBJECT_KINDS, objectFolder, teamFolders } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
+import { derived } from '../../base/collections/derived.ts'
 
 export interface EntryFolder {
   readonly kind: EntryKind
@@ -36,9 +37,21 @@ export function entryFoldersOf({ vault }: Hub, teams: readonly string[] = []): r
  * nested, so the longest match wins.
  */
 export function locate(places: readonly EntryFolder[], path: string): Located | undefined {
-  const inside = places.filter(({ folder }) => path.startsWith(`${folder}/`))
-  const place = inside.sort((a, b) => b.folder.length - a.folder.length)[0]
-  return place === undefined
-    ? undefined
-    : { kind: place.kind, team: place.team, id: path.slice(place.folder.length + 1) }
+  const byFolder = foldersByPath(places)
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+    const place = byFolder.get(path.slice(0, end))
+    if (place !== undefined) return { kind: place.kind, team: place.team, id: path.slice(end + 1) }
+  }
+  return undefined
+}
+
+const foldersByPath = derived(
+  (places: readonly EntryFolder[]) => new Map(places.toReversed().map((place) => [place.folder, place])),
+)
+
+const allFoldersOf = derived((hub: Hub) => entryFoldersOf(hub, teamFolders(hub)))
+
+/** Like `locate`, for the folders of the hub and of all its teams. */
+export function locateInHub(hub: Hub, path: string): Located | undefined {
+  return locate(allFoldersOf(hub), path)
 }

@@ -11,7 +11,9 @@ import {
   catalogFolder,
   catalogOf,
   catalogPath,
-  grantPolicies,
+  grantPolicy,
+  grantPolicyText,
+  grantsOf,
   type Hub,
   isGrantPolicy,
   projectsLeftOut,
@@ -112,13 +114,20 @@ export async function publishPolicies(
   hub: Hub,
   project: string | undefined,
   signal: AbortSignal,
+  onProgress?: (done: number, total: number) => void,
 ): Promise<string[] | 'hidden'> {
-  const wanted = grantPolicies(withoutCopies(hub, await readOccupied(client, hub, hub.entries, signal)), project)
+  const granting = withoutCopies(hub, await readOccupied(client, hub, hub.entries, signal))
+  const grants = grantsOf(hub).filter((grant) => project === undefined || grant.project === project)
+  const wanted = new Map(grants.map((grant) => [grantPolicy(hub, grant), grant]))
   const listed = (await listPolicies(client, signal)).filter((name) =>
     project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
   )
-  const taken = await mapBounded([...new Set([...wanted.keys(), ...listed])], client.pace, async (name) => {
-    const text = wanted.get(name)
+  const names = [...new Set([...wanted.keys(), ...listed])]
+  const taken = await mapBounded(names, client.pace, async (name, index) => {
+    onProgress?.(index, names.length)
+    const grant = wanted.get(name)
+    // Build each text only when it is needed. Together, they can take hundreds of megabytes.
+    const text = grant && grantPolicyText(granting, grant)
     const there = listed.includes(name) ? await readPolicy(client, name, signal) : undefined
     if (there !== undefined && !isMarkedPolicy(hub, there)) return text === undefined ? [] : [name]
     if (there?.trimEnd() === text?.trimEnd()) return []

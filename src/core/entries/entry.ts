@@ -2,7 +2,7 @@
  * The `Entry` type that the entry commands use. It combines an entry's declaration in plenum.yaml with its version
  * metadata in Vault.
  */
-import { locate, entryFoldersOf } from '../apply/index.ts'
+import { locateInHub } from '../apply/index.ts'
 import {
   type DeclaredEntry,
   type Hub,
@@ -11,7 +11,6 @@ import {
   pathsOfObject,
   PROJECT,
   projectNamed,
-  teamFolders,
   writtenVersion,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -37,7 +36,7 @@ export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | 
  * a shared entry.
  */
 export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
-  const located = locate(entryFoldersOf(hub, teamFolders(hub)), path)
+  const located = locateInHub(hub, path)
   if (located === undefined || isCopy(stored.customMetadata) || stored.currentVersion === 0) return []
   const { kind, id, team } = located
   const project = projectNamed(hub, kind === 'secret' ? id.split('/')[0] : (team ?? stored.customMetadata[PROJECT]))

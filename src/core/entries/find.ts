@@ -16,6 +16,7 @@ import { declaredEntry, type Entry, isLive, type Kind, KINDS, titleOf, undeclare
 import { readInventory } from './inventory.ts'
 import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
+import { entriesWithId } from '../../hub/pages.ts'
 
 export interface EntryOptions extends OperationOptions {
   /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
@@ -83,7 +84,7 @@ export function parseName(name: string): { readonly kind: Kind | undefined; read
 
 /** Returns the entry's name for use in a suggested command line. */
 export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): string {
-  return entryName(hub.entries, entry)
+  return entryName(entriesWithId(hub, entry.id), entry)
 }
 
 /**
@@ -120,7 +121,7 @@ export async function entryNamed(
   const { hub, client, mount, signal } = session
   const { kind, id } = parseName(name)
   const kinds = kind === undefined ? KINDS : [kind]
-  const declared = requireUnambiguous(hub.entries.filter((one) => one.id === id && kinds.includes(one.kind)))
+  const declared = requireUnambiguous(entriesWithId(hub, id).filter((one) => kinds.includes(one.kind)))
   if (declared !== undefined) {
     const stored = await unlessDenied(() => readSecretVersions(client, mount, declared.path, signal))
     if (stored !== 'hidden') return declaredEntry(declared, stored)

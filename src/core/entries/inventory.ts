@@ -34,6 +34,8 @@ export interface Survey {
 }
 
 interface SurveyOptions {
+  /** `total` is an estimate, because Vault may also have undeclared entries. */
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
   /**
    * Reads only this project's folders, and skips any entry in them that another project declares. Default: the whole
    * hub.
@@ -45,6 +47,7 @@ interface SurveyOptions {
 
 interface SurveyContext extends Reading, Pick<SurveyOptions, 'known'> {
   readonly skipped: ReadonlySet<string>
+  readonly onRead: (entries: number) => void
 }
 
 /** Returns all entries that the token may see, including deleted ones. @throws {CommandError | VaultError} */
@@ -56,10 +59,18 @@ export async function readInventory(reading: Reading): Promise<Entry[]> {
  * Returns the visible entries, along with the paths and folders that the token could not read.
  * @throws {CommandError | VaultError}
  */
-export async function surveyEntries(given: Reading, { project, known }: SurveyOptions = {}): Promise<Survey> {
+export async function surveyEntries(
+  given: Reading,
+  { project, known, onProgress }: SurveyOptions = {},
+): Promise<Survey> {
   const { hub } = given
   const skipped = new Set(hub.entries.flatMap((one) => ((project ?? one.project) === one.project ? [] : one.path)))
-  const reading = { ...given, known, skipped }
+  let done = 0
+  const onRead = (entries: number): void => {
+    done += entries
+    onProgress?.(done, Math.max(done, hub.entries.length - skipped.size))
+  }
+  const reading = { ...given, known, skipped, onRead }
   const seen: MetadataByPath = new Map()
   const listed: string[] = []
   const isListed = (path: string): boolean => listed.some((folder) => path.startsWith(folder))
@@ -115,8 +126,8 @@ export async function surveyEntries(given: Reading, { project, known }: SurveyOp
  * only in read-only commands.
  * @throws {CommandError | VaultError}
  */
-export async function surveyWithCopies(reading: Reading): Promise<Survey> {
-  const survey = await surveyEntries(reading)
+export async function surveyWithCopies(reading: Reading, onProgress?: SurveyOptions['onProgress']): Promise<Survey> {
+  const survey = await surveyEntries(reading, { onProgress })
   const hidden = new Set(survey.hidden)
   // If a team has its own entry with the same ID, its DAGs get that entry instead of the shared one.
   const own = new Set(survey.entries.flatMap(({ kind, id, stored }) => (isLive(stored) ? `${kind}:${id}` : [])))
@@ -146,7 +157,7 @@ const NO_DETAILS: readonly string[] = [
 async function readFolder(reading: SurveyContext, folder: string): Promise<MetadataByPath> {
   const { hub, client, signal } = reading
   try {
-    const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal)
+    const detailed = await listSecretVersions(client, hub.vault.mount, folder, signal, { onPage: reading.onRead })
     // Trust only a non-empty result. A server that cannot list with metadata may respond as if the folder were empty.
     if (detailed.size > 0) return detailed
   } catch (error) {
@@ -160,13 +171,14 @@ async function readFolder(reading: SurveyContext, folder: string): Promise<Metad
 }
 
 async function readEach(
-  { hub, client, signal, known, skipped }: SurveyContext,
+  { hub, client, signal, known, skipped, onRead }: SurveyContext,
   paths: readonly string[],
 ): Promise<MetadataByPath> {
   const wanted = paths.filter((path) => !skipped.has(path))
   const read = await mapBounded(wanted, client.pace, async (path) => {
     const stored =
       known?.get(path) ?? (await unlessDenied(() => readSecretVersions(client, hub.vault.mount, path, signal)))
+    onRead(1)
     return [path, stored] as const
   })
   return new Map(read)

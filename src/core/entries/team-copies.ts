@@ -12,12 +12,12 @@ import {
   isCopy,
   projectNamed,
   readerOfProject,
-  teamFolders,
 } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { locate, entryFoldersOf, unlessDenied } from '../apply/index.ts'
+import { locateInHub, unlessDenied } from '../apply/index.ts'
 import { declaredEntry, type Entry, isLive } from './entry.ts'
 import type { Reading } from './refusals.ts'
+import { sharedEntries } from '../../hub/entry-groups.ts'
 
 /**
  * Searches the copies of a shared entry for one that the token may see. Returns undefined if there is none.
@@ -44,7 +44,7 @@ export async function visibleCopy(
  */
 export function projectReading(hub: Hub, { project, path, declared }: Entry): string | undefined {
   if (declared === undefined || declared.path === path) return project
-  return projectNamed(hub, locate(entryFoldersOf(hub, teamFolders(hub)), path)?.team)
+  return projectNamed(hub, locateInHub(hub, path)?.team)
 }
 
 export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry, project: string): boolean {
@@ -56,7 +56,7 @@ export function isSharedWith({ project: owner, sharedWith = [] }: DeclaredEntry,
  * of `project` read the entry.
  */
 export function entriesSharedWith(hub: Hub, project: string): Entry[] {
-  return hub.entries.flatMap((declared) => {
+  return sharedEntries(hub.entries).flatMap((declared) => {
     if (declared.kind === 'secret' || !isSharedWith(declared, project)) return []
     const folders = hub.teams === 'apart' ? lookupFoldersOf(hub, readerOfProject(hub, project), declared.kind) : []
     const copy = declared.copies?.find((path) => folders.some((folder) => path === `${folder}/${declared.id}`))

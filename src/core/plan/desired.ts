@@ -24,6 +24,7 @@ import {
 import { type FingerprintKey, fingerprint, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import { addressOf } from './address.ts'
 import type { Desired, DesiredEntry, DesiredField } from './plan.ts'
+import { findProject } from '../../hub/layout.ts'
 
 export function desiredState(
   hub: Hub,
@@ -52,7 +53,7 @@ export function desiredState(
  * Plenum wrote.
  */
 export function entryMarks(hub: Hub, { entry, metadata }: Pick<ResolvedEntry, 'entry' | 'metadata'>): CustomMetadata {
-  const owner = hub.projects.find(({ name }) => name === entry.project)?.owner
+  const owner = findProject(hub.projects, entry.project)?.owner
   return { ...metadata, ...marksOf({ hub: hub.name, project: entry.project, owner, source: sourceOf(metadata) }) }
 }
 

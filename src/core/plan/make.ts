@@ -59,7 +59,7 @@ function restoreHintsOf(
 ): Pick<Plan, 'restoreHints'> {
   if (missing.length === 0) return {}
   const deleted = new Map(actual.filter(isEntry).flatMap((one) => (one.isRestorable === true ? [[one.path, one]] : [])))
-  const entries = declared.filter(isEntry).map((one) => ({ ...one, id: idOf(one.address) }))
+  const entries = declared.filter(isEntry).map((one) => ({ id: idOf(one.address), ...one }))
   const hints = entries.flatMap((entry): [Address, string][] => {
     const version = deleted.get(entry.path)?.version
     return version === undefined || !missing.includes(entry.address)

@@ -22,7 +22,7 @@ import type { ApplyResult } from '../apply/result.ts'
 import { settleArrivals } from './arrivals.ts'
 import { refreshTimerPolicy } from '../credentials/timer-login.ts'
 import { rotateRole } from '../credentials/timer-roles.ts'
-import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
+import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 
 export interface PublishOptions extends OperationOptions {
   readonly client: VaultClient
@@ -44,7 +44,9 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const taken =
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []
-      : await unlessDenied(() => publishPolicies(client, hub, project, signal))
+      : await withStep(observer, 'user policies', (onProgress) =>
+          unlessDenied(() => publishPolicies(client, hub, project, signal, onProgress)),
+        )
   const isTimerLeft =
     writesPolicies && project === undefined && !(await refreshTimerPolicy(rotateRole(hub), { client, signal }))
   const left = [

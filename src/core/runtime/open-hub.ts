@@ -10,7 +10,6 @@ import {
   type HubFiles,
   type HubMessage,
   MAX_HUB_SIZE,
-  loadHub,
   type ReferenceCheck,
   readHubText,
   type VaultTarget,
@@ -27,6 +26,8 @@ import { hasStore, homesIn, locateStores, prepareStoreFolder, requireStoreConsen
 import { findStores, isMixed, type Stores } from './stores.ts'
 import { type Observer, silent, warn } from './observer.ts'
 import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './process-env.ts'
+import { openCache } from '../../base/system/cache.ts'
+import { loadCachedHub } from './hub-cache.ts'
 
 export * from './find-hub.ts'
 
@@ -111,7 +112,8 @@ export function openHubText(
   const texts = typeof text === 'string' ? { text } : { text: text.parsed, projectTexts: text.projectTexts }
   const { environment } = options
   const env = envSourceOf(options)
-  const result = loadHub({ file, ...texts, env, files: DISK, references, environment })
+  const cache = openCache(folder, env.all())
+  const result = loadCachedHub({ file, ...texts, env, files: DISK, references, environment }, cache)
   for (const { message: text, ...problem } of result.warnings.map(problemOf))
     observer.tell({ kind: 'warning', text, ...problem })
   if (result.kind === 'errors') throw new ProblemsError(result.errors.map(problemOf))
@@ -182,10 +184,12 @@ export function prepareRecordsFolder(hub: OpenHub): void {
  * Loads the hub silently. Needs neither a selected environment nor any secret values. Returns undefined if plenum.yaml
  * has errors.
  */
-export function peekHub({ file }: FoundHub, options: EnvironmentOptions): Hub | undefined {
+export function peekHub({ file, folder }: FoundHub, options: EnvironmentOptions): Hub | undefined {
   const text = decodeLossy({ bytes: readFile(file) ?? Buffer.alloc(0) })
   const { environment } = options
-  const result = loadHub({ file, text, env: envSourceOf(options), files: DISK, references: 'unchecked', environment })
+  const env = envSourceOf(options)
+  const cache = openCache(folder, env.all())
+  const result = loadCachedHub({ file, text, env, files: DISK, references: 'unchecked', environment }, cache)
   return result.kind === 'errors' ? undefined : result.hub
 }
 

@@ -29,6 +29,7 @@ import { encodePath, readSecret, type SecretData, type VaultClient, VaultError }
 import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
+import { entriesOfProject } from '../../hub/entry-groups.ts'
 
 /**
  * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
@@ -146,7 +147,7 @@ function sampleOf(entries: readonly DeclaredEntry[]): DeclaredEntry[] {
 function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
   const { mount, connections, variables, projects } = hub.vault
   const check = checkOf(role)
-  const own = hub.entries.filter((entry) => entry.kind === 'secret' && entry.project === project)
+  const own = entriesOfProject(hub.entries, project).filter(({ kind }) => kind === 'secret')
   const others = hub.projects.filter(({ name }) => name !== project)
   return [
     ...[connections, variables].map((prefix) =>

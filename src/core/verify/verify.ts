@@ -152,7 +152,7 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
       onFound,
       onRead,
     })
-    return count({ ...shown, outcome })
+    return count(Object.assign(shown, { outcome }))
   })
   // A `plenum restore` hint needs the source entry's version number, but some roles see only their team's copy. So add
   // the hints last, after a role with access to the source entry has looked it up.

@@ -8,7 +8,7 @@ import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { type EntrySummary, summaryOf } from '../../core/entries/summary.ts'
 import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
-import { warn } from '../../core/runtime/observer.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
 
@@ -34,7 +34,7 @@ const MAX_CHECKED = 200
 export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilter): Promise<EntrySummary[]> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   return inSession(hub, options, 'look', async (session) => {
-    const survey = await surveyWithCopies(session)
+    const survey = await withStep(options.observer, 'read Vault', (onProgress) => surveyWithCopies(session, onProgress))
     const entries = survey.entries.filter((entry) => isWanted(entry, options))
     const hidden = new Set(survey.hidden)
     const unseen = await inOwnProjects(

@@ -4,12 +4,12 @@
  */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { locate, entryFoldersOf } from '../../core/apply/index.ts'
+import { locateInHub } from '../../core/apply/index.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { type Hub, objectFolder, type ObjectKind, projectNamed, teamFolders, vaultNameOf } from '../../hub/index.ts'
+import { type Hub, objectFolder, type ObjectKind, projectNamed, vaultNameOf } from '../../hub/index.ts'
 import { entriesSharedWith } from '../../core/entries/team-copies.ts'
 
 export interface Scope {
@@ -72,7 +72,7 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
 function hiddenEntry(hub: Hub, path: string): Entry[] {
   const declared = hub.entries.find((one) => one.path === path)
   if (declared !== undefined) return [declaredEntry(declared, undefined)]
-  const located = locate(entryFoldersOf(hub, teamFolders(hub)), path)
+  const located = locateInHub(hub, path)
   if (located === undefined || hub.entries.some(({ copies }) => copies?.includes(path))) return []
   const { kind, id, team } = located
   return [{ kind, id, path, project: projectNamed(hub, team), declared: undefined, stored: undefined }]
@@ -101,8 +101,7 @@ async function entriesNamed(session: Session, scope: Scope, wanted: readonly Ent
  */
 function inAirflowFolders({ hub, observer }: Session, entries: readonly Entry[]): Entry[] {
   if (hub.teams !== 'apart') return [...entries]
-  const places = entryFoldersOf(hub, teamFolders(hub))
-  const outside = new Set(entries.filter(({ path }) => locate(places, path)?.team === undefined))
+  const outside = new Set(entries.filter(({ path }) => locateInHub(hub, path)?.team === undefined))
   for (const { path } of outside)
     warn(observer, `skipped ${visible(path)}: it is not in a team's folder, so Airflow does not read it`)
   return entries.filter((one) => !outside.has(one))

@@ -30,6 +30,7 @@ import { type Planned, reusableReads } from './reuse.ts'
 import { sharedRowsOf, staleCopiesOf } from './sharing.ts'
 import { publishStatus } from './status.ts'
 import type { Usage } from './uses.ts'
+import { withStep } from '../../core/runtime/observer.ts'
 
 /**
  * Publishes the index of `project`, or all of the hub's indexes if `project` is omitted. Skips indexes that the token
@@ -51,7 +52,9 @@ async function publish(session: Session, project: string | undefined, planned: P
   if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
   const at = planned?.at ?? Date.now()
   const known = planned && reusableReads(hub, planned, targets)
-  const survey = await surveyEntries(session, { project, known })
+  const survey = await withStep(session.observer, 'index', (onProgress) =>
+    surveyEntries(session, { project, known, onProgress }),
+  )
   const usage = await orWarn(session, 'DAG usage', async () => (await import('./uses.ts')).findUses(session, survey))
   const { entries, copies } = byProject(hub, survey)
   await mapBounded(targets, client.pace, async ({ name, what, stored, changesSeen }) => {

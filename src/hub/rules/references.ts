@@ -15,7 +15,7 @@ import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { isSourceReference } from '../allow-list.ts'
 import { ReferenceGuard } from '../allowed-references.ts'
 import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
-import type { EnvLayers } from '../env-layers.ts'
+import { type EnvLayers, readEnvLayers } from '../env-layers.ts'
 import { splitFieldPath } from '../field-path.ts'
 import { describeDecodeFailure, readFileValue, saveAsUtf8 } from '../file-text.ts'
 import type { Hub, Reference } from '../hub.ts'
@@ -25,7 +25,24 @@ import { parsePort, PORT_TEXT } from '../port.ts'
 import type { RuleContext } from './rule.ts'
 import { formComplaint } from './vault-paths.ts'
 
-export function checkReferences(context: RuleContext): void {
+type Context = Omit<RuleContext, 'document'> & { readonly document: Pick<RuleContext['document'], 'locate'> }
+
+/** Checks whether all references of a valid hub resolve without an error or a warning. */
+export function referencesAreClean(hub: Hub, { env, files }: Pick<Context, 'env' | 'files'>): boolean {
+  const entries: DraftEntry[] = []
+  for (const entry of hub.entries)
+    for (const [name, reference] of entry.fields)
+      if (isSourceReference(reference))
+        entries.push({ entry, path: [], fields: [{ name, reference, path: [], literal: undefined }] })
+  const document = { locate: () => ({ file: hub.file, line: 1, column: 1 }) }
+  const findings = new Findings(document.locate)
+  const layers = readEnvLayers(hub.envFiles, env, files)
+  const draft = { hub, entries }
+  checkReferences({ draft, document, findings, env, files, layers, project: undefined, broken: undefined })
+  return findings.errors.length + findings.warnings.length === 0
+}
+
+export function checkReferences(context: Context): void {
   const { draft, document, findings, env, files, layers, broken } = context
   const guard = new ReferenceGuard({ hub: draft.hub, env, files }, () => layers)
   let unresolved = 0
@@ -47,7 +64,7 @@ export function checkReferences(context: RuleContext): void {
  * A forbidden reference is an error only for commands that need its value. If it were always an error, a team could
  * block `plenum revoke` by adding a forbidden reference to its project file.
  */
-function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
+function checkReference(context: Context, guard: ReferenceGuard, one: DraftEntry, field: DraftField): boolean {
   const { findings, layers, project } = context
   const { reference } = field
   if (reference.kind === 'vault') checkVaultReference(context, one, field, reference)
@@ -65,7 +82,7 @@ function checkReference(context: RuleContext, guard: ReferenceGuard, one: DraftE
 
 /** Checks the value of a variable. Returns false when the variable is not set. */
 function checkVariable(
-  { draft, findings }: RuleContext,
+  { draft, findings }: Context,
   layers: EnvLayers,
   one: DraftEntry,
   field: DraftField,
@@ -100,7 +117,7 @@ function checkVariable(
 }
 
 function checkFile(
-  { draft, findings, files }: RuleContext,
+  { draft, findings, files }: Context,
   one: DraftEntry,
   field: DraftField,
   reference: Extract<Reference, { kind: 'file' }>,
@@ -192,7 +209,7 @@ function whereToSet(name: string, { envFiles, folder }: Hub): string {
     : `set ${what}, or add it to ${relative(folder, first)}`
 }
 
-function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNeeded: boolean): void {
+function checkEnvFiles({ draft, findings }: Context, layers: EnvLayers, isNeeded: boolean): void {
   for (const [index, { path, content, badLines, isMixed, isTooLarge }] of layers.files.entries()) {
     const spot = { path: ['env_files', index], on: 'value' } as const
     if (isTooLarge) {
@@ -219,7 +236,7 @@ function checkEnvFiles({ draft, findings }: RuleContext, layers: EnvLayers, isNe
 }
 
 function checkVaultReference(
-  { draft, findings }: RuleContext,
+  { draft, findings }: Context,
   { entry }: DraftEntry,
   { path }: DraftField,
   reference: Extract<Reference, { kind: 'vault' }>,

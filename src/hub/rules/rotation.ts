@@ -8,6 +8,21 @@
 import type { DeclaredEntry, Hub, RotationRule } from '../hub.ts'
 import { covers, isOverridden } from '../override-merge.ts'
 import type { RuleContext } from './rule.ts'
+import { derived } from '../../base/collections/derived.ts'
+import { groupBy } from '../../base/collections/groups.ts'
+import { findProject } from '../layout.ts'
+
+const entriesById = derived(({ entries }: Hub) => groupBy(entries, ({ id }) => id))
+
+/** The `vault` references, by the path that they copy from. `id` is the entry that has the reference. */
+const copiesByPath = derived(({ entries }: Hub) =>
+  groupBy(
+    entries.flatMap(({ id, fields }) =>
+      [...fields.values()].flatMap((one) => (one.kind === 'vault' ? { id, ...one } : [])),
+    ),
+    ({ path }) => path,
+  ),
+)
 
 type RotationProblem = readonly [text: string, hint: string] | undefined
 
@@ -25,7 +40,7 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
 }
 
 function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command }: RotationRule): RotationProblem {
-  const isTeams = hub.projects.some(({ name, file }) => name === entry.project && file !== undefined)
+  const isTeams = findProject(hub.projects, entry.project)?.file !== undefined
   // Skip a rule that comes from an environment's override. `isOverridden` cannot be used for this test: it also returns
   // true if only `uri` is overridden, and the rule then still comes from the project file.
   if (!isTeams || (entry.override !== undefined && covers(entry.override, ['rotate']))) return undefined
@@ -74,9 +89,9 @@ function rotatedValueProblem(
       "rotating the Fernet key would make the encrypted rows in Airflow's database unreadable",
       'use `airflow rotate-fernet-key` instead',
     ]
-  const copier = hub.entries.find((other) =>
-    [...other.fields.values()].some((one) => one.kind === 'vault' && one.path === path && changing.includes(one.field)),
-  )
+  const copier = copiesByPath(hub)
+    .get(path)
+    ?.find((copy) => changing.includes(copy.field))
   return (
     copier && [
       `entry ${copier.id} copies this value and would keep the old value after a rotation`,
@@ -104,7 +119,10 @@ function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, com
 
 function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): RotationProblem {
   if (admin === undefined) return undefined
-  const isDeclared = hub.entries.some((one) => one !== entry && one.kind === 'connection' && one.id === admin)
+  const isDeclared =
+    entriesById(hub)
+      .get(admin)
+      ?.some((one) => one !== entry && one.kind === 'connection') === true
   // The `rotate.admin` connection may be declared in a project file that this command did not read. If the hub has
   // project files, leave the check until the rotation runs.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
