@@ -24,12 +24,12 @@ const LAYERS = [
  */
 const TABLE = parseTable({
   'base/concurrency': '',
-  'base/encryption': 'base/findings base/sensitive base/text node:crypto age-encryption openpgp',
+  'base/encryption': 'base/findings base/sensitive base/text age-encryption openpgp',
   'base/findings': '',
   'base/json': 'zod',
   'base/sensitive': 'base/json node:crypto',
   'base/system':
-    'base/findings base/sensitive node:child_process node:crypto node:fs node:fs/promises node:net node:path node:stream node:timers/promises @peculiar/x509 reflect-metadata',
+    'base/findings base/sensitive node:child_process node:crypto node:fs node:net node:os node:path node:stream node:timers/promises node:v8 @peculiar/x509 reflect-metadata',
   'base/text': 'base/findings base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':
@@ -37,8 +37,7 @@ const TABLE = parseTable({
   'airflow/detect': 'airflow',
   vault: 'node:crypto node:events node:fs node:fs/promises node:os node:path node:timers/promises undici',
   server: 'server/*',
-  'server/audit':
-    'base/system node:crypto node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
+  'server/audit': 'base/system node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
   'server/auth': 'server/token node:crypto lru-cache',
   // lru-cache can limit a cache by the size of its entries. quick-lru only counts them, and is cheaper where most
   // entries are used once, such as encrypted names.
@@ -57,11 +56,11 @@ const TABLE = parseTable({
   'server/seal': 'base/system server/barrier node:crypto node:fs node:path openpgp shamir-secret-sharing',
   'server/snapshot': 'server/storage node:crypto node:stream node:stream/promises node:zlib',
   'server/storage': 'base/system node:crypto node:fs node:path node:timers/promises node:zlib lmdb',
-  'server/token': 'node:crypto lru-cache',
+  'server/token': 'lru-cache',
   hub: 'airflow airflow/detect node:path yaml zod',
   'sources/clean-up': 'airflow airflow/db hub sources/dags sources/read vault yaml',
   'sources/dags':
-    'airflow/detect node:events node:fs node:module node:os node:path node:worker_threads lru-cache web-tree-sitter yaml',
+    'airflow/detect base/system node:crypto node:events node:fs node:module node:os node:path node:worker_threads lru-cache web-tree-sitter yaml',
   'sources/read': 'airflow airflow/detect hub sources/dags sources/read/airflow-db sources/read/vault node:path yaml',
   'sources/read/airflow-db': 'airflow airflow/db sources/read',
   'sources/read/vault': 'airflow hub sources/read vault',
@@ -350,7 +349,7 @@ describe('the source code', () => {
     expect(using.filter((file) => /^(?:cli|terminal|features\/[^/]+\/cli)\//.test(file)).sort()).toEqual([
       // Redirects the `console.log` of a library to `io`.
       'cli/completion.ts',
-      'cli/main.ts',
+      'cli/process.ts',
     ])
   })
 

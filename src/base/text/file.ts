@@ -13,7 +13,7 @@ export class FileLimitError extends CodedError<'file-too-large' | 'file-not-regu
  * @throws a system error, such as ENOENT
  */
 export function readBytes(path: string, maxBytes: number = MAX_FILE_SIZE): Buffer {
-  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, maxBytes + 1))
+  return withFile(path, constants.O_RDONLY, (file) => readUpTo(file, maxBytes + 1, fstatSync(file).size))
 }
 
 /**
@@ -49,17 +49,17 @@ function withFile(path: string, flags: number, read: (file: number) => Buffer): 
 
 function readAll(file: number, path: string, maxBytes: number): Buffer {
   const { size } = fstatSync(file)
-  const bytes = size > maxBytes ? undefined : readUpTo(file, maxBytes + 1, size + 1)
+  const bytes = size > maxBytes ? undefined : readUpTo(file, maxBytes + 1, size)
   if (bytes !== undefined && bytes.length <= maxBytes) return bytes
   throw new FileLimitError('file-too-large', `${path} is larger than ${sizeText(maxBytes)}`)
 }
 
 /**
- * Reads up to `limit` bytes. If `guess` matches the file size, the bytes are read into a single buffer and never
- * copied.
+ * Reads up to `limit` bytes. If `expected` is the file's size, the bytes are read into a single buffer and never copied.
+ * A pipe reports a size of 0.
  */
-function readUpTo(file: number, limit: number, guess = 0): Buffer {
-  let bytes = Buffer.allocUnsafe(Math.min(limit, Math.max(guess, CHUNK)))
+function readUpTo(file: number, limit: number, expected: number): Buffer {
+  let bytes = Buffer.allocUnsafe(Math.min(limit, expected === 0 ? CHUNK : expected + 1))
   let size = 0
   while (size < limit) {
     if (size === bytes.length) bytes = Buffer.concat([bytes], Math.min(limit, size * 2))

@@ -20,6 +20,8 @@ export function printable(text: string): string {
 
 /** Makes JSON safe for terminals and CI logs. Uses JSON's own escapes, so the parsed values do not change. */
 export function printableJson(json: string): string {
+  // Most documents are printable ASCII, which is much faster to check for.
+  if (!/[^\n -~]/.test(json) && !json.includes('##')) return json
   return json.replaceAll(/(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#(?:vso)?\[)/gu, (found) =>
     found.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),
   )

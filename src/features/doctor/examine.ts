@@ -17,8 +17,9 @@ import {
 import type { Facts } from './model/facts.ts'
 import type { ManagedService } from '../../airflow/index.ts'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
-import { projectFiles } from './project-files.ts'
+import { keepingTexts, projectFiles } from './project-files.ts'
 import { runTool, TOOL_NAMES } from './tools.ts'
+import { type Observer, silent, withStep } from '../../core/runtime/observer.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
 export interface ExamineOptions extends ProcessEnvOptions {
@@ -30,6 +31,8 @@ export interface ExamineOptions extends ProcessEnvOptions {
   readonly address?: string | undefined
   /** URL of Airflow's database. If omitted, the database is not queried. */
   readonly dsn?: string | undefined
+  /** Receives the progress. Defaults to `silent`. */
+  readonly observer?: Observer | undefined
 }
 
 export interface Examination {
@@ -54,10 +57,10 @@ export async function examine(options: ExamineOptions): Promise<Examination> {
  * @throws {CommandError}
  */
 export async function examineWithFacts(options: ExamineOptions): Promise<{ examination: Examination; facts: Facts }> {
-  const { folder, exclude, tools = false, address, dsn } = options
+  const { folder, exclude, tools = false, address, dsn, observer = silent } = options
   const env = processEnvOf(options)
-  const files = projectFiles(folder, env, exclude)
-  let facts = await gatherFacts(files)
+  const files = keepingTexts(projectFiles(folder, env, exclude))
+  let facts = await withStep(observer, 'DAG code', (onProgress) => gatherFacts(files, onProgress))
   if (!hasAirflow(facts) && facts.unread.length + files.unread.size === 0)
     throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, { status: 2 })
 

@@ -8,6 +8,7 @@ import type { ProjectFiles } from './model/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { openCache } from '../../base/system/cache.ts'
 import { git } from '../../base/system/git.ts'
 import { isInside } from '../../base/system/programs.ts'
 
@@ -37,6 +38,7 @@ const SKIPPED = [
   '.ipynb_checkpoints',
 ]
 const MAX_MIB = 2
+const MAX_KEPT_CHARACTERS = 64_000_000
 
 /**
  * Lists the files in a project folder. `exclude` contains paths or names, which may use `*` and `?`.
@@ -52,7 +54,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
   const unread = new Map<string, string>()
   const attempt = <T>(path: string, work: (whole: string) => T): T | undefined => {
     try {
-      return work(join(folder, path))
+      return work(`${folder}/${path}`)
     } catch (error) {
       if (path === '' || !(error instanceof Error && 'syscall' in error && 'code' in error)) throw error
       unread.set(path, `cannot be read (${String(error.code)})`)
@@ -62,7 +64,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
   const folders = ['']
   for (const parent of folders) {
     for (const entry of attempt(parent, (whole) => readdirSync(whole, { withFileTypes: true })) ?? []) {
-      const path = posix.join(parent, entry.name)
+      const path = parent === '' ? entry.name : `${parent}/${entry.name}`
       const isExcluded = patterns.some((pattern) => matchesText(pattern, path) || matchesText(pattern, entry.name))
       if (
         isExcluded ||
@@ -95,10 +97,24 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
     skipped,
     unread,
     read,
+    cache: openCache(folder, env),
     isShared: sharedFiles(folder, env),
     exists: (path) => existsSync(resolve(folder, path)),
     isIgnored: (path) => isIgnored(folder, path, env),
   }
+}
+
+/** Keeps texts in memory after the first read, up to `MAX_KEPT_CHARACTERS` in total. Later edits may be missed. */
+export function keepingTexts(files: FolderFiles): FolderFiles {
+  const kept = new Map<string, string>()
+  let characters = 0
+  const readAndKeep = (path: string): string | undefined => {
+    const text = files.read(path)
+    characters += text?.length ?? 0
+    if (text !== undefined && characters <= MAX_KEPT_CHARACTERS) kept.set(path, text)
+    return text
+  }
+  return { ...files, read: (path) => kept.get(path) ?? readAndKeep(path) }
 }
 
 function isIgnored(folder: string, path: string, env: NodeJS.ProcessEnv): boolean {

@@ -11,7 +11,7 @@ import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntryOptions, inSession, parseName, type Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { warn } from '../../core/runtime/observer.ts'
+import { warn, withStep } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
 import { type Defined, joinUses, mayMatchId, type Needed } from './join.ts'
 import { withoutSamples } from './samples.ts'
@@ -44,7 +44,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
     file === undefined && !options.duplicates ? undefined : openHub({ ...options, hub: file }, observer, 'unchecked')
   const folder = options.dags ?? hub?.hub.folder ?? '.'
   const files = projectFiles(folder, processEnvOf(options))
-  const facts = await gatherFacts(files)
+  const facts = await withStep(observer, 'DAG code', (onProgress) => gatherFacts(files, onProgress))
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
     throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, {
       hint: 'specify the DAG folder with --dags',

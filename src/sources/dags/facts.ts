@@ -3,6 +3,7 @@
  * never values.
  */
 import type { FilePosition } from '../../base/findings/index.ts'
+import type { Cache } from '../../base/system/cache.ts'
 
 export interface CodeFile {
   /** The path relative to the project, with `/` separators. */
@@ -12,6 +13,13 @@ export interface CodeFile {
    * memory.
    */
   readonly text: string
+}
+
+export interface ReadCodeOptions {
+  /** Saves parsing the files that are unchanged since an earlier run. */
+  readonly cache?: Cache | undefined
+  /** Counts the files that are parsed. */
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
 }
 
 /** A range of offsets in a file. */

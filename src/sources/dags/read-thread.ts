@@ -1,5 +1,25 @@
 /** The entry point of the worker thread that `read-python.ts` starts. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { readBatch, type FileBatch } from './read-python.ts'
+import { readBatch } from './read-batch.ts'
+import { moduleFinder } from './survey.ts'
 
-parentPort?.postMessage(await readBatch(workerData as FileBatch), [])
+export interface ThreadInput {
+  readonly wanted: readonly string[]
+  readonly imported: ReadonlySet<string>
+  readonly paths: readonly string[]
+  readonly airflowModules: readonly string[]
+  /** The texts of the wanted and the imported files. */
+  readonly texts: ReadonlyMap<string, string>
+  /** Shared with the main thread. The only element counts the files that both threads have read. */
+  readonly done: Int32Array
+}
+
+const { wanted, imported, paths, airflowModules, texts, done }: ThreadInput = workerData
+const result = await readBatch({
+  wanted,
+  imported,
+  find: moduleFinder(paths, airflowModules),
+  textOf: (path) => texts.get(path),
+  onRead: () => Atomics.add(done, 0, 1),
+})
+parentPort?.postMessage(result, [])

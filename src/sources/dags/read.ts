@@ -3,10 +3,10 @@
  * file's top level runs at parse time. Any code that the top level reaches through calls and imports also counts as
  * running at parse time.
  */
-import type { CodeFile, DagFacts, Use } from './facts.ts'
+import type { CodeFile, DagFacts, ReadCodeOptions, Use } from './facts.ts'
 import { placesIn } from './positions.ts'
 import { readPython } from './read-python.ts'
-import { IN_DAG_FOLDER, reachable, survey } from './survey.ts'
+import { IN_DAG_FOLDER, reachable } from './survey.ts'
 import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
 import type { FilePosition } from '../../base/findings/index.ts'
 
@@ -14,23 +14,25 @@ export function isCodeFile(path: string): boolean {
   return /\.(?:py|ya?ml|sql|hql|sh|json|html|j2|jinja2?)$/.test(path)
 }
 
-export async function readDagCode(given: Iterable<CodeFile>): Promise<DagFacts> {
+export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOptions = {}): Promise<DagFacts> {
   const files = [...given].filter(({ path }) => isCodeFile(path))
   const python = files.filter(({ path }) => path.endsWith('.py'))
-  const project = survey(python)
-  const read = await readPython(python, project)
+  const { project, read } = await readPython(python, options)
   const others = files.filter(({ path }) => !path.endsWith('.py')).map(readOther)
   const all = [...read].flatMap(([path, file]) => (project.scripts.has(path) ? [] : file))
   const tops = [...read].flatMap(([path, { top }]) => (project.loaded.has(path) ? top : []))
   const parseTime = reachable(tops, new Map(all.flatMap(({ runs }) => [...runs])))
   const tasks = new Set(all.flatMap((one) => one.tasks))
-  const timed = <T extends { scope: string }>({ scope, ...fact }: T) => ({ ...fact, atParseTime: parseTime.has(scope) })
+  const timed = <T extends { scope: string }>({ scope, ...fact }: T) =>
+    Object.assign(fact, { atParseTime: parseTime.has(scope) })
   const uses = [...read].flatMap(([path, file]): Use[] => {
     if (project.scripts.has(path))
       return file.uses.filter(({ id }) => id !== '*').map((use) => ({ ...timed(use), dags: [], isInScript: true }))
     const owners = file.dags.length > 0 || file.uses.length === 0 ? [path] : [...reachable([path], project.importers)]
     const dags = [...new Set(owners.flatMap((owner) => read.get(owner)?.dags ?? []))]
-    return file.uses.map((use) => ({ ...timed(use), dags })).sort((a, b) => a.line - b.line || a.column - b.column)
+    return file.uses
+      .map((use) => Object.assign(timed(use), { dags }))
+      .sort((a, b) => a.line - b.line || a.column - b.column)
   })
   return {
     files: [...project.code],

@@ -19,7 +19,11 @@ export interface Survey {
   /** The modules that read variables or connections, anywhere in the project. */
   readonly airflowModules: readonly string[]
   readonly importers: ReadonlyMap<string, readonly string[]>
+  readonly find: FindModule
 }
+
+/** Returns the path of the file that the file `from` gets when it imports `module`. */
+export type FindModule = (module: string, from: string) => string | undefined
 
 export const IN_DAG_FOLDER: RegExp = /(?:^|\/)(?:dags|plugins)\//
 const SETTINGS =
@@ -41,10 +45,7 @@ const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\
  * To support monorepos, the files in `airflowModules` are found wherever they are in the project. Doing that for every
  * file would give too many matches for a name such as `config`.
  */
-export function moduleFinder(
-  paths: Iterable<string>,
-  airflowModules: Iterable<string> = [],
-): (module: string, from: string) => string | undefined {
+export function moduleFinder(paths: Iterable<string>, airflowModules: Iterable<string> = []): FindModule {
   const byEnding = new Map<string, string[]>()
   const byStem = new Map<string, string>()
   for (const path of paths) byStem.set(path.replace(/(?:\/__init__)?\.py$/, ''), path)
@@ -56,11 +57,10 @@ export function moduleFinder(
     const parts = path.replace(/(?:\/__init__)?\.py$/, '').split('/')
     for (const index of parts.keys()) append(byEnding, parts.slice(index).join('/'), path)
   }
-  const names = new Set(
-    [...byStem.keys()].flatMap((stem) => stem.split('/').map((_, index, all) => all.slice(index).join('.'))),
-  )
+  const lastNames = new Set([...byStem.keys()].map((stem) => stem.slice(stem.lastIndexOf('/') + 1)))
   return (module, from) => {
-    if (!names.has(module) && !module.startsWith('.')) return undefined
+    // Most imports are of installed packages. Rule those out before searching.
+    if (!lastNames.has(module.slice(module.lastIndexOf('.') + 1)) && !module.startsWith('.')) return undefined
     const dots = module.search(/[^.]|$/)
     const stem = module.slice(dots).replaceAll('.', '/')
     if (dots > 0) return byStem.get(posix.join(from, ...Array.from({ length: dots }, () => '..'), stem))
@@ -86,26 +86,39 @@ export function modulesOf(module: string, name?: string): string[] {
   return modules
 }
 
-export function survey(files: readonly CodeFile[]): Survey {
-  const importedNames = new Map<string, string[]>()
-  const airflowModules: string[] = []
-  const creators: string[] = []
+/** What the survey needs to know about one file. It depends on no other file. */
+export interface Outline {
+  readonly role: Role | undefined
+  readonly isTelling: boolean
+  readonly reads: boolean
+  readonly creates: boolean
+  /** The names of the modules that the file may import. */
+  readonly modules: readonly string[]
+}
+
+export function outlineOf({ path, text }: CodeFile): Outline {
+  const usesAirflow = IMPORTS_AIRFLOW.test(text) && !TEST.test(path) && !SETTINGS.test(path)
+  return {
+    role: roleOf(path, text),
+    isTelling: RELEVANT_KEYWORD.test(text),
+    reads: usesAirflow && READS.test(text),
+    creates: usesAirflow && CREATES.test(text),
+    modules: [...new Set(importsIn(text))],
+  }
+}
+
+export function survey(outlines: ReadonlyMap<string, Outline>): Survey {
+  const pathsWith = (trait: 'isTelling' | 'reads' | 'creates'): string[] =>
+    [...outlines.keys()].filter((path) => outlines.get(path)?.[trait])
+  const airflowModules = pathsWith('reads')
+  const find = moduleFinder(outlines.keys(), airflowModules)
   const imports = new Map<string, string[]>()
   const importers = new Map<string, string[]>()
   const roles = new Map<string, Role>()
-  const telling: string[] = []
-  for (const { path, text } of files) {
-    const role = roleOf(path, text)
+  for (const [path, { role, modules }] of outlines) {
     if (role !== undefined) roles.set(path, role)
-    if (RELEVANT_KEYWORD.test(text)) telling.push(path)
-    importedNames.set(path, importsIn(text))
-    if (!IMPORTS_AIRFLOW.test(text) || TEST.test(path) || SETTINGS.test(path)) continue
-    if (READS.test(text)) airflowModules.push(path)
-    if (CREATES.test(text)) creators.push(path)
-  }
-  const find = moduleFinder(importedNames.keys(), airflowModules)
-  for (const [path, modules] of importedNames)
     imports.set(path, [...new Set(modules.flatMap((module) => find(module, path) ?? []))])
+  }
   const code = reachable(roles.keys(), imports)
   for (const path of code)
     for (const other of imports.get(path) ?? []) if (other !== path) append(importers, other, path)
@@ -114,9 +127,10 @@ export function survey(files: readonly CodeFile[]): Survey {
     code,
     importers,
     airflowModules,
-    scripts: new Set(creators.filter((path) => !code.has(path))),
+    find,
+    scripts: new Set(pathsWith('creates').filter((path) => !code.has(path))),
     loaded: new Set(loaded.map(([path]) => path)),
-    telling: reachable(telling, importers),
+    telling: reachable(pathsWith('isTelling'), importers),
   }
 }
 

@@ -17,7 +17,7 @@ import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 export async function doctor(given: string | undefined, options: DoctorFlags, screen: Screen): Promise<number> {
   const folder = given ?? options.hub ?? '.'
   const edited = options.fix === true ? await fix(folder, options, screen) : []
-  const examined = await examine({ ...options, folder })
+  const examined = await examine({ ...options, folder, observer: screen })
   const left = applyBaseline(examined.findings, folder, options)
   if (options.dryRun === true) {
     const { sarif } = options

@@ -3,14 +3,14 @@
  * contain raw values from the files, including secrets, so they are never printed or stored.
  */
 import type { ManagedService } from '../../../airflow/index.ts'
-import type { DagFacts } from '../../../sources/dags/index.ts'
+import type { DagFacts, ReadCodeOptions } from '../../../sources/dags/index.ts'
 import type { FilePosition } from '../../../base/findings/index.ts'
 
 /** The files of a project. Paths are relative to the project folder and use `/` as the separator. */
-export interface ProjectFiles {
+export interface ProjectFiles extends Pick<ReadCodeOptions, 'cache'> {
   readonly paths: readonly string[]
   /**
-   * Reads the file, without caching. Returns undefined if the file is binary, too large or unreadable. The
+   * Reads the file. Returns undefined if the file is binary, too large or unreadable. The
    * implementation must report such files, because callers skip them silently.
    */
   read(path: string): string | undefined

@@ -1,7 +1,7 @@
 /**
  * Collects facts from a project's files, one file at a time. Runs no code, and accesses the disk only through `files`.
  */
-import { type CodeFile, isCodeFile, readDagCode } from '../../../sources/dags/index.ts'
+import { type CodeFile, isCodeFile, readDagCode, type ReadCodeOptions } from '../../../sources/dags/index.ts'
 import { imageVersion, pinnedVersions } from '../../../sources/read/detected-version.ts'
 import { backendsOf, definitionsIn, foldersOf, readsVault } from './backends.ts'
 import type { Definition, Facts, FileFacts, ProjectFiles, Setting } from './facts.ts'
@@ -12,7 +12,7 @@ import { readManaged } from './read/managed.ts'
 import { readWrites } from './read/python-writes.ts'
 import { readPythonSetUp, VAULT_SETUP_CODE } from './read/vault-files.ts'
 
-export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
+export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOptions['onProgress']): Promise<Facts> {
   const [used, unused] = [emptyFileFacts(), emptyFileFacts()]
   const kinds = new Map(files.paths.map((path) => [path, kindOfFile(path)]))
   const read = (path: string): string | undefined => (kinds.has(path) ? files.read(path) : undefined)
@@ -31,7 +31,10 @@ export async function gatherFacts(files: ProjectFiles): Promise<Facts> {
       return text
     },
   })
-  const dags = await readDagCode(files.paths.filter((path) => isCodeFile(path)).map(codeFile))
+  const dags = await readDagCode(files.paths.filter((path) => isCodeFile(path)).map(codeFile), {
+    cache: files.cache,
+    onProgress,
+  })
   for (const path of setUps) await readPythonSetUp(path, read(path) ?? '', used)
   readWrites(dags.uses, read, used)
   readDagLiterals(dags.files, files.paths, read, used)

@@ -45,9 +45,8 @@ export interface DoctorFinding {
 }
 
 export function findingOf({ code, level }: { readonly code: string; readonly level: Level }, hit: Hit): DoctorFinding {
-  const { id, text, hint } = hit
-  const common = { code, severity: hit.level ?? level, id, text, hint }
-  if (typeof hit.at === 'string') return { ...common, where: hit.at, at: undefined }
+  const { id, text, hint, level: severity = level } = hit
+  if (typeof hit.at === 'string') return { code, severity, id, text, hint, where: hit.at, at: undefined }
   const { file, line, column } = hit.at
-  return { ...common, where: `${file}:${line}:${column}`, at: { file, line, column } }
+  return { code, severity, id, text, hint, where: `${file}:${line}:${column}`, at: { file, line, column } }
 }
