@@ -1,11 +1,12 @@
 /**
  * Benchmarks `plenum doctor` on generated DAG files of 145 lines, against `ruff check --select AIR` if ruff is on PATH.
- * In public projects, two in five files use a variable or connection. In the second result row, every file does.
+ * In public projects, two in five files use a variable or connection. In the second project, every file does.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mediansInTurn, PLENUM } from './generated-hub.mjs'
 
 const step = (n) => `
 @task(retries=${n})
@@ -37,40 +38,47 @@ with DAG("load_${n}", schedule="@daily"):
 function timed(program, args, env) {
   const start = performance.now()
   const result = spawnSync(program, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 })
-  return { ...result, seconds: ((performance.now() - start) / 1000).toFixed(2) }
+  return { ...result, seconds: (performance.now() - start) / 1000 }
 }
 
-export function doctor({ quick, objects = quick ? 500 : 5000, print }) {
-  print(
-    `\n| ${objects.toLocaleString('en')} Python files | doctor, s | CPU, s | peak, MB | ruff, s |\n|---|---|---|---|---|`,
-  )
+export async function doctor({ quick, objects = quick ? 500 : 5000, print, note }) {
+  if (spawnSync('ruff', ['--version']).status !== 0) return note('doctor: skipped, because `ruff` is not on PATH')
+  print(`\n| ${objects.toLocaleString('en')} Python files | Run | doctor, s | ruff, s | Ratio |\n|---|---|---|---|---|`)
   for (const fifths of [2, 5]) {
-    const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-'))
+    const root = mkdtempSync(join(tmpdir(), 'plenum-bench-'))
+    const [folder, cache] = [join(root, 'project'), join(root, 'cache')]
     try {
-      mkdirSync(join(folder, 'dags'))
+      mkdirSync(join(folder, 'dags'), { recursive: true })
       writeFileSync(
         join(folder, 'dags/common.py'),
         'from airflow.sdk import Variable\ndef setting(key):\n    return Variable.get(key)\n',
       )
       const reads = Array.from({ length: objects }, (_, n) => n % 5 < fifths)
       for (const [n, one] of reads.entries()) writeFileSync(join(folder, `dags/load_${n}.py`), dag(n, one))
-      const usage = join(folder, 'usage')
-      const command = [
-        '--import',
-        join(import.meta.dirname, 'usage.mjs'),
-        join(import.meta.dirname, '../dist/cli/main.js'),
-      ]
-      // Without a PATH, doctor cannot find and run external tools.
-      const own = timed(process.execPath, [...command, 'doctor', folder, '--json'], { BENCH_USAGE: usage })
-      if (JSON.parse(own.stdout).findings?.length !== reads.filter(Boolean).length * 2)
-        throw new Error(`doctor did not find each read: ${own.stderr}`)
-      const { cpuSeconds, peakMegabytes } = JSON.parse(readFileSync(usage, 'utf8'))
-      const ruff = timed('ruff', ['check', '--isolated', '--no-cache', '--select', 'AIR', folder], process.env)
-      print(
-        `| ${fifths} of 5 read variables | ${own.seconds} | ${cpuSeconds.toFixed(2)} | ${peakMegabytes.toFixed(0)} | ${ruff.error === undefined ? ruff.seconds : 'not installed'} |`,
-      )
+      const own = () => {
+        // Without a PATH, doctor cannot find and run external tools.
+        const ran = timed(process.execPath, [PLENUM, 'doctor', folder, '--json'], { XDG_CACHE_HOME: cache })
+        if (JSON.parse(ran.stdout).findings?.length !== reads.filter(Boolean).length * 2)
+          throw new Error(`doctor did not find each read: ${ran.stderr}`)
+        return ran.seconds
+      }
+      const ruff = () => timed('ruff', ['check', '--isolated', '--no-cache', '--select', 'AIR', folder]).seconds
+      for (const [run, rounds, prepare] of [
+        ['first', 3, () => rmSync(cache, { recursive: true, force: true })],
+        ['second', 9, () => undefined],
+        ['after an edit of one DAG', 9, () => appendFileSync(join(folder, 'dags/load_0.py'), '# edited\n')],
+      ]) {
+        const prepared = () => {
+          prepare()
+          return own()
+        }
+        const times = await mediansInTurn(quick ? 1 : rounds, [prepared, ruff])
+        const cells = [...times, times[0] / times[1]].map((one) => one.toFixed(2))
+        print(`| ${fifths} of 5 read variables | ${run} | ${cells.join(' | ')} |`)
+      }
     } finally {
-      rmSync(folder, { recursive: true, force: true })
+      rmSync(root, { recursive: true, force: true })
     }
   }
+  return undefined
 }

@@ -10,6 +10,7 @@ import { access } from './access.mjs'
 import { agent } from './agent.mjs'
 import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
+import { commands } from './commands.mjs'
 import { doctor } from './doctor.mjs'
 import { exec } from './exec.mjs'
 import { page } from './page.mjs'
@@ -24,6 +25,7 @@ import { testing } from './testing.mjs'
 
 /** The parts, in the order in which they run. */
 const PARTS = {
+  commands,
   serving,
   bulk,
   project,
