@@ -109,7 +109,7 @@ function read(
   if (found === undefined) return { kind: 'none' }
   const { state, document, metadata } = found
   if (document === undefined) return { kind: 'gone', data: object({ data: null, metadata }) }
-  const answer = object({ data: document, metadata: new RawJson(stringifyJson(metadata), parseJson) })
+  const answer = object({ data: document, metadata: new RawJson(stringifyJson(metadata), () => metadata) })
   const response: DataResponse = { kind: 'data', data: Object.freeze(answer) }
   if (found.version === state.meta.currentVersion) answers.set(state, Object.freeze(response))
   return response

@@ -13,7 +13,7 @@
 import { LRUCache } from 'lru-cache'
 import QuickLRU from 'quick-lru'
 import { parseJson, RawJson } from '../../../base/json/index.ts'
-import { type Storage, listInSlices, type Write } from '../../storage/index.ts'
+import { listInSlices, type Page, pageOf, type Storage, type Write } from '../../storage/index.ts'
 import {
   decodeMark,
   decodeMetadata,
@@ -58,6 +58,8 @@ export class KeyStore {
   readonly #storage: Storage
   readonly #states = new LRUCache<string, KeyState>({ maxSize: CACHE_BYTES, sizeCalculation: estimateKeyStateBytes })
   readonly #absent = new QuickLRU<string, true>({ maxSize: ABSENT_PATHS })
+  /** The names of the folder that is being listed in pages. Dropped when a key is created or removed. */
+  #paged: { readonly folder: string; readonly names: Promise<string[]> } | undefined
 
   constructor(storage: Storage) {
     this.#storage = storage
@@ -68,6 +70,15 @@ export class KeyStore {
     const known = this.#states.get(path)
     if (known !== undefined) return known
     return isKeyPath(path) && !this.#absent.has(path) ? this.#load(path) : undefined
+  }
+
+  /**
+   * Like `find`, for a scan of many keys. Once the cache is full, the scan does not evict what clients are reading.
+   * @throws {KvStorageError}
+   */
+  peek(path: string): KeyMetadata | undefined {
+    if (this.#states.calculatedSize < CACHE_BYTES * 0.9) return this.find(path)?.meta
+    return this.#states.peek(path)?.meta ?? (isKeyPath(path) ? this.#checkedMetadata(path) : undefined)
   }
 
   /**
@@ -94,6 +105,23 @@ export class KeyStore {
   }
 
   /**
+   * Returns one page of `list`. Names are stored encrypted and unsorted, so any page needs all names of the folder. They
+   * are kept for the following pages.
+   */
+  async page(folder: string, page: Page): Promise<string[]> {
+    const kept = page.after !== '' && this.#paged?.folder === folder ? this.#paged : undefined
+    const paged = kept ?? { folder, names: this.list(folder) }
+    if (page.limit > 0) this.#paged = paged
+    let names: string[] = []
+    try {
+      names = pageOf(await paged.names, page)
+      return names
+    } finally {
+      if (this.#paged === paged && names.length !== page.limit) this.#paged = undefined
+    }
+  }
+
+  /**
    * Commits a change to a key and resolves once the commit is durable. If the change adds a version, `document` is that
    * version's value. The writes in `more` go into the same commit.
    */
@@ -111,7 +139,7 @@ export class KeyStore {
     writes.push({ kind: 'put', key: metaKey(path), value: encodeMetadata(next) })
     writes.push({ kind: 'put', key: markKey(path), value: encodeMark(next.revision) })
     for (const version of prune) writes.push({ kind: 'delete', key: valueKey(path, version) })
-    await this.#commit(path, writes)
+    await this.#commit(path, writes, !this.#states.has(path))
 
     // A new version evicts the older ones from the cache, because they are rarely read again.
     const documents = new Map(document === undefined ? this.#states.peek(path)?.documents : undefined)
@@ -126,11 +154,12 @@ export class KeyStore {
     await this.#commit(
       path,
       keys.map((key) => ({ kind: 'delete', key })),
+      true,
     )
     this.#states.delete(path)
   }
 
-  async #commit(path: string, writes: readonly Write[]): Promise<void> {
+  async #commit(path: string, writes: readonly Write[], mayChangeNames: boolean): Promise<void> {
     try {
       await this.#storage.commit(writes)
     } catch (error) {
@@ -138,21 +167,27 @@ export class KeyStore {
       throw error
     } finally {
       this.#absent.delete(path)
+      if (mayChangeNames) this.#paged = undefined
     }
   }
 
   #load(path: string): KeyState | undefined {
-    // The metadata and its revision marker are read separately, so a commit in between can make them disagree. Retry
-    // once if they do.
-    const found = this.#metadata(path) ?? this.#metadata(path)
-    if (found === undefined) throw inconsistentKeyError(path)
-    if (found === 'absent') {
+    const found = this.#checkedMetadata(path)
+    if (found === undefined) {
       this.#absent.set(path, true)
       return undefined
     }
     const state: KeyState = { meta: found, documents: new Map() }
     this.#states.set(path, state)
     return state
+  }
+
+  #checkedMetadata(path: string): KeyMetadata | undefined {
+    // The metadata and its revision marker are read separately, so a commit in between can make them disagree. Retry
+    // once if they do.
+    const found = this.#metadata(path) ?? this.#metadata(path)
+    if (found === undefined) throw inconsistentKeyError(path)
+    return found === 'absent' ? undefined : found
   }
 
   /**

@@ -12,7 +12,7 @@ import {
   type LogicalResponse,
   PAGE_FIELDS,
 } from '../../logical/index.ts'
-import { pageOf, scanPage, inSlices } from '../../storage/index.ts'
+import { scanPage, inSlices } from '../../storage/index.ts'
 import { keyResponse, object } from './responses.ts'
 import { parseCustomMetadata, patchCustomMetadata } from './custom-metadata.ts'
 import { type Engine, KEY_PATH, type Operations } from './operations.ts'
@@ -59,9 +59,8 @@ export function detailedMetadataOperations(engine: Engine): Operations {
   }
 }
 
-async function listed(engine: Engine, data: JsonObject, folder: string): Promise<string[]> {
-  const page = pageFields(data)
-  return pageOf(await engine.keys.list(folder), page)
+function listed(engine: Engine, data: JsonObject, folder: string): Promise<string[]> {
+  return engine.keys.page(folder, pageFields(data))
 }
 
 function scanned(engine: Engine, data: JsonObject, folder: string): Promise<string[]> {
@@ -73,7 +72,7 @@ async function detailed(engine: Engine, folder: string, keys: readonly string[])
   if (keys.length === 0) return { kind: 'list', keys }
   const info = object({})
   for await (const key of inSlices(keys)) {
-    const meta = engine.keys.find(folder + key)?.meta
+    const meta = engine.keys.peek(folder + key)
     // Serialize each key here, because text needs far less memory than objects and this loop lets other requests run.
     if (meta !== undefined) info[key] = new RawJson(JSON.stringify(keyResponse(meta)), parseJson)
   }

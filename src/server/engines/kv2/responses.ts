@@ -50,7 +50,8 @@ export function configResponse(config: MountConfig): JsonObject {
 
 /** Copies `members` to an object with no prototype, so that any field name is safe (security statement S55). */
 export function object(members: JsonObject): JsonObject {
-  return Object.assign(Object.create(null) as JsonObject, members)
+  // `Object.create(null)` would make a hash table, which is slower to fill and to serialize.
+  return Object.setPrototypeOf({ ...members }, null)
 }
 
 /** Formats whole seconds as a Go duration: `0s`, `45s`, `30m0s`, `768h0m0s`, `-1s`. */
