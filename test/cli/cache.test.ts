@@ -1,8 +1,8 @@
 /** Tests that the built command prints the same with a cache that is missing, current, stale or damaged. */
 import { mkdirSync, readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
-import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { newPlace, plenum, UP, usePlaces } from '../support/hub-place.helper.ts'
 
 usePlaces()
 
@@ -25,7 +25,10 @@ function withCache() {
 
 it.each(['plan', 'doctor'])('%s', async (command) => {
   const { place, records, run } = withCache()
-  const dag = join(place.hub, 'dag.py')
+  const [dag, hub] = ['dag.py', 'plenum.yaml'].map((name) => join(place.hub, name))
+  onTestFinished(() => plenum(place, ['down']))
+  expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0 })
+  writeFileSync(hub, readFileSync(hub, 'utf8').replace('AAPL', 'IBM'))
   writeFileSync(dag, 'DAG("a", schedule=Variable.get("project_trading_symbols"))')
   const first = await run(command)
   expect(first).toContain('project_trading_symbols')
@@ -38,7 +41,7 @@ it.each(['plan', 'doctor'])('%s', async (command) => {
   expect(await run(command)).toBe(first)
 
   // The files keep their size and their time.
-  for (const path of [dag, join(place.hub, 'plenum.yaml')]) {
+  for (const path of [dag, hub]) {
     const { atime, mtime } = statSync(path)
     writeFileSync(path, readFileSync(path, 'utf8').replace('symbols', 'markets'))
     utimesSync(path, atime, mtime)
