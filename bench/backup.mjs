@@ -13,13 +13,17 @@ import { configFolder } from '../dist/core/runtime/config-folder.js'
 import { openHub, silent } from '../dist/features/index.js'
 import { withVault } from '../dist/core/runtime/with-vault.js'
 import { sensitive, VaultClient, writeSecret } from '../dist/vault/index.js'
-import { realVault } from './servers.mjs'
+import { bareReads } from './bare-reads.mjs'
+import { PLENUM } from './generated-hub.mjs'
+import { call, realVault } from './servers.mjs'
 
 const VERSIONS = 10
-const MAIN = join(import.meta.dirname, '../dist/cli/main.js')
 
 export async function backup({ quick, objects = quick ? 1000 : 10_000, print, note }) {
-  print(`\n| ${objects} secrets, ${VERSIONS} versions | size | backup | with restore test |\n|---|---|---|---|`)
+  print(
+    `\n| ${objects.toLocaleString('en')} secrets, ${VERSIONS} versions | Size, MB | Backup, s | With restore test, s | Bare reads, s | Ratio |`,
+  )
+  print('|---|---|---|---|---|---|')
   print(await measure(undefined, objects, note))
   const server = await realVault()
   if (server === undefined) note('backup: no row for OpenBao, because there is no bao on PATH')
@@ -33,14 +37,28 @@ function fill(client, objects) {
   })
 }
 
+/**
+ * Times the reads of a restore test: the metadata and every version of each secret, on two servers. The second pass
+ * stands for the temporary server, so it runs without an audit log.
+ */
+async function readBothSides(server, objects) {
+  const paths = Array.from({ length: objects }, (_, index) => `airflow/variables/v${index}`).flatMap((path) => [
+    `secret/metadata/${path}`,
+    ...Array.from({ length: VERSIONS }, (_, at) => `secret/data/${path}?version=${at + 1}`),
+  ])
+  const audited = await bareReads(server, paths)
+  await call(server, 'DELETE', 'sys/audit/file')
+  return audited + (await bareReads(server, paths))
+}
+
 /** Benchmarks a backup of `server`, then stops that server. Uses the embedded server if none is passed. */
 async function measure(server, objects, note) {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-backup-'))
   const env = { PATH: process.env.PATH, HOME: folder, XDG_CONFIG_HOME: folder, VAULT_TOKEN: server?.token }
   const plenum = async (...args) => {
     const began = performance.now()
-    const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args, '--json'], { cwd: folder, env })
-    return { ...JSON.parse(stdout), time: `${((performance.now() - began) / 1000).toFixed(1)} s` }
+    const { stdout } = await promisify(execFile)(process.execPath, [PLENUM, ...args, '--json'], { cwd: folder, env })
+    return { ...JSON.parse(stdout), seconds: (performance.now() - began) / 1000 }
   }
   const vault = server === undefined ? 'embedded' : `{ address: "${server.address}" }`
   const name = server?.name ?? 'embedded'
@@ -67,7 +85,9 @@ async function measure(server, objects, note) {
     const alone = await plenum(...take, '--prove-every', '0')
     const proven = await plenum(...take, '--prove')
     if (proven.backup.proof.versions < objects * VERSIONS) throw new Error('the restore test skipped some versions')
-    return `| ${name} | ${(alone.backup.bytes / 1e6).toFixed(1)} MB | ${alone.time} | ${proven.time} |`
+    const cells = [alone.backup.bytes / 1e6, alone.seconds, proven.seconds].map((one) => one.toFixed(1))
+    const bare = server && (await readBothSides(server, objects))
+    return `| ${name} | ${cells.join(' | ')} | ${bare ? `${bare.toFixed(1)} | ${(proven.seconds / bare).toFixed(2)}` : '- | -'} |`
   } finally {
     await server?.stop()
     rmSync(folder, { recursive: true, force: true })

@@ -63,13 +63,17 @@ export async function doctor({ quick, objects = quick ? 500 : 5000, print, note 
         return ran.seconds
       }
       const ruff = () => timed('ruff', ['check', '--isolated', '--no-cache', '--select', 'AIR', folder]).seconds
-      for (const [run, rounds, prepare] of [
-        ['first', 3, () => rmSync(cache, { recursive: true, force: true })],
-        ['second', 9, () => undefined],
-        ['after an edit of one DAG', 9, () => appendFileSync(join(folder, 'dags/load_0.py'), '# edited\n')],
+      for (const { run, rounds, prepare } of [
+        { run: 'first', rounds: 3, prepare: () => rmSync(cache, { recursive: true, force: true }) },
+        { run: 'second', rounds: 9 },
+        {
+          run: 'after an edit',
+          rounds: 9,
+          prepare: () => appendFileSync(join(folder, 'dags/load_0.py'), '# edited\n'),
+        },
       ]) {
         const prepared = () => {
-          prepare()
+          prepare?.()
           return own()
         }
         const times = await mediansInTurn(quick ? 1 : rounds, [prepared, ruff])

@@ -12,7 +12,6 @@ import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
 import { commands } from './commands.mjs'
 import { doctor } from './doctor.mjs'
-import { exec } from './exec.mjs'
 import { page } from './page.mjs'
 import { project } from './project.mjs'
 import { promoting } from './promote.mjs'
@@ -20,7 +19,6 @@ import { revoking } from './revoke.mjs'
 import { importing } from './import.mjs'
 import { syncing } from './sync.mjs'
 import { serving } from './serving.mjs'
-import { sizes } from './size.mjs'
 import { testing } from './testing.mjs'
 
 /** The parts, in the order in which they run. */
@@ -29,7 +27,6 @@ const PARTS = {
   serving,
   bulk,
   project,
-  size: sizes,
   import: importing,
   sync: syncing,
   promote: promoting,
@@ -37,7 +34,6 @@ const PARTS = {
   backup,
   access,
   doctor,
-  exec,
   agent,
   testing,
   page,

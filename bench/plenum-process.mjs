@@ -1,6 +1,6 @@
 /**
- * Runs only the embedded server, as `plenum up` does. Reads the folder for the store and key from argv and prints the
- * server's address.
+ * Runs only the embedded server, as `plenum up` does. Reads the folder for the store and key, and the port, from argv.
+ * Prints the server's address.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,11 +8,11 @@ import { keepHeapModest } from '../dist/terminal/heap.js'
 import { startServer } from '../dist/server/index.js'
 
 keepHeapModest()
-const [folder] = process.argv.slice(2)
+const [folder, port] = process.argv.slice(2)
 const keyFile = join(folder, 'key.json')
 const server = await startServer({
   storage: { kind: 'lmdb', folder: join(folder, 'vault') },
-  port: 0,
+  port: Number(port),
   auditFolders: [folder],
 })
 if (!existsSync(keyFile)) {

@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { PLENUM } from './generated-hub.mjs'
 import { CONNECTIONS } from './load.mjs'
 import { call, cpuOf, plenumServer } from './servers.mjs'
 
@@ -14,9 +15,10 @@ export async function revoking({ quick, objects = quick ? 2000 : 100_000, print,
   const server = await plenumServer()
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-revoke-'))
   const plenum = async (...args) => {
-    const main = join(import.meta.dirname, '../dist/cli/main.js')
     const options = { cwd: folder, env: { HOME: folder, VAULT_TOKEN: server.token } }
-    return JSON.parse((await promisify(execFile)(process.execPath, [main, ...args, '--yes', '--json'], options)).stdout)
+    return JSON.parse(
+      (await promisify(execFile)(process.execPath, [PLENUM, ...args, '--yes', '--json'], options)).stdout,
+    )
   }
   try {
     writeFileSync(

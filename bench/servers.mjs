@@ -95,9 +95,10 @@ export async function bareNode() {
 /** Starts Plenum's server. `restart()` returns the milliseconds from spawning it to its first response. */
 export async function plenumServer() {
   const folder = mkdtempSync(join(tmpdir(), 'plenum-bench-'))
+  const port = String(await freePort())
   const boot = async () => {
     const began = performance.now()
-    const running = started(process.execPath, [join(here, 'plenum-process.mjs'), folder])
+    const running = started(process.execPath, [join(here, 'plenum-process.mjs'), folder, port])
     const address = await until('plenum', () => /http:\S+/.exec(running.said())?.[0], running)
     await fetch(`${address}/v1/sys/health`)
     return { running, address, ms: performance.now() - began }
@@ -116,7 +117,6 @@ export async function plenumServer() {
     async restart() {
       await life.running.stop()
       life = await boot()
-      server.address = life.address
       server.pid = life.running.child.pid
       return life.ms
     },

@@ -9,6 +9,7 @@ import { CONNECTIONS, hasWrk, load } from './load.mjs'
 import { bareNode, call, memoryOf, plenumServer, realVault } from './servers.mjs'
 
 const SECRET = { username: 'reader', password: 'x'.repeat(40), host: 'db.example.com', port: 5432 }
+const POLICY = 'path "secret/data/*" { capabilities = ["read", "create", "update"] }'
 
 export async function serving({ quick, print, note }) {
   const SECONDS = quick ? 1 : 4
@@ -20,11 +21,12 @@ export async function serving({ quick, print, note }) {
 
   const idle = new Map(servers.map((server) => [server.name, memoryOf(server.pid)]))
   const logins = new Map()
+  const tokens = new Map()
   for (const server of servers) {
     if (server.name === 'bare node:http') continue
     await call(server, 'POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } })
     await call(server, 'POST', 'sys/auth/approle', { type: 'approle' })
-    await call(server, 'PUT', 'sys/policies/acl/bench', { policy: 'path "secret/data/*" { capabilities = ["read"] }' })
+    await call(server, 'PUT', 'sys/policies/acl/bench', { policy: POLICY })
     await call(server, 'POST', 'auth/approle/role/bench', { token_policies: ['bench'], token_ttl: 3600 })
     const {
       data: { role_id },
@@ -33,6 +35,11 @@ export async function serving({ quick, print, note }) {
       data: { secret_id },
     } = await call(server, 'POST', 'auth/approle/role/bench/secret-id', {})
     logins.set(server.name, JSON.stringify({ role_id, secret_id }))
+    // Clients use a role's token. A root token would skip the policy check.
+    tokens.set(
+      server.name,
+      (await call(server, 'POST', 'auth/approle/login', { role_id, secret_id })).auth.client_token,
+    )
     for (let n = 0; n < 100; n += 1) await call(server, 'POST', `secret/data/bench/${n}`, { data: SECRET })
   }
 
@@ -40,7 +47,7 @@ export async function serving({ quick, print, note }) {
   const LOADS = {
     'KV v2 read': (server) => ({
       url: `${server.address}/v1/secret/data/bench/{n}`,
-      headers: { 'X-Vault-Token': server.token },
+      headers: { 'X-Vault-Token': tokens.get(server.name) ?? server.token },
       spread: 100,
     }),
     'KV v2 durable write': (server) =>
@@ -49,7 +56,7 @@ export async function serving({ quick, print, note }) {
         : {
             url: `${server.address}/v1/secret/data/written/{n}`,
             method: 'POST',
-            headers: { 'X-Vault-Token': server.token },
+            headers: { 'X-Vault-Token': tokens.get(server.name) ?? server.token },
             body,
             spread: 1000,
           },
@@ -72,12 +79,14 @@ export async function serving({ quick, print, note }) {
   for (const [name, requestFor] of Object.entries(LOADS)) {
     const rates = new Map(servers.map((server) => [server.name, []]))
     let p99 = 0
-    for (let round = 0; round < ROUNDS; round += 1) {
+    // Round 0 is a warm-up.
+    for (let round = 0; round <= ROUNDS; round += 1) {
       for (const server of servers) {
         const request = requestFor(server)
         if (request === undefined) continue
         const result = await load(request, SECONDS)
         if (result.bad > 0) throw new Error(`${name} on ${server.name}: ${result.bad} requests failed`)
+        if (round === 0) continue
         rates.get(server.name).push(result.perSecond)
         if (server === servers[0]) p99 = Math.max(p99, result.p99Ms)
       }
