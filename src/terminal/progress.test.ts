@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { renderProgress, startProgress } from './progress.ts'
 
-function record(isTTY: boolean) {
+function record(isTTY: boolean, { columns = 80, term = 'xterm' } = {}) {
   const written: string[] = []
   let time = 0
   const stream = {
     isTTY,
-    columns: 80,
+    columns,
     write: (text: string) => written.push(text) > 0,
   } as unknown as NodeJS.WriteStream
-  const progress = startProgress({ label: 'apply', quiet: false, stream, now: () => time })
+  const progress = startProgress({ label: 'apply', quiet: false, stream, term, now: () => time })
   return {
     written,
     progress,
@@ -29,6 +29,16 @@ describe('progress', () => {
     expect(renderProgress('read Vault', 348, 3000, 0.5, 40)).toBe('read Vault  [----]  348/3000  696/s  0:04 left')
     const text = renderProgress('read Vault', 1500, 3000, 1, 59)
     expect([text.length, text]).toEqual([59, 'read Vault  [========-------]  1500/3000  1500/s  0:01 left'])
+  })
+
+  it.each([
+    [{ columns: 28 }, '\r\u001b[2Kapply  [==--]  600/1200'],
+    [{ columns: 0 }, '\r\u001b[2Kapply  [============------------]  600/1200  100/s  0:06 left'],
+    [{ term: 'dumb' }, 'apply  [============------------]  600/1200  100/s  0:06 left\n'],
+  ])('adapts to a terminal with %o', (terminal, line) => {
+    const { written, at } = record(true, terminal)
+    at(6000).update(600, 1200)
+    expect(written).toEqual([line])
   })
 
   it('prints nothing for short operations', () => {

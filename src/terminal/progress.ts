@@ -14,6 +14,8 @@ export interface ProgressOptions {
   readonly label: string
   readonly quiet: boolean
   readonly stream: Pick<OutputStream, 'write' | 'isTTY' | 'columns'>
+  /** The value of `TERM`. A `dumb` terminal cannot redraw a line. */
+  readonly term?: string | undefined
   /** Returns the current time in Unix milliseconds. */
   readonly now?: () => number
 }
@@ -26,7 +28,8 @@ const BAR_WIDTH = 24
 /** The minimum width of the bar on a narrow terminal. */
 const MIN_BAR_WIDTH = 4
 
-export function startProgress({ label, quiet, stream, now = Date.now }: ProgressOptions): Progress {
+export function startProgress({ label, quiet, stream, term, now = Date.now }: ProgressOptions): Progress {
+  const redraws = stream.isTTY === true && term !== 'dumb'
   const started = now()
   let drawn = started + SILENT_MS - REDRAW_MS
   let shown = false
@@ -35,12 +38,13 @@ export function startProgress({ label, quiet, stream, now = Date.now }: Progress
     update(done, total) {
       const time = now()
       if (quiet || time - started < SILENT_MS) return
-      if (time - drawn < (stream.isTTY ? REDRAW_MS : LINE_MS)) return
+      if (time - drawn < (redraws ? REDRAW_MS : LINE_MS)) return
       drawn = time
       const seconds = (time - started) / 1000
-      if (stream.isTTY) {
-        const room = (stream.columns ?? 80) - 1
-        stream.write(`\r\u001b[2K${renderProgress(label, done, total, seconds, room).slice(0, room)}`)
+      if (redraws) {
+        // A terminal without a size reports 0 columns.
+        const room = (stream.columns || 80) - 1
+        stream.write(`\r\u001b[2K${cutTo(room, renderProgress(label, done, total, seconds, room))}`)
         shown = true
       } else {
         stream.write(`${renderProgress(label, done, total, seconds)}\n`)
@@ -51,6 +55,12 @@ export function startProgress({ label, quiet, stream, now = Date.now }: Progress
       shown = false
     },
   }
+}
+
+/** Drops the figures that do not fit, instead of cutting one in the middle. */
+function cutTo(room: number, line: string): string {
+  const gap = line.lastIndexOf('  ', room)
+  return line.slice(0, line.length <= room || gap === -1 ? room : gap)
 }
 
 /**

@@ -37,7 +37,13 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
         return
       case 'progress': {
         const bar =
-          bars.get(event.step) ?? startProgress({ label: event.step, quiet: screen.quiet, stream: screen.io.stderr })
+          bars.get(event.step) ??
+          startProgress({
+            label: event.step,
+            quiet: screen.quiet,
+            stream: screen.io.stderr,
+            term: screen.io.env['TERM'],
+          })
         bars.set(event.step, bar)
         bar.update(event.done, event.total)
         return
