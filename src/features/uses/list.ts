@@ -45,13 +45,15 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const folder = options.dags ?? hub?.hub.folder ?? '.'
   const files = projectFiles(folder, processEnvOf(options))
   const facts = await withStep(observer, 'DAG code', (onProgress) => gatherFacts(files, onProgress))
+  const hint =
+    options.dags === undefined ? 'specify the DAG folder with --dags' : 'pass a folder with a file that defines a DAG'
   if (!hasAirflow(facts) && facts.dags.uses.length === 0)
     throw new CommandError('doctor-no-airflow', `no Airflow project found in ${files.folder}`, {
-      hint: 'specify the DAG folder with --dags',
+      hint,
       status: 2,
     })
   if (facts.dags.files.length + facts.dags.uses.length === 0)
-    warn(observer, `no DAG code found in ${files.folder}`, 'specify the DAG folder with --dags')
+    warn(observer, `no DAG code found in ${files.folder}`, hint)
   for (const [path, why] of files.unread) warn(observer, `skipped ${visible(path)}: ${why}`)
   for (const { at } of facts.unread)
     warn(observer, `cannot parse ${visible(at.file)}:${at.line}, so the list may be incomplete`)
