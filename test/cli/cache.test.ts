@@ -49,6 +49,20 @@ it.each(['plan', 'doctor'])('%s', async (command) => {
   expect(await run(command)).toContain('project_trading_markets')
 })
 
+it('show warns while a file differs from Vault, so that its output is not mistaken for a stale cache', async () => {
+  const { place } = withCache()
+  const hub = join(place.hub, 'plenum.yaml')
+  const show = () => plenum(place, ['show', 'project_trading_symbols'])
+  onTestFinished(() => plenum(place, ['down']))
+  await plenum(place, [...UP, '--detach'])
+  expect(await show()).toMatchObject({ status: 0, stderr: '' })
+  writeFileSync(hub, readFileSync(hub, 'utf8').replace('AAPL', 'IBM'))
+  expect(await show()).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('value in Vault differs from plenum.yaml'),
+  })
+})
+
 it('finds an ID in a module that the second thread did not receive', async () => {
   const { place, run } = withCache()
   mkdirSync(join(place.hub, 'settings'))

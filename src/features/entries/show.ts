@@ -3,6 +3,7 @@ import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/ind
 import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
@@ -34,9 +35,22 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
         source: sourceOf(hub.hub, entry, field),
       }
     })
+    for (const { name: field, source } of fields.filter((one) => differsFromFile(entry, content.fields, one.name)))
+      warn(
+        session.observer,
+        visible(`${field} in Vault differs from ${source}`),
+        'run `plenum plan` to see what an apply would change',
+      )
     const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
     return { ...summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), writerOf), fields }
   })
+}
+
+/** Compares only a single value that the token can read, and that the declaration spells out. */
+function differsFromFile({ declared }: Entry, values: Values, field: string): boolean {
+  const [written, stored = UNREAD] = [declared?.fields.get(field), values.get(field)]
+  if (stored === UNREAD || written?.kind !== 'literal' || typeof written.value === 'object') return false
+  return textOf(stored).reveal() !== String(written.value)
 }
 
 /**
