@@ -50,6 +50,11 @@ export async function serving({ quick, print, note }) {
       headers: { 'X-Vault-Token': tokens.get(server.name) ?? server.token },
       spread: 100,
     }),
+    'KV v2 read with a root token': (server) => ({
+      url: `${server.address}/v1/secret/data/bench/{n}`,
+      headers: { 'X-Vault-Token': server.token },
+      spread: 100,
+    }),
     'KV v2 durable write': (server) =>
       server.name === 'bare node:http'
         ? undefined
