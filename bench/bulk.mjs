@@ -45,7 +45,7 @@ export async function bulk({ quick, objects = quick ? 500 : 10_000, print }) {
       '`show`',
       await mediansInTurn(
         quick ? 1 : 25,
-        hubs.map((hub) => () => hub.plenum('show', 'p0_c1')),
+        hubs.map((hub) => () => hub.plenum('show', 'p0_c0')),
       ),
     )
     const starts = await mediansInTurn(

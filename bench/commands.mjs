@@ -25,11 +25,11 @@ export async function commands({ quick, objects = quick ? 1000 : 10_000, print, 
         `| \`${command}\` | ${entries.toLocaleString('en')} | ${ms(own)} | ${peerName} | ${ms(other)} | ${(own / other).toFixed(2)} | ${(first / other).toFixed(2)} |`,
       )
     }
-    const get = ['`vault kv get`', () => hub.run('vault', 'kv', 'get', '-mount=secret', 'airflow/connections/p0_c1')]
+    const get = ['`vault kv get`', () => hub.run('vault', 'kv', 'get', '-mount=secret', 'airflow/connections/p0_c0')]
     try {
       note(`commands on ${entries} entries in ${server.name} ...`)
       await hub.plenum('up', '--yes')
-      await compare('show p0_c1', entries === SMALL ? 15 : 7, ...get)
+      await compare('show p0_c0', entries === SMALL ? 15 : 7, ...get)
       if (entries === SMALL) await compare('exec -- true', 15, ...get)
       else
         await compare('plan --exit-code', 3, 'bare reads', () =>
