@@ -1,6 +1,7 @@
-/** Tests listing a folder in pages. */
+/** Tests listing a folder in pages, and reading the metadata of its keys. */
 import { expect, it, vi } from 'vitest'
 import { createMemoryStorage } from '../../storage/index.ts'
+import { markKey } from './codec.ts'
 import { KeyStore } from './key-store.ts'
 import { addVersion } from './versions.ts'
 
@@ -8,9 +9,9 @@ async function storeWith(...paths) {
   const storage = createMemoryStorage()
   const keys = new KeyStore(storage)
   const config = { maxVersions: 0, casRequired: false, deleteVersionAfter: 0 }
-  const write = (path) => keys.change(path, addVersion(keys.find(path)?.meta, config, 1), '{}')
+  const write = (path, document = '{}') => keys.change(path, addVersion(keys.find(path)?.meta, config, 1), document)
   for (const path of paths) await write(path)
-  return { keys, write, listings: vi.spyOn(storage, 'pieces') }
+  return { storage, keys, write, listings: vi.spyOn(storage, 'pieces') }
 }
 
 it('reads the names once for all pages, even if a secret gets a new version', async () => {
@@ -35,4 +36,19 @@ it('does not continue with the names of another folder', async () => {
   const { keys } = await storeWith('x/a', 'x/b', 'y/a', 'y/c')
   expect(await keys.page('x/', { after: '', limit: 1 })).toEqual(['a'])
   expect(await keys.page('y/', { after: 'a', limit: 1 })).toEqual(['c'])
+})
+
+it('peeks past a full cache without adding to it, and still detects a lost record', async () => {
+  const { storage, keys, write } = await storeWith('cold', 'damaged')
+  const { meta } = keys.find('cold')
+  // The cache holds 15 of these, so the two small secrets are evicted.
+  for (let n = 0; n < 20; n += 1) await write(`large${n}`, JSON.stringify({ text: 'x'.repeat(512 * 1024) }))
+  await storage.commit([{ kind: 'delete', key: markKey('damaged') }])
+  const reads = vi.spyOn(storage, 'get')
+  expect(keys.peek('large19').currentVersion).toBe(1)
+  expect(reads).toHaveBeenCalledTimes(0)
+  expect([keys.peek('cold'), keys.peek('cold')]).toEqual([meta, meta])
+  expect(reads).toHaveBeenCalledTimes(4)
+  expect(keys.peek('absent')).toBeUndefined()
+  expect(() => keys.peek('damaged')).toThrow('inconsistent')
 })
