@@ -9,6 +9,7 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
 import { NODE_FLAGS } from './test/support/plenum.helper.ts'
 
+const CPU_TIME = 'test/cpu-time.helper.ts'
 const RESTORE = 'test/restore.helper.ts'
 
 /** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
@@ -121,7 +122,7 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
       pool: 'forks',
       isolate: false,
       execArgv: NODE_FLAGS,
-      setupFiles: [RESTORE],
+      setupFiles: [CPU_TIME, RESTORE],
       maxWorkers: WORKERS,
       sequence: { groupOrder: 1 },
       testTimeout: 240_000,
@@ -143,7 +144,7 @@ const ALSO_ON_OPENBAO = [
 ]
 
 function withOwn(server: 'vault' | 'openbao'): InlineConfig {
-  return { env: { PLENUM_TEST_SERVER: server }, setupFiles: [RESTORE, 'test/support/own-server.helper.ts'] }
+  return { env: { PLENUM_TEST_SERVER: server }, setupFiles: [CPU_TIME, RESTORE, 'test/support/own-server.helper.ts'] }
 }
 
 const config: ViteUserConfig = defineConfig({
@@ -155,8 +156,8 @@ const config: ViteUserConfig = defineConfig({
           name: 'unit',
           ...PATIENT,
           include: ['src/**/*.test.ts', 'test/*.test.ts'],
-          setupFiles: ['test/seed.helper.ts'],
-          pool: 'threads',
+          setupFiles: [CPU_TIME, 'test/seed.helper.ts'],
+          pool: 'forks',
           isolate: false,
           maxWorkers: availableParallelism(),
           // Searches with many examples, and stores with many entries, take seconds on a busy machine.

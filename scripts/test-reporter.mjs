@@ -19,6 +19,7 @@ export default class FileReporter {
       file: relative(root, module.moduleId),
       start: this.#started.get(module.id),
       end: Date.now(),
+      cpuMs: module.meta().cpuMs ?? 0,
       passed: count('passed'),
       // A file whose import or hook fails has no failed test, and counts as one failure.
       failed: Math.max(count('failed'), failure === undefined ? 0 : 1),
