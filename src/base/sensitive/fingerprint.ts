@@ -5,10 +5,9 @@
  * `1` equals `1.0` but not `"1"`. A fingerprint is meaningless outside the run that generated the HMAC key, so a plan
  * can safely contain fingerprints instead of values.
  */
-import { randomBytes } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import { canonicalJson, type Json } from './exact-json.ts'
 import { Sensitive } from './sensitive.ts'
-import { HmacKey } from './hmac.ts'
 
 /** 64 hexadecimal digits. Fingerprints from the same run can be compared with `===`. */
 export type Fingerprint = string & { readonly __fingerprint: never }
@@ -20,10 +19,6 @@ export function fingerprintKey(bytes: Buffer = randomBytes(32)): FingerprintKey 
   return new Sensitive(bytes)
 }
 
-const prepared = new WeakMap<FingerprintKey, HmacKey>()
-
 export function fingerprint(value: Sensitive<Json>, key: FingerprintKey): Fingerprint {
-  let hmac = prepared.get(key)
-  if (hmac === undefined) prepared.set(key, (hmac = new HmacKey(key.reveal())))
-  return hmac.of(canonicalJson(value.reveal()), 'hex') as Fingerprint
+  return createHmac('sha256', key.reveal()).update(canonicalJson(value.reveal())).digest('hex') as Fingerprint
 }
