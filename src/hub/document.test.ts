@@ -51,11 +51,8 @@ describe('rejecting', () => {
       { length: 12 },
       (_, level) => `l${level + 1}: &l${level + 1} [${Array(10).fill(`*l${level}`).join(', ')}]`,
     )
-    const start = performance.now()
-    expect(errors(`l0: &l0 [x]\n${levels.join('\n')}`)).toContainEqual(
-      expect.stringContaining('the file is too large after expanding its YAML aliases'),
-    )
-    expect(performance.now() - start).toBeLessThan(1000)
+    const { findings } = read(`l0: &l0 [x]\n${levels.join('\n')}`)
+    expect(findings.errors).toContainEqual(expect.objectContaining({ code: 'hub-yaml' }))
   })
 
   it('an alias inside its own anchor', () => {

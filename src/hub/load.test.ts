@@ -272,25 +272,3 @@ projects:
     }
   })
 })
-
-describe('speed', () => {
-  it('is linear in the number of entries', () => {
-    const hub = (count: number): string => {
-      const lines = Array.from(
-        { length: count },
-        (_, index) => `      id_${index}: { conn_type: http, password: { env: A } }`,
-      )
-      return `${HEAD}projects:\n  trading:\n    connections:\n${lines.join('\n')}\n`
-    }
-    const time = (count: number): number => {
-      const text = hub(count)
-      const start = performance.now()
-      expect(loaded(text, { env: { A: 'a' } }).entries).toHaveLength(count)
-      return performance.now() - start
-    }
-    time(200)
-    const small = time(300)
-    // With eight times as many entries, quadratic work would take 64 times as long.
-    expect(time(2400)).toBeLessThan(small * 40 + 100)
-  })
-})

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createFailures, type FailureOptions } from './failures.ts'
 
 const read = { method: 'GET', path: 'secret/data/a/b' } as const
@@ -30,6 +30,19 @@ describe('injected failures', () => {
     failure.end()
     expect(source({ method: 'LIST', path: 'secret/metadata/a' })).toBeUndefined()
     expect(failure.hits).toBe(2)
+  })
+
+  it('hold a request for `delayMs`', async () => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const { add, source } = createFailures()
+    add({ delayMs: 150 })
+    const released = vi.fn()
+    void source(read).then(released)
+    await vi.advanceTimersByTimeAsync(149)
+    expect(released).not.toHaveBeenCalled()
+    await vi.advanceTimersByTimeAsync(1)
+    expect(released).toHaveBeenCalledWith(undefined)
   })
 
   it('cancel their delays when the server closes', async () => {

@@ -333,10 +333,8 @@ describe('simulated outages', () => {
     server.failNext({ path, breaks: true })
     expect([await statusOf(server, path, token), await statusOf(server, path, token)]).toEqual([0, 200])
 
-    server.failNext({ path, delayMs: 150 })
-    const started = performance.now()
-    expect(await statusOf(server, path, token)).toBe(200)
-    expect(performance.now() - started).toBeGreaterThan(140)
+    const delayed = server.failNext({ path, delayMs: 1 })
+    expect([await statusOf(server, path, token), delayed.hits]).toEqual([200, 1])
     // Requests with a simulated failure never reach the server.
     expect(server.auditEntries({ path, type: 'response' })).toHaveLength(3)
   })

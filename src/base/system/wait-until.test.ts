@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { waitUntil } from './wait-until.ts'
 
 function counter() {
@@ -15,9 +15,10 @@ it('reads once if the wait time is 0, and returns that value', async () => {
 })
 
 it('gives up at the timeout', async () => {
-  const start = Date.now()
-  expect(await waitUntil({ waitMs: 20, intervalMs: 1 }, () => false)).toBe(false)
-  expect(Date.now() - start).toBeGreaterThanOrEqual(20)
+  let now = 0
+  using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now)
+  const read = () => (now += 5)
+  expect(await waitUntil({ waitMs: 20, intervalMs: 1 }, read, () => false)).toBe(20)
 })
 
 it('rejects with the abort reason', async () => {

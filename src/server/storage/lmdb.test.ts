@@ -13,7 +13,8 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { open, type RootDatabase } from 'lmdb'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import * as databases from './database.ts'
 import { openLmdbStorage, type Storage, StoreError, type StoreErrorCode, type Write } from './index.ts'
 import { storageSuite } from './storage.case.ts'
 
@@ -93,22 +94,15 @@ describe('a store on disk', () => {
   })
 
   it('does not read the keys under a folder to list its name', async () => {
+    using opened = vi.spyOn(databases, 'openDatabase')
     const storage = openLmdbStorage({ folder: newFolder() })
-    await storage.commit(Array.from({ length: 30_000 }, (_, i) => put(`deep/${i}`, Buffer.alloc(1))))
-    await storage.commit([put('deep0'), put('leaf')])
-    const millisecondsOf = (work: () => void): number => {
-      const started = performance.now()
-      work()
-      return performance.now() - started
-    }
-    const above = millisecondsOf(() => {
-      for (let i = 0; i < 100; i += 1) expect(storage.list('')).toEqual(['deep/', 'deep0', 'leaf'])
-    })
-    // If listing the parent read these keys, it would take ten times as long as this loop, on any machine.
-    const below = millisecondsOf(() => {
-      for (let i = 0; i < 10; i += 1) storage.list('deep/')
-    })
-    expect(above).toBeLessThan(below)
+    await storage.commit(['deep/1', 'deep/2', 'deep/3', 'deep0', 'leaf'].map((key) => put(key)))
+    const database = opened.mock.results.at(-1).value
+    const getKeys = database.getKeys.bind(database)
+    const onKey = vi.fn((key) => key)
+    database.getKeys = (range) => getKeys(range).map(onKey)
+    expect(storage.list('')).toEqual(['deep/', 'deep0', 'leaf'])
+    expect(onKey).toHaveBeenCalledTimes(3)
     await storage.close()
   })
 

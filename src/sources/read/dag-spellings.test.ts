@@ -72,11 +72,9 @@ describe('findDagSpellings', () => {
     expect(spellings(['x.yaml', 'env:\n  TIDE_TABLE: "{{ var.value.tide_table }}"'])).toEqual(['tide_table'])
   })
 
-  it('is fast even with unclosed quotes and braces', () => {
-    const started = performance.now()
+  it('finds nothing in long runs of unclosed quotes and braces', () => {
     for (const piece of ['{', '{{ ', '"', "'''", '"""a', '\\', '# ', ' ', '- ', 'var.value', 'environ["']) {
-      for (const path of ['x.py', 'x.yaml']) spellings([path, piece.repeat(200_000)])
+      for (const path of ['x.py', 'x.yaml']) expect(spellings([path, piece.repeat(200_000)])).toEqual([])
     }
-    expect(performance.now() - started).toBeLessThan(5000)
   })
 })

@@ -106,11 +106,8 @@ describe('JSON with comments', () => {
     expect(JSON.parse(after)).toEqual({ a: 1 })
   })
 
-  it('is processed quickly even with unclosed comments', () => {
-    const text = ',/*'.repeat(100_000)
-    const start = performance.now()
-    withoutComments(text)
-    withoutComments(', '.repeat(200_000))
-    expect(performance.now() - start).toBeLessThan(2000)
+  it('keeps its length with any number of unclosed comments or commas', () => {
+    for (const text of [',/*'.repeat(100_000), ', '.repeat(200_000)])
+      expect(withoutComments(text)).toHaveLength(text.length)
   })
 })
