@@ -31,6 +31,9 @@ const SETTINGS = [
   '--innodb-doublewrite=0',
 ]
 
+/** A server that starts deletes the temporary tables in its `tmpdir`, including those of a server that is running. */
+const ownTmpdir = ({ path }: ServerFolder): string => `--tmpdir=${path}`
+
 export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningDatabase | undefined> {
   const mariadbd = findProgram('mariadbd')
   const install = findProgram('mariadb-install-db')
@@ -43,7 +46,7 @@ export async function startMariadb({ tls }: StartOptions = {}): Promise<RunningD
   const folder = makeServerFolder('mariadb')
   const options = ['--auth-root-authentication-method=normal', '--skip-test-db', ...SETTINGS]
   const data = await fillFromTemplate(folder, [mariadbd, statSync(mariadbd).mtimeMs, options], (empty) =>
-    folder.run(install, ['--no-defaults', `--datadir=${empty}`, ...options]),
+    folder.run(install, ['--no-defaults', `--datadir=${empty}`, ownTmpdir(folder), ...options]),
   )
   const more =
     tls === undefined
@@ -62,7 +65,14 @@ export async function startMysql(): Promise<RunningDatabase | undefined> {
   const folder = makeServerFolder('mysql', {})
   const options = [`--user=${userInfo().username}`, '--mysqlx=OFF', '--skip-log-bin', '--performance-schema=OFF']
   const data = await fillFromTemplate(folder, [mysqld, statSync(mysqld).mtimeMs, options, SETTINGS], (empty) =>
-    folder.run(mysqld, ['--no-defaults', '--initialize-insecure', `--datadir=${empty}`, ...options, ...SETTINGS]),
+    folder.run(mysqld, [
+      '--no-defaults',
+      '--initialize-insecure',
+      `--datadir=${empty}`,
+      ownTmpdir(folder),
+      ...options,
+      ...SETTINGS,
+    ]),
   )
   return serve(folder, mysqld, [`--datadir=${data}`, ...options])
 }
@@ -93,6 +103,7 @@ GRANT ALL ON *.* TO '${user}'@'%' WITH GRANT OPTION;
       `--bind-address=${host}`,
       `--pid-file=${join(folder.path, 'pid')}`,
       `--init-file=${setUp}`,
+      ownTmpdir(folder),
       ...SETTINGS,
       ...options,
     ],
