@@ -4,11 +4,15 @@
  */
 import { createConnection } from 'mysql2/promise'
 import { Client } from 'pg'
+import { expect } from 'vitest'
 import { type Rotated, type RotateOptions, rotateEntry, sensitive } from '../../src/index.ts'
 import { CANARY, EntriesHub } from './entries.helper.ts'
 import { startMariadb } from './mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from './postgres.helper.ts'
 
+export const NOW = { afterMs: 0 }
+export const ROTATED = { status: 'rotated', stage: null }
+export const refused = (words: string) => ({ code: 'rotation-provider', message: expect.stringContaining(words) })
 export const FIRST: string = `${CANARY}-old`
 /** The second name needs quoting in both dialects. */
 const USERS = ['etl_a', `etl'"b`]

@@ -7,7 +7,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { VaultClient } from '../../../src/vault/index.ts'
 import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 import { SyncHub } from '../../support/sync-place.helper.ts'
-import { field } from '../../support/target.helper.ts'
+import { embeddedOnly, field } from '../../support/target.helper.ts'
 import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
@@ -66,31 +66,34 @@ describe('a hub', () => {
     await hub.up({ atOnce: true })
   })
 
-  it('finishes a move that was interrupted at any of its writes', async () => {
-    const projects =
-      'trading: { connections: { logs: { conn_type: http, host: a, password: { generate: {} }, shared: true } } }'
-    const { request } = VaultClient.prototype
-    let cuts = 0
-    for (let isCut = true; isCut; cuts += 1) {
-      const hub = await start('together', projects)
-      await hub.edit('host: a', 'host: b').apply()
-      const logs = await hub.read('connections/logs')
-      let left = cuts
-      const cutting = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (
-        this: VaultClient,
-        ...call
-      ) {
-        if (call[0] === 'POST' && call[1].includes('/airflow/')) left -= 1
-        return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
-      })
-      await hub.declare({ teams: 'apart' }).apply({ atOnce: true })
-      cutting.mockRestore()
-      isCut = left < 0
-      await hub.up()
-      expect(await hub.read('connections/shared/logs', 'airflow-shared')).toEqual(logs)
-      expect(await hub.read('connections/trading/logs?version=1')).toMatchObject({ host: 'a' })
-    }
-    expect(cuts).toBeGreaterThan(8)
+  // `core/history.test.ts` resumes interrupted copies on Vault.
+  embeddedOnly(() => {
+    it('finishes a move that was interrupted at any of its writes', async () => {
+      const projects =
+        'trading: { connections: { logs: { conn_type: http, host: a, password: { generate: {} }, shared: true } } }'
+      const { request } = VaultClient.prototype
+      let cuts = 0
+      for (let isCut = true; isCut; cuts += 1) {
+        const hub = await start('together', projects)
+        await hub.edit('host: a', 'host: b').apply()
+        const logs = await hub.read('connections/logs')
+        let left = cuts
+        const cutting = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (
+          this: VaultClient,
+          ...call
+        ) {
+          if (call[0] === 'POST' && call[1].includes('/airflow/')) left -= 1
+          return left < 0 ? Promise.reject(new Error('cut off')) : request.apply(this, call)
+        })
+        await hub.declare({ teams: 'apart' }).apply({ atOnce: true })
+        cutting.mockRestore()
+        isCut = left < 0
+        await hub.up()
+        expect(await hub.read('connections/shared/logs', 'airflow-shared')).toEqual(logs)
+        expect(await hub.read('connections/trading/logs?version=1')).toMatchObject({ host: 'a' })
+      }
+      expect(cuts).toBeGreaterThan(8)
+    })
   })
 
   it('reports entries without a project, and does not overwrite a manual change during a move', async () => {

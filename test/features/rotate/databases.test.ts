@@ -6,14 +6,12 @@ import { checkRotations, listRotations, revoke, rotateDue } from '../../../src/i
 import { startMariadb, startMysql } from '../../support/mariadb.helper.ts'
 import { PGBOUNCER, type PoolerOptions, startPgbouncer } from '../../support/pgbouncer.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
-import { accepts, FIRST, type Provider, RotatingHub } from '../../support/rotation.helper.ts'
+import { accepts, FIRST, type Provider, NOW, refused, RotatingHub } from '../../support/rotation.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
 
-const NOW = { afterMs: 0 }
 const ASK = { prompt: 'password' }
-const refused = (words: string) => ({ code: 'rotation-provider', message: expect.stringContaining(words) })
 
 const connection = ({ kind, host, port }: Provider, login: unknown, more: object = {}) => ({
   conn_type: kind,

@@ -18,12 +18,11 @@ import {
   sensitive,
 } from '../../../src/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
-import { FIRST, RotatingHub } from '../../support/rotation.helper.ts'
+import { FIRST, NOW, RotatingHub } from '../../support/rotation.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 
 useTeamsTarget()
 
-const NOW = { afterMs: 0 }
 const COMMAND = { by: 'command', command: ['sh', 'provider.sh'] }
 const PROVIDER = 'case $1 in set) cat > key ;; test) test "$(cat)" = "$(cat key)" ;; esac'
 
