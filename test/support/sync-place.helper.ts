@@ -117,7 +117,7 @@ export class SyncHub {
 
   /** Runs one pass. */
   async once(
-    database: AirflowTables,
+    database: Pick<AirflowTables, 'options'>,
     ...args: readonly string[]
   ): Promise<Ran & { readonly lines: readonly SyncLine[] }> {
     const ran = await this.plenum(['sync', ...database.options, '--once', '--json', ...args], this.#syncEnv())

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BACKEND } from '../../../src/airflow/index.ts'
 import { type Ran, runPlenum } from '../../support/plenum.helper.ts'
+import { needs } from '../../support/needs.helper.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum-import-'))
@@ -113,7 +114,8 @@ describe('a hub before Plenum', () => {
     expect([file('.env'), file('docker-compose.yml')]).toEqual(before)
   })
 
-  it('is cleaned up, and restored byte for byte', async () => {
+  it('is cleaned up, and restored byte for byte', async ({ skip }) => {
+    needs('python3', skip)
     writeFileSync(join(hub, '.env'), `${file('.env')}AIRFLOW__SECRETS__BACKEND=${BACKEND}\n`)
     expect((await plenum(...folder, '--finish', '--yes')).stdout).toContain(
       'backend_kwargs setting does not point to this entry',

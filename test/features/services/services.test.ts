@@ -29,6 +29,7 @@ import { embeddedOnly, field, openTarget, type Target } from '../../support/targ
 import { isRunning } from '../../support/is-running.helper.ts'
 import { PLENUM_IN_SHELL, startPlenum } from '../../support/plenum.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
+import { needs } from '../../support/needs.helper.ts'
 
 usePlaces()
 
@@ -232,7 +233,8 @@ it('restarts even a program that ignores TERM, but not while the values are unav
   expect(stderr()).not.toContain(CANARY)
 })
 
-it('stops every process of the program before a restart and on exit', async () => {
+it('stops every process of the program before a restart and on exit', async ({ skip }) => {
+  needs('ps', skip)
   await store('trading/tree', { id: 'one' })
   const pids = join(work, 'pids')
   const script = [

@@ -21,6 +21,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import * as COMMANDS from '../../../src/cli/commands.ts'
 import type { CommandSpec } from '../../../src/terminal/command.ts'
 import { certify } from '../../support/certificate.helper.ts'
+import { needs } from '../../support/needs.helper.ts'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
 
@@ -275,7 +276,8 @@ describe('a Vault in plenum.yaml', () => {
     expect(await sentBy(place, 'uses')).toEqual([])
   })
 
-  it('receives no client certificate, even in the request for its cluster ID', async () => {
+  it('receives no client certificate, even in the request for its cluster ID', async ({ skip }) => {
+    needs('openssl', skip)
     const place = clone()
     const { certificate: cert, key } = certify(place.hub, 'ca')
     const own = certify(place.home, 'own', { commonName: 'planted-certificate' })

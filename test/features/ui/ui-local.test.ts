@@ -14,6 +14,7 @@ import type { StatusSection } from '../../../src/hub/status-format.ts'
 import { certify } from '../../support/certificate.helper.ts'
 import { agreeing, smallPage, tokenOf } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
+import { needs } from '../../support/needs.helper.ts'
 
 useTeamsTarget()
 
@@ -97,7 +98,8 @@ it("runs with the request's token, and never with the token of the process", asy
   expect(received).toEqual([])
 })
 
-it("presents no client certificate from this machine to a connection's host", async () => {
+it("presents no client certificate from this machine to a connection's host", async ({ skip }) => {
+  needs('openssl', skip)
   certify(hub.folder, 'client')
   const cert = ['client.pem', 'client.key'].map((name) => join(hub.folder, name))
   await hub.write('connections/trading/mutual', connection({ password: PASSWORD, extra: { cert } }))
