@@ -1,4 +1,4 @@
-/** No test builds the image, so these tests check the parts of the Dockerfile that pods rely on. */
+/** What can be checked without an engine. `containers/image.test.ts` builds and runs the image. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 

@@ -1,0 +1,100 @@
+/**
+ * Plenum's main job in real containers: adopt a compose project, run the commands that adopt prints, and let the
+ * scheduler start a task that logs in to PostgreSQL. The two databases report the outcome, not Plenum.
+ */
+import { randomBytes } from 'node:crypto'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { waitUntil } from '../../src/base/system/wait-until.ts'
+import { freePort } from '../ports.helper.ts'
+import { NO_COMPOSE } from './engine.helper.ts'
+import { type User, userWith } from './user.helper.ts'
+
+const random = (bytes: number) => randomBytes(bytes).toString('hex')
+const [FIRST, SECOND] = [`first-${random(8)}`, `second-${random(8)}`]
+
+let user: User
+
+const output = async (line: string) => (await user.run(line)).stdout.trim()
+const airflowSql = (sql: string) => output(`docker compose exec -T postgres psql -U airflow -Atc "${sql}"`)
+const warehouseSql = (sql: string) => output(`docker compose exec -T warehouse psql -U warehouse -Atc "${sql}"`)
+
+/** Waits for the end of a task that starts from now on. `login` is the user that the warehouse saw, if any. */
+async function nextTask() {
+  const now = await airflowSql('SELECT now()')
+  const row = await waitUntil({ waitMs: 300_000, intervalMs: 1000 }, () =>
+    airflowSql(`SELECT run_id, run_type, t.state FROM task_instance t JOIN dag_run USING (run_id)
+      WHERE t.start_date > '${now}' AND t.state IN ('success', 'failed') ORDER BY t.start_date LIMIT 1`),
+  )
+  if (row === '') throw new Error(`no task finished:\n${await output('docker compose logs --tail 30')}`)
+  const [id, type, state] = row.split('|')
+  const login = await warehouseSql(`SELECT login FROM visits WHERE run_id = '${id}'`)
+  return { type, state, login, log: await output(`cat logs/dag_id=visit/run_id=${id}/*/*.log`) }
+}
+
+beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
+
+beforeAll(async () => {
+  if (NO_COMPOSE !== undefined) return
+  user = userWith(join(import.meta.dirname, 'project'), `plenum-test-${random(4)}`)
+  await user.run(`
+    mkdir config logs plugins
+    printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${random(32)} \\
+      AIRFLOW_CONN_WAREHOUSE=postgres://clerk:${FIRST}@warehouse/warehouse >.env
+    printf '%s\\n' .env config logs >.gitignore
+    git init -q
+    git add .
+    git -c user.name=test -c user.email=test@example.com commit -qm first
+    docker compose up -d --wait warehouse`)
+  await warehouseSql(`CREATE USER clerk PASSWORD '${FIRST}';
+    CREATE TABLE visits (run_id text, login text); GRANT INSERT ON visits TO clerk`)
+
+  const { stderr } = await user.run('plenum adopt --yes')
+  const printed = stderr.match(/(?<=^ {2})(?:plenum|docker) .*/gm)
+  expect(printed, stderr).not.toBeNull()
+  // The default port may belong to the contributor's own Vault.
+  const port = await freePort()
+  for (const line of printed) await user.run(line.startsWith('plenum up ') ? `${line} --port ${port}` : line)
+})
+
+afterAll(async () => {
+  if (user === undefined) return
+  await Promise.all(['docker compose down -v -t 0', '[ ! -f plenum.yaml ] || plenum down'].map(output))
+  rmSync(user.home, { recursive: true })
+})
+
+it('a scheduled task logs in to PostgreSQL with the password that adopt moved to Vault', async () => {
+  const { log, ...task } = await nextTask()
+  expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
+})
+
+it('the password is in no file of the project, and in the settings and log of no container', async () => {
+  await expect(user.run(`grep -rlF ${FIRST} .`)).rejects.toMatchObject({ code: 1, stdout: '' })
+  expect(await output('docker inspect $(docker compose ps -aq); docker compose logs')).not.toContain(FIRST)
+})
+
+it('the task fails when the password changes, and succeeds after `plenum set` without a restart', async () => {
+  await warehouseSql(`ALTER USER clerk PASSWORD '${SECOND}'`)
+  const refused = expect.stringContaining('password authentication failed')
+  expect(await nextTask()).toMatchObject({ state: 'failed', login: '', log: refused })
+
+  await user.run(`printf %s ${SECOND} | plenum set warehouse password --yes`)
+  const { log, ...task } = await nextTask()
+  expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
+})
+
+it('the task fails when the Vault settings are taken out of the compose file', async () => {
+  // A task that is killed with its worker would block the next run for minutes.
+  await airflowSql('UPDATE dag SET is_paused = true')
+  const active = "SELECT count(*) FROM task_instance WHERE state IN ('queued', 'running')"
+  await expect.poll(() => airflowSql(active), { timeout: 120_000, interval: 1000 }).toBe('0')
+  // A task asks its worker's backend, and then the API server's.
+  await user.run(`
+    sed -i.before /AIRFLOW__SECRETS__/d docker-compose.yaml
+    docker compose up -d --no-deps -t 0 --wait airflow-apiserver airflow-worker`)
+  await airflowSql('UPDATE dag SET is_paused = false')
+
+  const notFound = expect.stringContaining('AirflowNotFoundException')
+  expect(await nextTask()).toEqual({ type: 'scheduled', state: 'failed', login: '', log: notFound })
+})

@@ -1,0 +1,65 @@
+/**
+ * An ordinary user who has `plenum` and can use Docker. Root would hide permission faults, so tests that run as root
+ * switch to another user ID, with its own copies of what it could not read in root's folders.
+ */
+import { execFile, execFileSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { promisify } from 'node:util'
+import { root } from '../../scripts/setup.mjs'
+
+const isRoot = process.getuid() === 0
+const uid = isRoot ? 1500 : process.getuid()
+
+export interface User {
+  readonly uid: number
+  /** A temporary folder. The caller removes it. */
+  readonly home: string
+  /** Runs a shell command in the project and returns its output. Rejects unless the exit status is 0. */
+  run(line: string): Promise<{ stdout: string; stderr: string }>
+}
+
+/** Creates a user who owns a copy of `project`, in a folder called `name`. */
+export function userWith(project: string, name: string): User {
+  const home = mkdtempSync(join(tmpdir(), 'plenum-user-'))
+  const [bin, cwd] = [join(home, 'bin'), join(home, name)]
+  cpSync(project, cwd, { recursive: true })
+  mkdirSync(bin)
+  const { through, settings } = isRoot ? asOtherUser(home) : asCurrentUser(home)
+  const env = { ...settings, HOME: home, PATH: `${bin}${delimiter}${process.env['PATH']}` }
+  return {
+    uid,
+    home,
+    run(line) {
+      const [program, ...args] = [...through, 'sh', '-ec', line]
+      const running = promisify(execFile)(program, args, { cwd, env, maxBuffer: 2 ** 26 })
+      running.child.stdin.end()
+      return running
+    },
+  }
+}
+
+function asCurrentUser(home: string) {
+  symlinkSync(join(root, 'bin/plenum.js'), join(home, 'bin/plenum'))
+  symlinkSync(process.execPath, join(home, 'bin/node'))
+  const own = Object.entries(process.env).filter(([name]) => name.startsWith('DOCKER_'))
+  return { through: [], settings: { DOCKER_CONFIG: join(homedir(), '.docker'), ...Object.fromEntries(own) } }
+}
+
+function asOtherUser(home: string) {
+  const docker = (...args: string[]) => JSON.parse(execFileSync('docker', args, { encoding: 'utf8' }))
+  const copy = (from: string, to: string) => cpSync(from, join(home, to), { recursive: true, dereference: true })
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'))
+  const needed = Object.keys(packages).filter((path) => path && !packages[path].dev && existsSync(join(root, path)))
+  for (const path of ['bin', 'dist', 'package.json', ...needed]) copy(join(root, path), join('plenum', path))
+  symlinkSync(join(home, 'plenum/bin/plenum.js'), join(home, 'bin/plenum'))
+  copy(process.execPath, 'bin/node')
+  for (const { Name, Path } of docker('info', '--format', '{{json .ClientInfo.Plugins}}'))
+    if (Name === 'compose' || Name === 'buildx') copy(Path, `.docker/cli-plugins/docker-${Name}`)
+  execFileSync('chown', ['-R', `${uid}:${uid}`, home])
+
+  const host = docker('context', 'inspect', '--format', '{{json .Endpoints.docker.Host}}')
+  const groups = host.startsWith('unix:') ? `--groups=${statSync(new URL(host).pathname).gid}` : '--clear-groups'
+  return { through: ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, groups], settings: { DOCKER_HOST: host } }
+}
