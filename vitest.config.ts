@@ -1,12 +1,13 @@
 /**
- * The test suites; CONTRIBUTING.md says what each covers. `unit` runs alone. All others share one pool of workers, in
- * the order of `START_ORDER`.
+ * The test suites; CONTRIBUTING.md says what each covers. `unit` and `containers` run alone. All others share one pool
+ * of workers, in the order of `START_ORDER`.
  */
 import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
+import { INTEGRATION_FOLDERS, TEAM_TASKS } from './scripts/suites.mjs'
 import { NODE_FLAGS } from './test/support/plenum.helper.ts'
 
 const CPU_TIME = 'test/cpu-time.helper.ts'
@@ -66,6 +67,7 @@ const ALSO_ON_VAULT = [
   'revoke',
   'key-rotation',
   'rotation',
+  'stages',
   'stale',
   'timer',
   'security-requests',
@@ -132,9 +134,6 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
   }
 }
 
-/** On HashiCorp Vault alone: `team-workers` runs the teams' tasks on the embedded server. */
-const TEAM_TASKS = 'test/airflow/team-tasks.test.ts'
-
 /** The integration suites of what OpenBao does differently from HashiCorp Vault. */
 const ALSO_ON_OPENBAO = [
   'test/vault/answers.test.ts',
@@ -165,7 +164,7 @@ const config: ViteUserConfig = defineConfig({
           hookTimeout: 60_000,
         },
       },
-      pooled('integration', ['test/{cli,core,features,package,server,simulation}/**/*.test.ts']),
+      pooled('integration', [`test/{${INTEGRATION_FOLDERS.join()}}/**/*.test.ts`]),
       pooled(
         'vault',
         [
@@ -181,10 +180,18 @@ const config: ViteUserConfig = defineConfig({
       ),
       pooled('openbao', ['test/openbao/**/*.test.ts', ...ALSO_ON_OPENBAO], withOwn('openbao')),
       pooled('web', ['test/web/*.test.ts', '!test/web/oidc.test.ts']),
-      pooled('web-vault', ['test/web/*.test.ts', '!test/web/states.test.ts'], withOwn('vault')),
+      // `overview` shows the results of checks that the `vault` project runs on Vault.
+      pooled('web-vault', ['test/web/*.test.ts', '!test/web/{overview,states}.test.ts'], withOwn('vault')),
       pooled('python', ['test/python/**/*.test.ts']),
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
+      // Containers get little CPU time on a busy machine. A hook may have to pull images.
+      pooled('containers', ['test/containers/*.test.ts'], {
+        maxWorkers: 1,
+        sequence: { groupOrder: 2 },
+        testTimeout: 900_000,
+        hookTimeout: 1_800_000,
+      }),
       // Only `npm run soak` sets the variable.
       ...(process.env['PLENUM_SIMULATION'] === undefined
         ? []

@@ -17,6 +17,7 @@ import {
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { withBuildLock } from './build-lock.mjs'
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 export const cache = join(root, '.cache')
@@ -58,9 +59,13 @@ function hasDependencies() {
   )
 }
 
-export function installDependencies() {
-  if (!hasDependencies()) install()
-  linkPostgresLibraries()
+/** Installs the dependencies and builds the program, unless they are up to date. Waits for a build that is running. */
+export function build() {
+  withBuildLock(join(cache, 'build-lock'), () => {
+    if (!hasDependencies()) install()
+    linkPostgresLibraries()
+    compile()
+  })
 }
 
 /** Creates links such as `libpq.so.5`. The package's install script would do this, but install scripts are disabled. */
@@ -89,7 +94,7 @@ function filesBelow(folder) {
     .toSorted((a, b) => (a < b ? -1 : 1))
 }
 
-export function build() {
+function compile() {
   const stampFile = join(root, 'dist/build-id')
   const digest = createHash('sha256')
   const sources = ['src', 'web']
@@ -122,6 +127,8 @@ export function build() {
   const grammar = join(root, 'node_modules/tree-sitter-python')
   copyFileSync(join(grammar, 'tree-sitter-python.wasm'), join(fresh, 'sources/dags/tree-sitter-python.wasm'))
   copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'sources/dags/tree-sitter-python.LICENSE'))
+  // These go first, so that a `plenum` that starts now waits for the new build instead of running half of the old one.
+  for (const file of [stampFile, join(root, 'dist/cli/launch.cjs')]) rmSync(file, { force: true })
   rmSync(join(root, 'dist'), { recursive: true, force: true })
   renameSync(fresh, join(root, 'dist'))
   writeFileSync(stampFile, stamp)

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { join } from 'node:path'
 import { cache, root } from './setup.mjs'
+import { isAllowedSkip, NOT_ALLOWED } from './skips.mjs'
 
 const CHECKS = {
   types: 'check:types',
@@ -14,7 +15,7 @@ const CHECKS = {
 export const CHECK_NAMES = Object.keys(CHECKS)
 
 const MAX_FAILURES_SHOWN = 20
-const SLOWEST_FILES_SHOWN = 10
+const COSTLIEST_FILES_SHOWN = 10
 
 const busyAtStart = busyMs()
 /** One row for each stage: `{ name, passed, failed, skipped, ms }`. */
@@ -42,9 +43,10 @@ export async function check(name) {
 
 /**
  * Runs vitest projects in one pool of workers, so that no core is idle between two projects. Each project becomes a
- * stage, unless `as` names one stage for all. `args` selects or excludes files.
+ * stage, unless `as` names one stage for all. `args` selects or excludes files. `wrapper` is a program that gets
+ * vitest's command line as its arguments.
  */
-export async function suites(projects, { args = [], node = process.execPath, as } = {}) {
+export async function suites(projects, { args = [], node = process.execPath, as, wrapper } = {}) {
   if (projects.length === 0) return
   const report = join(cache, 'reports', `${as ?? projects.join('+')}.json`)
   mkdirSync(join(cache, 'reports'), { recursive: true })
@@ -57,7 +59,8 @@ export async function suites(projects, { args = [], node = process.execPath, as 
     `--reporter=${join(root, 'scripts/test-reporter.mjs')}`,
   ]
   const env = { ...process.env, PLENUM_TEST_REPORT: report }
-  const { status } = await execute(node, [...vitest, ...args], { env, stdio: ['ignore', 'inherit', 'inherit'] })
+  const [program, ...words] = [...(wrapper ? [wrapper] : []), node, ...vitest, ...args]
+  const { status } = await execute(program, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
   const ran = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : []
   const named = ran.map((file) => ({ ...file, stage: as ?? file.project }))
   files.push(...named)
@@ -77,19 +80,21 @@ export async function suites(projects, { args = [], node = process.execPath, as 
 }
 
 export function skip(name, reason) {
-  stages.push({ name, passed: 0, failed: 0, skipped: 1, ms: 0 })
+  const failed = isAllowedSkip(reason) ? 0 : 1
+  stages.push({ name, passed: 0, failed, skipped: 1 - failed, ms: 0 })
+  if (failed > 0) failures.push(`${name}: ${NOT_ALLOWED}: ${reason}`)
   process.stdout.write(`skip  ${name}: ${reason}\n`)
 }
 
-/** Prints the times, the failures and the totals, and sets the exit status. */
-export function finish() {
+/** Prints the times, `notes`, the failures and the totals, and sets the exit status. */
+export function finish(notes) {
   const seconds = (ms) => `${Math.round(ms / 1000)} s`.padStart(7)
   const summary = ({ passed, failed, skipped }) => `${passed} passed, ${failed} failed, ${skipped} skipped`
-  const slowest = files.toSorted((a, b) => b.end - b.start - (a.end - a.start)).slice(0, SLOWEST_FILES_SHOWN)
+  const costliest = files.toSorted((a, b) => b.cpuMs - a.cpuMs).slice(0, COSTLIEST_FILES_SHOWN)
   const total = countsOf(stages)
   const lines = [
-    ...(slowest.length === 0 ? [] : ['', 'Slowest files (all are in .cache/reports):']),
-    ...slowest.map(({ stage, file, start, end }) => `${seconds(end - start)}  ${file} (${stage})`),
+    ...(costliest.length === 0 ? [] : ['', 'Most CPU time (all files are in .cache/reports):']),
+    ...costliest.map(({ stage, file, cpuMs }) => `${seconds(cpuMs)}  ${file} (${stage})`),
     '',
     'Stages (they overlap):',
     ...stages.map((stage) => {
@@ -98,6 +103,7 @@ export function finish() {
     }),
     `${seconds(process.uptime() * 1000)}  in all, with ${seconds(busyMs() - busyAtStart).trim()} of CPU time on this machine`,
     '',
+    ...notes,
     ...failures.slice(0, MAX_FAILURES_SHOWN).map((failure) => `FAIL  ${failure}`),
     summary(total),
   ]

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { root } from './setup.mjs'
+import { isAllowedSkip, NOT_ALLOWED } from './skips.mjs'
 
 export default class FileReporter {
   #started = new Map()
@@ -38,11 +39,14 @@ const skippedOf = (module) => [...module.children.allTests('skipped')]
 
 /** Returns only a file's first failure, because it often causes the later failures. */
 function firstFailure(module) {
-  if (module.ok()) {
-    const unexplained = skippedOf(module).find((test) => test.result().note === undefined)
-    return unexplained && `${unexplained.fullName}\n      skipped without a reason: use skip(condition, reason)`
-  }
+  if (module.ok()) return skippedOf(module).map(problemWithSkip).find(Boolean)
   const [test] = module.children.allTests('failed')
   const [error] = test?.result().errors ?? [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
   return [test?.fullName ?? 'the file', ...(error?.message ?? '').split('\n').slice(0, 4)].join('\n      ')
+}
+
+function problemWithSkip(test) {
+  const { note } = test.result()
+  if (note === undefined) return `${test.fullName}\n      skipped without a reason: use skip(condition, reason)`
+  return isAllowedSkip(note) ? undefined : `${test.fullName}\n      ${NOT_ALLOWED}: ${note}`
 }

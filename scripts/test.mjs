@@ -1,41 +1,26 @@
 /**
- * `npm test`: installs and builds what it needs, runs all checks and test suites, and prints their times and how many
- * passed. `npm test -- unit lint` runs only the named parts. A part that lacks a tool is skipped, and the output names
- * the tool.
+ * `npm test` runs the quick parts, which need only Node. `npm test -- all` adds the suites with real servers, Airflow, a
+ * browser and containers, and `npm test -- unit lint` runs the named parts. It installs and builds what it needs. A
+ * part that lacks a tool is skipped, and the output names the tool.
  */
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
 import { installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
-import { build, cache, checkNode, installDependencies, root } from './setup.mjs'
+import { build, cache, checkNode } from './setup.mjs'
 import { check, CHECK_NAMES, execute, finish, skip, step, suites } from './stages.mjs'
+import { MAIN, NODE_SMOKE } from './suites.mjs'
 import { installVault } from './vault.mjs'
 
 const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web']
-const DEFAULT_PARTS = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke']
+const QUICK = [...CHECK_NAMES, 'unit', 'main']
+/** `main` is a subset of `integration`. */
+const ALL = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke', 'containers']
 /** The `node` part runs only on request: unit tests on `SUITE_NODE`, and all integration tests on the current Node. */
-const PARTS = [...DEFAULT_PARTS, 'node']
+const PARTS = ['all', ...ALL, 'main', 'node']
 
 /** The suites run on this version of Node, which needs a quarter less CPU time for them than Node 20. */
 const SUITE_NODE = '24.24.0'
-
-/**
- * Tests that also run on the Node version that started this script. They cover command output and the areas that depend
- * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
- */
-const NODE_SMOKE = [
-  'test/cli/bundle.test.ts',
-  'test/cli/canary.test.ts',
-  'test/cli/transcripts.test.ts',
-  'test/features/import/airflow-db-tls.test.ts',
-  'test/features/uses/uses.test.ts',
-  'test/package/library.test.ts',
-  'test/server/http.test.ts',
-  'test/server/http2.test.ts',
-  'test/server/listeners.test.ts',
-  'test/server/restart.test.ts',
-  'test/server/vault-api.test.ts',
-]
 
 const asked = process.argv.slice(2)
 const unknown = asked.filter((part) => !PARTS.includes(part))
@@ -43,30 +28,21 @@ if (unknown.length > 0) {
   process.stderr.write(`Unknown part: ${unknown.join(', ')}. Valid parts: ${PARTS.join(', ')}\n`)
   process.exit(2)
 }
-const wanted = new Set(asked.length > 0 ? asked : DEFAULT_PARTS)
+const wanted = new Set(asked.length > 0 ? asked.flatMap((part) => (part === 'all' ? ALL : part)) : QUICK)
 const wantsAny = (...parts) => parts.some((part) => wanted.has(part))
 
 checkNode()
-await step('dependencies and build', () => {
-  installDependencies()
-  build()
-})
+await step('dependencies and build', build)
 await Promise.all(CHECK_NAMES.filter((name) => wanted.has(name)).map(check))
 
 // Everything is installed before the first suite, so that a fresh clone skips nothing that a second run would test.
-const { node, noAirflow, noPythonTools, noVault, noOpenBao } = await step(
-  'Node, Airflow, Vault and OpenBao',
-  async () => ({
-    node: wantsAny(...SUITES, 'node') ? await installSuiteNode() : process.execPath,
-    noAirflow: wantsAny(...SUITES, 'node') ? await makePythonEnvironments() : undefined,
-    noPythonTools: wanted.has('python') ? installPythonTools() : undefined,
-    noVault: wantsAny('vault', 'web') ? installVault() : undefined,
-    noOpenBao: wantsAny('openbao', 'airflow') ? installOpenBao() : undefined,
-  }),
-)
+const { node, noAirflow, noPythonTools, noVault, noOpenBao } = wantsAny(...SUITES, 'node')
+  ? await step('Node, Airflow, Vault and OpenBao', installPrograms)
+  : {}
 if (noAirflow !== undefined) process.stdout.write(`Tests that need Airflow or hvac are skipped: ${noAirflow}\n`)
 
 if (wanted.has('unit')) await suites(['unit'])
+if (wanted.has('main')) await suites(['integration'], { args: MAIN, as: 'main' })
 await suites(runnableProjects(), {
   node,
   args:
@@ -78,7 +54,20 @@ if (wanted.has('node')) {
   await suites(['unit'], { node, as: 'node (unit)' })
   await suites(['integration'], { as: 'node (integration)' })
 } else if (wanted.has('node-smoke')) await smokeTest()
-finish()
+// Alone, because containers get little CPU time on a busy machine.
+if (wanted.has('containers')) await suites(['containers'], { wrapper: process.env.PLENUM_TEST_CONTAINERS_WRAPPER })
+const leftOut = ALL.filter((part) => !wanted.has(part))
+finish(leftOut.length === 0 ? [] : [`Left out: ${leftOut.join(', ')}. \`npm test -- all\` runs them.`])
+
+async function installPrograms() {
+  return {
+    node: await installSuiteNode(),
+    noAirflow: await makePythonEnvironments(),
+    noPythonTools: wanted.has('python') ? installPythonTools() : undefined,
+    noVault: wantsAny('vault', 'web') ? installVault() : undefined,
+    noOpenBao: wantsAny('openbao', 'airflow') ? installOpenBao() : undefined,
+  }
+}
 
 /** Returns the vitest projects for the selected parts. Projects that need a missing tool are reported as skipped. */
 function runnableProjects() {
@@ -98,9 +87,6 @@ function runnableProjects() {
 }
 
 async function smokeTest() {
-  // vitest treats file names as filters, and silently ignores a name that matches no file.
-  const gone = NODE_SMOKE.filter((file) => !existsSync(join(root, file)))
-  if (gone.length > 0) throw new Error(`scripts/test.mjs names tests that do not exist: ${gone.join(', ')}`)
   if (wanted.has('integration') && node === process.execPath) skip('node-smoke', 'the suites ran on this Node')
   else await suites(['integration'], { args: NODE_SMOKE, as: 'node-smoke' })
 }

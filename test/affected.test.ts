@@ -1,37 +1,41 @@
 import { expect, it } from 'vitest'
 import { affectedTests } from '../scripts/affected.mjs'
 
-const IMPORTERS = { rotate: ['revoke', 'monitor'], doctor: ['adopt'], adopt: ['doctor'] }
-const affected = (...files) => affectedTests(files, (feature) => IMPORTERS[feature] ?? [])
+const SOURCES = new Map(
+  Object.entries({
+    'src/core/store/write.ts': "import { a } from './index.ts'",
+    'src/core/store/write.test.ts': "import { a } from './write.ts'",
+    'src/core/store/index.ts': "export * from './write.ts'",
+    'src/features/rotate/rotate.ts': "import {\n  a,\n} from '../../core/store/index.ts'",
+    'src/features/revoke/cli/spec.ts': "const run = () => import('../../rotate/rotate.ts')",
+    'src/features/uses/uses.ts': '',
+    'src/features/uses/uses.test.ts': '',
+    'test/support/hub.helper.ts': "cpSync(join(import.meta.dirname, '../../examples/hub'), to)",
+    'test/features/rotate/a.test.ts': '',
+    'test/features/revoke/b.test.ts': '',
+    'test/features/uses/c.test.ts': "import { hub } from '../../support/hub.helper.ts'",
+    'test/core/d.test.ts': "import { a } from '../../src/core/deleted.ts'",
+    'test/web/e.test.ts': '',
+    'test/cli/f.test.ts': '',
+    'test/containers/g.test.ts': '',
+  }),
+)
 
-it('selects a changed feature and the features that import it', () => {
-  expect(affected('src/features/rotate/model/record.ts')).toEqual({
-    folders: ['test/features/rotate/', 'test/features/revoke/', 'test/features/monitor/'],
-    untested: [],
-  })
-  expect(affected('src/features/doctor/cli/doctor.ts').folders).toEqual([
-    'test/features/doctor/',
-    'test/features/adopt/',
-  ])
-})
-
-it('selects only its own folder for a changed test', () => {
-  expect(affected('test/features/rotate/rotation.test.ts', 'test/server/kv1.test.ts')).toEqual({
-    folders: ['test/features/rotate/', 'test/server/'],
-    untested: [],
-  })
-})
-
-it('selects nothing for docs and unit tests', () => {
-  expect(affected('docs/reference/sync.md', 'src/hub/load.test.ts', 'test/documents.test.ts')).toEqual({
-    folders: [],
-    untested: [],
-  })
-})
-
-it('reports shared code and slow suites as not fully tested', () => {
-  expect(affected('src/core/store/index.ts', 'src/hub/load.ts', 'test/airflow/sync.test.ts', 'web/main.tsx')).toEqual({
-    folders: ['test/core/'],
-    untested: ['src/core', 'src/hub', 'test/airflow', 'web'],
-  })
+it.each([
+  ['src/core/store/write.ts', 'write a b'],
+  ['src/features/rotate/rotate.ts', 'a b'],
+  ['src/features/uses/uses.test.ts', 'uses'],
+  ['src/core/deleted.ts', 'd'],
+  ['test/support/hub.helper.ts', 'c'],
+  ['test/features/rotate/a.test.ts', 'a'],
+  ['test/features/rotate/samples/record.txt', 'a'],
+  ['examples/hub/dags/new.py', 'c'],
+  ['web/main.tsx', 'e'],
+  ['package-lock.json', 'write uses a b c d e f g'],
+  ['src/cli/run.ts', 'f g'],
+  ['Dockerfile', 'g'],
+  ['docs/reference/sync.md', ''],
+])('a change to %s selects: %s', (file, names) => {
+  const selected = affectedTests([file], SOURCES).map((path) => /(\w+)\.test\.ts$/.exec(path)[1])
+  expect(selected.join(' ')).toBe(names)
 })

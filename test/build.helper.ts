@@ -2,9 +2,8 @@
  * Installs dependencies and builds `dist` if it is out of date, so that a suite run on its own tests the current
  * source.
  */
-import { build, installDependencies } from '../scripts/setup.mjs'
+import { build } from '../scripts/setup.mjs'
 
 export function setup(): void {
-  installDependencies()
   build()
 }

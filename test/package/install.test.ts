@@ -39,7 +39,11 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
       // Reuse the installed dependencies. A clone would install them with the same script as for `npm link`, which that
       // case already tests.
       symlinkSync(join(root, 'node_modules'), join(cloned, 'node_modules'))
-      await npm(cloned, 'pack', '--pack-destination', folder)
+      // A `plenum` that was never built builds itself, so one of these two must wait for the other.
+      await Promise.all([
+        npm(cloned, 'pack', '--pack-destination', folder),
+        promisify(execFile)(process.execPath, [join(cloned, 'bin/plenum.js'), '--version']),
+      ])
       await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
       return join(folder, 'global/bin/plenum')
     },

@@ -1,0 +1,73 @@
+/** Which test files belong to which part of `npm test`. CONTRIBUTING.md describes the parts. */
+
+export const INTEGRATION_FOLDERS = ['cli', 'core', 'features', 'package', 'server', 'simulation']
+
+/** Returns the first suite that runs a test file. Some files also run on other servers. */
+export function suiteOf(file) {
+  const [, folder] = /^test\/([^/]+)\//.exec(file) ?? []
+  if (folder === undefined) return 'unit'
+  if (INTEGRATION_FOLDERS.includes(folder)) return 'integration'
+  return folder === 'kubernetes' || file === TEAM_TASKS ? 'vault' : folder
+}
+
+/** On HashiCorp Vault alone: `team-workers` runs the teams' tasks on the embedded server. */
+export const TEAM_TASKS = 'test/airflow/team-tasks.test.ts'
+
+/** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */
+export const MAIN_PATHS = {
+  access: ['access/access'],
+  admin: ['admin/admin'],
+  adopt: ['adopt/adopt'],
+  agent: ['agent/agent'],
+  backup: ['backup/backup'],
+  ci: ['ci/vendor-limits'],
+  // The embedded server can be hardened, but cannot form a cluster.
+  cluster: ['revoke/administrators'],
+  credentials: ['credentials/credentials'],
+  doctor: ['doctor/doctor'],
+  entries: ['entries/entries'],
+  export: ['export/export'],
+  import: ['import/import'],
+  init: ['init/init'],
+  lifecycle: ['lifecycle/apply', 'lifecycle/projects', 'lifecycle/verify'],
+  login: ['login/login'],
+  monitor: ['monitor/status'],
+  people: ['people/people'],
+  promote: ['promote/promote'],
+  publish: ['publish/publish'],
+  revoke: ['revoke/revoke'],
+  rotate: ['rotate/stages'],
+  server: ['server/audit-server'],
+  services: ['services/services'],
+  sync: ['sync/sync-once'],
+  test: ['test/test-as-person'],
+  trust: ['trust/trust'],
+  ui: ['ui/ui-local'],
+  uses: ['uses/uses'],
+}
+
+/** The integration tests of a plain `npm test`. */
+export const MAIN = [
+  'test/cli/transcripts.test.ts',
+  'test/core/store.test.ts',
+  'test/server/vault-api.test.ts',
+  ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),
+]
+
+/**
+ * Tests that also run on the Node version that started the run. They cover command output and the areas that depend
+ * most on the Node version: HTTP, TLS, native and WebAssembly modules, streams and child processes.
+ */
+export const NODE_SMOKE = [
+  'test/cli/bundle.test.ts',
+  'test/cli/canary.test.ts',
+  'test/cli/transcripts.test.ts',
+  'test/features/import/airflow-db-tls.test.ts',
+  'test/features/uses/uses.test.ts',
+  'test/package/library.test.ts',
+  'test/server/http.test.ts',
+  'test/server/http2.test.ts',
+  'test/server/listeners.test.ts',
+  'test/server/restart.test.ts',
+  'test/server/vault-api.test.ts',
+]
