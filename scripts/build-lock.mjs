@@ -21,7 +21,7 @@ export function withBuildLock(folder, work) {
     release()
     if (attempt === 0) process.stderr.write(`waiting for another build (lock file: ${join(folder, other)}) ...\n`)
     // The pause is random, so that two processes that saw each other do not meet again.
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100 + Math.random() * 200)
+    pause(100 + Math.random() * 200)
   }
   // A failed step calls `process.exit`, which skips `finally`.
   process.once('exit', release)
@@ -30,6 +30,10 @@ export function withBuildLock(folder, work) {
   } finally {
     release()
   }
+}
+
+export function pause(ms) {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
 function isHeld(folder, name) {

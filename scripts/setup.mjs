@@ -8,16 +8,18 @@ import { createHash } from 'node:crypto'
 import {
   copyFileSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { withBuildLock } from './build-lock.mjs'
+import { pause, withBuildLock } from './build-lock.mjs'
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 export const cache = join(root, '.cache')
@@ -79,12 +81,37 @@ function linkPostgresLibraries() {
   }
 }
 
+/** The user may run `npm install` at the same time. npm takes no lock, so this must stay out of its way. */
 function install() {
   process.stderr.write('installing dependencies (once) ...\n')
+  const modules = join(root, 'node_modules')
+  if (!existsSync(modules)) {
+    const aside = join(cache, 'install')
+    mkdirSync(aside, { recursive: true })
+    for (const name of ['.npmrc', 'package.json', 'package-lock.json'])
+      copyFileSync(join(root, name), join(aside, name))
+    cleanInstall(aside)
+    if (!existsSync(modules)) renameSync(join(aside, 'node_modules'), modules)
+    rmSync(aside, { recursive: true })
+  }
+  while (isUnpacking(modules)) pause(500)
+  if (!hasDependencies()) cleanInstall(root)
+}
+
+/** npm writes its record last. Without it, and without a change for a minute, the install was interrupted. */
+function isUnpacking(modules) {
+  if (!existsSync(modules) || existsSync(join(modules, '.package-lock.json'))) return false
+  const changedAt = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.ctimeMs ?? 0
+  return Object.keys(packagesOf('package-lock.json')).some(
+    (path) => path !== '' && Date.now() - changedAt(path) < 60_000,
+  )
+}
+
+function cleanInstall(cwd) {
   // The nested npm command inherits the options of an outer `npm pack` or `npm install --global`, unless they are
   // overridden here.
   const ownSettings = ['--include=dev', '--no-global', '--no-dry-run']
-  run('npm', ['ci', '--ignore-scripts', ...ownSettings, '--no-audit', '--no-fund', '--loglevel=error'])
+  run('npm', ['ci', '--ignore-scripts', ...ownSettings, '--no-audit', '--no-fund', '--loglevel=error'], { cwd })
 }
 
 /** Returns every file under a folder, sorted. */

@@ -14,8 +14,7 @@ beforeEach(() => {
 function startBuild(work: string) {
   const program = `
     import fs from 'node:fs'
-    import { withBuildLock } from ${JSON.stringify(new URL('../scripts/build-lock.mjs', import.meta.url))}
-    const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+    import { pause, withBuildLock } from ${JSON.stringify(new URL('../scripts/build-lock.mjs', import.meta.url))}
     withBuildLock('.', () => { ${work} })`
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: folder })
   onTestFinished(() => void child.kill('SIGKILL'))
@@ -23,13 +22,13 @@ function startBuild(work: string) {
 }
 
 it('runs builds that start together one after another', async () => {
-  const work = "fs.appendFileSync('log', '('); sleep(150); fs.appendFileSync('log', ')')"
+  const work = "fs.appendFileSync('log', '('); pause(150); fs.appendFileSync('log', ')')"
   expect(await Promise.all([1, 2, 3, 4].map(() => startBuild(work).status))).toEqual([0, 0, 0, 0])
   expect(readFileSync(join(folder, 'log'), 'utf8')).toBe('()()()()')
 })
 
 it('names the build that it waits for, and continues when that one is killed', async () => {
-  const first = startBuild("fs.writeSync(1, 'started'); sleep(60_000)")
+  const first = startBuild("fs.writeSync(1, 'started'); pause(60_000)")
   await once(first.child.stdout, 'data')
   const second = startBuild('')
   expect(String(await once(second.child.stderr, 'data'))).toContain(String(first.child.pid))

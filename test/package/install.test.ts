@@ -26,6 +26,15 @@ interface Machine {
 /** The installation methods. Each `install` returns the path of the installed program. */
 const WAYS: readonly { readonly way: string; readonly install: (machine: Machine) => Promise<string> }[] = [
   {
+    way: 'npm install in a clone, while the command installs and builds itself',
+    install: async ({ clone, npm }) => {
+      const cloned = clone()
+      const program = join(cloned, 'bin/plenum.js')
+      await Promise.all([npm(cloned, 'install'), promisify(execFile)(program, ['--version'])])
+      return program
+    },
+  },
+  {
     way: 'npm link in a clone',
     install: async ({ folder, clone, npm }) => {
       await npm(clone(), 'link')
@@ -39,11 +48,7 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
       // Reuse the installed dependencies. A clone would install them with the same script as for `npm link`, which that
       // case already tests.
       symlinkSync(join(root, 'node_modules'), join(cloned, 'node_modules'))
-      // A `plenum` that was never built builds itself, so one of these two must wait for the other.
-      await Promise.all([
-        npm(cloned, 'pack', '--pack-destination', folder),
-        promisify(execFile)(process.execPath, [join(cloned, 'bin/plenum.js'), '--version']),
-      ])
+      await npm(cloned, 'pack', '--pack-destination', folder)
       await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
       return join(folder, 'global/bin/plenum')
     },
