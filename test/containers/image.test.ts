@@ -15,8 +15,10 @@ beforeEach(({ skip }) => skip(NO_ENGINE !== undefined, NO_ENGINE))
 
 beforeAll(async () => {
   if (NO_ENGINE !== undefined) return undefined
+  // The first stage gets a name too, or the classic builder would leave it behind.
+  await docker('build', '--quiet', '--force-rm', '--target=build', '--tag', `${IMAGE}:build`, root)
   await docker('build', '--quiet', '--force-rm', '--tag', IMAGE, root)
-  return () => docker('rmi', IMAGE)
+  return () => docker('rmi', IMAGE, `${IMAGE}:build`)
 })
 
 it('does not run as root', async () => {

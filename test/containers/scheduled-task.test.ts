@@ -3,7 +3,6 @@
  * scheduler start a task that logs in to PostgreSQL. The two databases report the outcome, not Plenum.
  */
 import { randomBytes } from 'node:crypto'
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { waitUntil } from '../../src/base/system/wait-until.ts'
@@ -58,11 +57,7 @@ beforeAll(async () => {
   for (const line of printed) await user.run(line.startsWith('plenum up ') ? `${line} --port ${port}` : line)
 })
 
-afterAll(async () => {
-  if (user === undefined) return
-  await Promise.all(['docker compose down -v -t 0', '[ ! -f plenum.yaml ] || plenum down'].map(output))
-  rmSync(user.home, { recursive: true })
-})
+afterAll(() => user?.remove())
 
 it('a scheduled task logs in to PostgreSQL with the password that adopt moved to Vault', async () => {
   const { log, ...task } = await nextTask()
@@ -87,8 +82,10 @@ it('the task fails when the password changes, and succeeds after `plenum set` wi
 it('the task fails when the Vault settings are taken out of the compose file', async () => {
   // A task that is killed with its worker would block the next run for minutes.
   await airflowSql('UPDATE dag SET is_paused = true')
-  const active = "SELECT count(*) FROM task_instance WHERE state IN ('queued', 'running')"
-  await expect.poll(() => airflowSql(active), { timeout: 120_000, interval: 1000 }).toBe('0')
+  const isIdle = `SELECT max(latest_heartbeat) > '${await airflowSql('SELECT now()')}'
+    AND NOT EXISTS (SELECT FROM task_instance WHERE state IN ('queued', 'running'))
+    FROM job WHERE job_type = 'SchedulerJob'`
+  await expect.poll(() => airflowSql(isIdle), { timeout: 120_000, interval: 1000 }).toBe('t')
   // A task asks its worker's backend, and then the API server's.
   await user.run(`
     sed -i.before /AIRFLOW__SECRETS__/d docker-compose.yaml

@@ -2,7 +2,8 @@
  * An ordinary user who has `plenum` and can use Docker. Root would hide permission faults, so tests that run as root
  * switch to another user ID, with its own copies of what it could not read in root's folders.
  */
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
@@ -12,12 +13,18 @@ import { root } from '../../scripts/setup.mjs'
 const isRoot = process.getuid() === 0
 const uid = isRoot ? 1500 : process.getuid()
 
+/** Waits for the end of its input, so it also cleans up when the tests are interrupted or killed. */
+const CLEAN_UP = `cat
+docker compose down -v -t 0 >down.log 2>&1 || failed=1
+[ ! -f plenum.yaml ] || plenum down >>down.log 2>&1 || failed=1
+[ -z "$failed" ] && rm -rf "$0"`
+
 export interface User {
   readonly uid: number
-  /** A temporary folder. The caller removes it. */
-  readonly home: string
   /** Runs a shell command in the project and returns its output. Rejects unless the exit status is 0. */
   run(line: string): Promise<{ stdout: string; stderr: string }>
+  /** Removes the project's containers and volumes, stops its Vault, and deletes the user's files. */
+  remove(): Promise<void>
 }
 
 /** Creates a user who owns a copy of `project`, in a folder called `name`. */
@@ -28,12 +35,23 @@ export function userWith(project: string, name: string): User {
   mkdirSync(bin)
   const { through, settings } = isRoot ? asOtherUser(home) : asCurrentUser(home)
   const env = { ...settings, HOME: home, PATH: `${bin}${delimiter}${process.env['PATH']}` }
+  const [program, ...shell] = [...through, 'sh']
+  const guard = spawn(program, [...shell, '-c', CLEAN_UP, home], {
+    cwd,
+    env,
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  const removed = once(guard, 'exit')
   return {
     uid,
-    home,
+    async remove() {
+      guard.stdin.end()
+      const [status] = await removed
+      if (status !== 0) throw new Error(`cannot remove ${cwd}: see down.log there`)
+    },
     run(line) {
-      const [program, ...args] = [...through, 'sh', '-ec', line]
-      const running = promisify(execFile)(program, args, { cwd, env, maxBuffer: 2 ** 26 })
+      const running = promisify(execFile)(program, [...shell, '-ec', line], { cwd, env, maxBuffer: 2 ** 26 })
       running.child.stdin.end()
       return running
     },
