@@ -26,6 +26,7 @@ import {
   EMPTY_KEY,
   filesOf,
   IMAGE,
+  plenumIn,
   project,
   SMALL,
   useProjects,
@@ -62,6 +63,21 @@ it('adopts the example without showing a value, changes nothing the second time,
     'dags/trading/statement.py': `${before['dags/trading/statement.py']}# later\n`,
   })
 }, 120_000)
+
+it('undoes two adoptions that changed the same files', async () => {
+  const folder = project(SMALL)
+  const succeeds = async (...flags: string[]) => {
+    const { status, text } = await plenumIn(folder, 'adopt', '--yes', ...flags)
+    expect(status, text).toBe(0)
+  }
+  await succeeds('--skip', 'database')
+  writeFileSync(join(folder, 'variables.json'), '{"late_token": "kanary-5"}')
+  await succeeds('--skip', 'database')
+  expect(filesOf(folder)['plenum.yaml']).toContain('late_token')
+  await succeeds('--undo')
+  expect(filesOf(folder)).toMatchObject(SMALL)
+  expect(Object.keys(filesOf(folder))).not.toContain('plenum.yaml')
+})
 
 it('keeps BOMs and line endings, and changes no file if one is edited during the prompt', async () => {
   const files = Object.fromEntries(
