@@ -14,10 +14,14 @@ import { suiteOf } from './suites.mjs'
 const LOCAL_SUITES = ['unit', 'integration']
 
 const git = (...args) => run('git', args).stdout.split('\0').filter(Boolean)
+const isCommit = (ref) => spawnSync('git', ['cat-file', '-e', `${ref}^{commit}`], { cwd: root }).status === 0
 
 checkNode()
-const hasUpstream = spawnSync('git', ['rev-parse', '--verify', '--quiet', '@{upstream}'], { cwd: root }).status === 0
-const base = process.argv[2] ?? (hasUpstream ? '@{upstream}' : 'HEAD')
+const base = process.argv[2] ?? (isCommit('@{upstream}') ? '@{upstream}' : 'HEAD')
+if (process.argv.length > 3 || !isCommit(base)) {
+  process.stderr.write('Usage: npm run check [-- REF], where REF is the branch or commit to compare with\n')
+  process.exit(2)
+}
 const untracked = git('ls-files', '-z', '--others', '--exclude-standard')
 const changed = [...git('diff', '-z', '--name-only', '--no-renames', '--merge-base', base, '--'), ...untracked]
 const scripts = [...git('ls-files', '-z'), ...untracked].filter(

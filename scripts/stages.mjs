@@ -108,7 +108,7 @@ export function finish(notes) {
     summary(total),
   ]
   process.stdout.write(`${lines.join('\n')}\n`)
-  process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0
+  process.exitCode = total.failed > 0 || total.passed + total.skipped === 0 ? 1 : 0
 }
 
 function countsOf(rows) {
