@@ -126,5 +126,5 @@ it('reads its own writes from standbys that lag without indicating it', async ()
 it('verify fails with a single error when the cluster is down', async () => {
   await cluster.stop()
   const { status, stdout } = await plenum(place, ['verify', '--json'], asRoot())
-  expect([status, JSON.parse(stdout)]).toMatchObject([1, { error: { code: 'vault-unreachable' } }])
+  expect([status, JSON.parse(stdout)]).toMatchObject([1, { errors: [{ code: 'vault-unreachable' }] }])
 })
