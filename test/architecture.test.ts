@@ -69,10 +69,10 @@ const TABLE = parseTable({
   'core/apply': 'core/plan core/store hub vault node:path zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
-    'base/system core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
+    'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
   'core/cluster': 'core/runtime server/hcl node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
-    'airflow base/system core/apply core/backups core/cluster core/plan core/runtime hub vault node:crypto node:fs node:os node:path zod',
+    'airflow base/system core/apply core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
     'airflow base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
@@ -82,6 +82,7 @@ const TABLE = parseTable({
   'core/plan': 'airflow hub',
   'core/reconcile':
     'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
+  'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
     'airflow base/system core/apply core/plan core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',

@@ -31,7 +31,7 @@ const DEFINITIONS = [
 /** The write functions that each file may use, and why. */
 const EXCEPTIONS = {
   'src/core/apply/publish.ts': ['deleteSecret writeSecret', 'catalogs are generated records, not entries'],
-  'src/core/backups/vault-record.ts': ['writeSecret', 'the record of backups and the revocation log are not entries'],
+  'src/core/records/vault-record.ts': ['writeSecret', "Plenum's own records are not entries"],
   'src/core/entry-index/stored.ts': ['writeSecret', 'the index is a generated record, not an entry'],
   'src/core/replaced/revoked.ts': [
     'undeleteSecretVersion writeSecret',

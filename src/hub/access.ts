@@ -38,6 +38,7 @@ import { confine, isConfined, ownPaths, pendingRevocationsRule, secretIdRules } 
 import type { Hub, PlatformLogin, VaultTarget } from './hub.ts'
 import { SHARED, vaultNameOf } from './layout.ts'
 import { pageRules } from './page-policy.ts'
+import { pipelineRecordRules, readerRecordRules } from './record-rules.ts'
 import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { teamCiRules } from './team-ci-policy.ts'
 import {
@@ -274,7 +275,9 @@ function textOf(
     rules.push(...platformRoleRules(hub, pipelineMounts, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)
   if (purpose.kind === 'operator' && confinedTo !== undefined) rules.push(...secretIdRules(hub, confinedTo))
   if (['ci', 'team-ci'].includes(purpose.kind) && confinedTo !== undefined) rules.push(pendingRevocationsRule(hub))
-  if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub))
+  if (purpose.kind === 'ci') rules.push(rotationDatesRule(hub), ...pipelineRecordRules(hub))
+  if (purpose.kind === 'team-ci') rules.push(...pipelineRecordRules(hub, purpose.project))
+  if (purpose.kind === 'sync') rules.push(...readerRecordRules(hub))
   return markedPolicy(hub, readers, confine(hub, confinedTo, rules))
 }
 

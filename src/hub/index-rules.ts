@@ -9,7 +9,12 @@ import type { Hub } from './hub.ts'
 import { ownFolder, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-const why = "keep the web UI's index current"
+/**
+ * The first comment line of every optional rule. Released versions ignore rules with exactly this line when they
+ * compare policies, so a pipeline that is pinned to one keeps working after a newer version adds such rules.
+ */
+export const OPTIONAL_RULE = "keep the web UI's index current"
+const why = OPTIONAL_RULE
 const capabilities = ['create', 'read', 'update'] as const
 
 /** Returns the rules for a project's change list, or for all of the hub's change lists if `project` is omitted. */

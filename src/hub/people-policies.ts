@@ -22,6 +22,7 @@ import { changeListRules } from './index-rules.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { readerRecordRules, writerRecordRules } from './record-rules.ts'
 import { derived } from '../base/collections/derived.ts'
 import { entriesOfProject, sharedEntries } from './entry-groups.ts'
 
@@ -143,7 +144,10 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
     capabilities: ['list'],
     why: 'names of the projects',
   }
-  const changeLists = right === 'replace' || right === 'edit' ? changeListRules(hub, project) : []
+  const records =
+    right === 'replace' || right === 'edit'
+      ? [...changeListRules(hub, project), ...writerRecordRules(hub, project)]
+      : readerRecordRules(hub)
   if (project === undefined) {
     return [
       projects,
@@ -155,7 +159,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       ...entryRules(vault.mount, foldersOf(hub), permissions),
       ...accessRules(hub),
       ...sharedRules(hub, { right }),
-      ...changeLists,
+      ...records,
     ]
   }
   const isApart = hub.teams === 'apart'
@@ -179,7 +183,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
       'what Airflow may read',
     ),
     ...sharedRules(hub, { right, project }),
-    ...changeLists,
+    ...records,
   ]
 }
 

@@ -1,5 +1,9 @@
 /** Error codes for promoting entries and comparing environments. */
 export const ENVIRONMENTS = {
+  'record-damaged': {
+    happened: "one of Plenum's own records in Vault is damaged or was written by a newer version of Plenum",
+    hint: 'upgrade Plenum, or restore the last version that Plenum wrote with `vault kv rollback`',
+  },
   'environment-token-unclear': {
     happened:
       'the token in `VAULT_TOKEN` or `~/.vault-token` was not used. The command connects to several Vaults, and Plenum cannot tell which one issued the token',

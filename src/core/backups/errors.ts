@@ -17,3 +17,7 @@ export function reasonOf(error: unknown): string {
     .join('; ')
   return error instanceof CommandError && error.hint !== undefined ? `${text} (${error.hint})` : text
 }
+
+export function refuseDamagedRecord(path: string): never {
+  throw new BackupError('backup-format', `${path} is not a valid backup record (expected format version 1)`)
+}

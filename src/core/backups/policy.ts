@@ -1,6 +1,10 @@
 /** The role for unattended backups, and its least-privilege policy. */
-import { AUTH_MOUNT, type Hub, policyText, TIMER, timerRoleName } from '../../hub/index.ts'
-import { statePath } from './vault-record.ts'
+import { AUTH_MOUNT, type Hub, ownFolder, policyText, TIMER, timerRoleName } from '../../hub/index.ts'
+
+/** Returns the path of the backup state (see `state.ts`) under the hub's mount. The first backup creates it. */
+export function statePath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/backup`
+}
 
 /**
  * A restore test logs in to a temporary server on loopback. The test's secret ID is bound to this range, so it cannot

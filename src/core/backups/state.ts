@@ -6,7 +6,9 @@
 import * as z from 'zod'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
-import { changeRecord, readRecord, statePath, type VaultRecord } from './vault-record.ts'
+import { changeRecord, readRecord, type VaultRecord } from '../records/vault-record.ts'
+import { refuseDamagedRecord } from './errors.ts'
+import { statePath } from './policy.ts'
 
 /** A reference to one backup. Times are in Unix ms. */
 interface Recorded {
@@ -42,6 +44,7 @@ const RECORD: VaultRecord<BackupState> = {
     restoreUnfinished: z.literal(true).optional(),
   }),
   empty: {},
+  ifDamaged: refuseDamagedRecord,
 }
 
 /** Returns the backup state, which is empty before the first backup. */

@@ -1,7 +1,8 @@
 /** Vault's copy of the revocation log. Uses no Node APIs, because the web UI also writes to the log. */
 import { ownFolder } from '../../hub/index.ts'
 import { mergeEvents, parseEvents, type RevocationEvent } from './revocation-events.ts'
-import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
+import { refuseDamagedRecord } from './errors.ts'
 
 type Events = readonly RevocationEvent[]
 
@@ -20,6 +21,7 @@ const IN_VAULT: VaultRecord<{ events: Events }> = {
     },
   },
   empty: { events: [] },
+  ifDamaged: refuseDamagedRecord,
 }
 
 export async function readVaultLog(at: RecordTarget): Promise<Events> {

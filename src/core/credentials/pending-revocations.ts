@@ -11,7 +11,8 @@ import { shellQuote } from '../../airflow/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
 import { isConfined, pendingRevocationsPath } from '../../hub/index.ts'
 import { unlessDenied } from '../apply/index.ts'
-import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../backups/vault-record.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
+import { refuseDamagedRecord } from '../backups/errors.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
@@ -38,6 +39,7 @@ const RECORD: VaultRecord<{ pending: readonly PendingRevocation[] }> = {
     ),
   }),
   empty: { pending: [] },
+  ifDamaged: refuseDamagedRecord,
 }
 
 /**

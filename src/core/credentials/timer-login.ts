@@ -11,6 +11,7 @@ import { readPolicy, readRole, readRoleId, type VaultClient, writePolicy, writeR
 import { unlessDenied } from '../apply/index.ts'
 import { sameSettings } from '../plan/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
+import { withoutIndexRules } from '../../hub/index-rules.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
 import type { PreviewOptions } from '../runtime/preview.ts'
@@ -133,7 +134,7 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): P
     await putPolicy(role, stored, access)
     await putRole(AUTH_MOUNT, role.name, role.settings, access)
   } else if (
-    stored?.trim() !== role.policy.trim() ||
+    withoutIndexRules(stored ?? '') !== withoutIndexRules(role.policy) ||
     !sameSettings(role.settings, (await readRole(client, AUTH_MOUNT, role.name, signal)) ?? {})
   )
     throw new CommandError(

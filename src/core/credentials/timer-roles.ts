@@ -5,8 +5,7 @@
  * deliberately omit the comment that labels a policy as belonging to the hub. Older releases of `plenum apply` do not
  * know these policies, and would delete them if they had that comment.
  */
-import { backupPolicy, backupRole } from '../backups/policy.ts'
-import { statePath } from '../backups/vault-record.ts'
+import { backupPolicy, backupRole, statePath } from '../backups/policy.ts'
 import {
   accessOf,
   AUTH_MOUNT,
@@ -27,6 +26,7 @@ import {
 import { layoutPolicies } from '../../hub/access.ts'
 import { confine, pendingRevocationsRule } from '../../hub/confinement.ts'
 import { indexRules } from '../../hub/index-rules.ts'
+import { writerRecordRules } from '../../hub/record-rules.ts'
 import {
   CI_ON_ENTRIES,
   entryRules,
@@ -189,6 +189,7 @@ export function rotateRole(hub: Hub): TimerRole {
     },
     ...layoutPolicies(hub).map((policy) => mayRead(`${POLICIES}/${policy}`, 'check whether entries are being moved')),
     ...[...new Set(rotated.map(({ project }) => project))].flatMap((project) => indexRules(hub, project)),
+    ...writerRecordRules(hub),
   ]
   const policy = policyText([`Rotates the entries of the hub ${hub.name}.`], rules)
   return { name, short: TIMER.rotate, settings: { ...roleSettings('sync', [name]) }, policy }

@@ -1,0 +1,57 @@
+/**
+ * The paths of the records that coordinate a hub's writers, and the policy rules for them. Pure.
+ *
+ * Invariant: these rules are optional, and grant no access to entries. A login without them gets a warning.
+ */
+import type { Hub } from './hub.ts'
+import { OPTIONAL_RULE } from './index-rules.ts'
+import { ownFolder, vaultNameOf } from './layout.ts'
+import type { PolicyRule } from './policy-text.ts'
+
+export function environmentPath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/environment`
+}
+
+export function projectLeasesFolder(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/leases`
+}
+
+/** Returns the path of a project's lease, or of the whole hub's. `team` is the project's name in Vault. */
+export function leasePath(hub: Pick<Hub, 'name'>, team?: string): string {
+  return team === undefined ? `${ownFolder(hub)}/lease` : `${projectLeasesFolder(hub)}/${team}`
+}
+
+const WRITE = ['create', 'read', 'update'] as const
+
+function optional(path: PolicyRule['path'], capabilities: PolicyRule['capabilities'], why: string): PolicyRule {
+  return { path, capabilities, why: `${OPTIONAL_RULE}\n# and Plenum's other records: ${why}` }
+}
+
+const dataAt = ({ vault }: Hub, path: string): string => `${vault.mount}/data/${path}`
+
+export function readerRecordRules(hub: Hub): PolicyRule[] {
+  return [optional({ exact: dataAt(hub, environmentPath(hub)) }, ['read'], 'which environment this is')]
+}
+
+/** Returns the rules for a login that changes the entries of one project, or of all. */
+export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
+  const why = 'one writer at a time'
+  const whole = { exact: dataAt(hub, leasePath(hub)) }
+  const leases =
+    project === undefined
+      ? [
+          optional(whole, WRITE, why),
+          optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, WRITE, why),
+          optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),
+        ]
+      : [
+          optional(whole, ['read'], why),
+          optional({ exact: dataAt(hub, leasePath(hub, vaultNameOf(hub, project))) }, WRITE, why),
+        ]
+  return [...readerRecordRules(hub), ...leases]
+}
+
+/** Returns the rules for the pipeline that applies one project, or the whole hub. */
+export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
+  return [...writerRecordRules(hub, project)]
+}
