@@ -5,6 +5,7 @@ import type { Hub, Project, Reference } from './hub.ts'
 import { OWN_ROOT, projectFolder, findProject } from './layout.ts'
 import type { Complaint } from './messages.ts'
 import { isWithinFolder, realPath } from './real-path.ts'
+import { declaredPath, otherEnvironmentAt } from './prefix.ts'
 
 /** A reference to an external source: an environment variable, a file or a Vault path. */
 export type SourceReference = Extract<Reference, { kind: 'env' | 'file' | 'vault' }>
@@ -34,13 +35,21 @@ export function isOutsidePath(hub: Hub, project: string, path: string): boolean 
 
 /**
  * Checks a reference to a Vault path outside the folders that normally hold a project's entries. Returns an error if
- * the path is reserved or the project's `allow` list excludes it. Does not check which project owns the path.
+ * the path is reserved, belongs to another environment, or is not in the project's `allow` list. Does not check which
+ * project owns the path.
  */
 export function outsideRefusal(hub: Hub, name: string, path: string): Complaint | undefined {
   const project = findProject(hub.projects, name)
   if (project === undefined || !isOutsidePath(hub, name, path)) return undefined
   if (project.file !== undefined && isBelow(path, [OWN_ROOT])) return reservedComplaint('this Vault path')
-  return project.allow === undefined || listsVaultPath(project, path)
+  const other = otherEnvironmentAt(hub, path)
+  if (other !== undefined)
+    return {
+      code: 'hub-reference-not-allowed',
+      text: `this Vault path belongs to environment ${other}`,
+      hint: "omit the prefix to use each environment's own entry, or copy the value with `plenum promote`",
+    }
+  return project.allow === undefined || listsVaultPath(hub, project, path)
     ? undefined
     : unlistedComplaint('this Vault path', project, 'vault')
 }
@@ -53,8 +62,8 @@ export function listsVariable({ allow }: Pick<Project, 'allow'>, name: string): 
   return (allow?.env ?? []).some((pattern) => matches(pattern, name))
 }
 
-export function listsVaultPath({ allow }: Pick<Project, 'allow'>, path: string): boolean {
-  return (allow?.vault ?? []).some((pattern) => covers(pattern, path, '/'))
+export function listsVaultPath(hub: Hub, { allow }: Pick<Project, 'allow'>, path: string): boolean {
+  return (allow?.vault ?? []).some((pattern) => covers(pattern, declaredPath(hub, path), '/'))
 }
 
 /**

@@ -144,6 +144,8 @@ export type VaultTarget =
        */
       readonly airflowCredentialsDir?: string | undefined
       readonly namespace: string | undefined
+      /** Gives the environment its own paths and names in a Vault that it shares with other environments. */
+      readonly prefix?: string | undefined
       readonly caCert: string | undefined
       readonly clientCert: string | undefined
       readonly clientKey: string | undefined
@@ -212,7 +214,10 @@ export type PlatformLogin =
     }
 
 export interface Hub {
+  /** The hub's name in the current environment's Vault: `orchard`, or `orchard.staging` with the prefix `staging`. */
   readonly name: string
+  /** The current environment's `vault.prefix`. It is already part of `name`, `vault` and every path (see `prefix.ts`). */
+  readonly prefix?: string | undefined
   /** Absolute path of plenum.yaml and of its folder. */
   readonly file: string
   readonly folder: string

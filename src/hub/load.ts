@@ -66,7 +66,7 @@ export function loadHub(options: LoadOptions): HubResult {
   const { findings, plain } = document
   const written = plain === undefined ? undefined : readStructure(plain, document)
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
-  const draft = normalise(written, document, file)
+  const draft = normalise(written, document, file, environment)
   // A `vault` reference may point at another team's entry. The path of that entry can only be determined from the other
   // team's file, so reload the hub with all files.
   if (alone !== undefined && document.unread !== undefined && draft.entries.some(copiesValue))

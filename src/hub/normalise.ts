@@ -37,6 +37,7 @@ import type {
   WrittenSecret,
   WrittenVaultTarget,
 } from './written.ts'
+import { locationUnder, prefixOf, translatePath } from './prefix.ts'
 
 export interface DraftField {
   readonly name: string
@@ -63,7 +64,7 @@ export interface Draft {
 
 const TEXT_FIELDS = ['description', 'host', 'login', 'password', 'schema'] as const
 
-export function normalise(written: WrittenHub, document: HubDocument, file: string): Draft {
+export function normalise(written: WrittenHub, document: HubDocument, file: string, environment: string): Draft {
   const folder = dirname(file)
   const environments = Object.entries(written.environments).map(
     ([name, { vault, listen, containers, agent }]) =>
@@ -85,12 +86,12 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
   ]
     .filter((path) => !written.env_files.includes(path))
     .map((path) => resolve(folder, path))
+  const declared = { name: written.hub, vault: written.vault }
   const hub: Omit<Hub, 'entries'> = {
-    name: written.hub,
+    ...locationUnder(declared, prefixOf(new Map(environments).get(environment))),
     file,
     folder,
     airflow: airflowOf(written.airflow),
-    vault: written.vault,
     ...(written.teams === undefined || written.teams === 'together' ? {} : { teams: written.teams }),
     ...(written.store === undefined ? {} : { store: written.store }),
     envFiles: written.env_files.map((path) => resolve(folder, path)),
@@ -113,7 +114,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     const { entry } = one
     return entry.kind === 'secret' && entry.id === fernetKey ? { ...one, entry: { ...entry, isFernetKey: true } } : one
   })
-  const entries = written.teams === undefined ? read : pointingAtOriginals(hub, read)
+  const placed = hub.prefix === undefined ? read : withSources(read, (path) => translatePath(path, declared, hub))
+  const entries = written.teams === undefined ? placed : pointingAtOriginals(hub, placed)
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }
 
@@ -129,8 +131,13 @@ function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): Draft
       return [...own, ...copies].map((other) => [other, path] as const)
     }),
   )
+  return withSources(entries, (path) => originals.get(path) ?? path)
+}
+
+/** Replaces the path of each `vault` reference. */
+function withSources(entries: readonly DraftEntry[], replace: (path: string) => string): DraftEntry[] {
   const follow = (one: Reference): Reference =>
-    one.kind === 'vault' ? { ...one, path: originals.get(one.path) ?? one.path } : one
+    one.kind === 'vault' ? { ...one, path: replace(one.path) } : one
   return entries.map(({ entry, path, fields }) => ({
     entry: { ...entry, fields: new Map([...entry.fields].map(([name, one]) => [name, follow(one)])) },
     path,
@@ -375,6 +382,7 @@ function remote(environment: string, written: WrittenVaultTarget, folder: string
     airflowAddress: written.airflow_address === undefined ? undefined : withoutSlash(written.airflow_address),
     airflowCredentialsDir: written.airflow_credentials_dir,
     namespace: written.namespace,
+    ...(written.prefix !== undefined && { prefix: written.prefix }),
     caCert: inFolder(written.ca_cert),
     clientCert: inFolder(written.client_cert),
     clientKey: inFolder(written.client_key),

@@ -12,6 +12,7 @@ import { foldersOfProject, vaultNameOf } from './layout.ts'
 import { admissionSettings } from './platform-login.ts'
 import type { PolicyRule } from './policy-text.ts'
 import { tokenSettings } from './role-settings.ts'
+import { declaredName } from './prefix.ts'
 
 export type PipelineJob = 'plan' | 'apply'
 
@@ -24,7 +25,7 @@ export function pipelinesOf(target: VaultTarget | undefined): readonly DeclaredP
  * CI environment that stores the secrets.
  */
 export function pipelineName(hub: Hub, { environment, project }: PipelineScope): string {
-  return `${namePrefix(hub)}${environment}${project === undefined ? '' : `.${vaultNameOf(hub, project)}`}`
+  return `plenum-${declaredName(hub)}-${environment}${project === undefined ? '' : `.${vaultNameOf(hub, project)}`}`
 }
 
 /** Returns the path of a pipeline's file, relative to the repository root. */

@@ -262,6 +262,11 @@ const vaultTarget = z
       examples: ['/etc/plenum'],
     }),
     namespace: nonEmpty.optional().meta({ description: 'Vault namespace, if the server supports namespaces.' }),
+    prefix: nonEmpty.optional().meta({
+      description:
+        'Lets several environments share one Vault. This environment stores its entries under PREFIX/, and its roles and policies are named plenum-HUB.PREFIX-…. Use lower-case letters, digits and underscores.',
+      examples: ['staging'],
+    }),
     ca_cert: nonEmpty
       .optional()
       .meta({ description: "File with the CA certificates (PEM) used to verify the server's certificate." }),

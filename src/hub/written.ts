@@ -100,6 +100,7 @@ export interface WrittenVaultTarget {
   readonly client_cert?: string | undefined
   readonly client_key?: string | undefined
   readonly auth?: WrittenAuth | undefined
+  readonly prefix?: string | undefined
   readonly confined?: boolean | undefined
   readonly airflow_auth?: WrittenPlatformLogin | undefined
   readonly team_auth?: Readonly<Record<string, WrittenPlatformLogin>> | undefined

@@ -48,7 +48,7 @@ export async function checkNamespace(
       CODE,
       `${ignored}: environments ${hub.environment} and ${twin} would overwrite each other's entries`,
       {
-        hint: 'use a separate Vault for each environment, or a server that supports namespaces',
+        hint: `replace namespace with  prefix: NAME  under environments.${hub.environment}.vault, or use a separate Vault`,
       },
     )
   if (!(await isSetUp(hub, client)))
@@ -67,6 +67,7 @@ function twinOf({ hub, target }: OpenHub): string | undefined {
   return [...hub.environments].find(
     ([, other]) =>
       other.kind === 'remote' &&
+      other.prefix === target.prefix &&
       other.namespace !== target.namespace &&
       [other.address, ...other.otherAddresses].some((address) => addresses.includes(address)),
   )?.[0]

@@ -9,7 +9,7 @@
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
-import type { DeclaredEntry } from '../../hub/index.ts'
+import { type DeclaredEntry, declaredName } from '../../hub/index.ts'
 import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } from './known-stores.ts'
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub, shown } from './open-hub.ts'
@@ -150,13 +150,13 @@ function updateRecords(open: StoreHub, change: (stores: KnownStores['stores']) =
     const known = recordOf(open, key)
     const stores = change(known?.stores ?? {})
     if (known?.folder === open.run.data && isSameJson(known.stores, stores)) continue
-    writeKnownStores(open.config, key, { hub: open.hub.name, folder: open.run.data, stores })
+    writeKnownStores(open.config, key, { hub: declaredName(open.hub), folder: open.run.data, stores })
   }
 }
 
 function recordOf({ hub, config }: StoreHub, key: RecordKey): KnownStores | undefined {
   const known = readKnownStores(config, key)
-  return 'name' in key || known?.hub === hub.name ? known : undefined
+  return 'name' in key || known?.hub === declaredName(hub) ? known : undefined
 }
 
 function keysOf(open: StoreHub): RecordKey[] {

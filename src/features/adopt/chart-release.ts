@@ -87,7 +87,7 @@ export function validateChartOptions(
   if (twin !== undefined)
     throw usageError(
       `environment ${twin} already uses this Vault, so the two environments would share entries and roles`,
-      'use a separate Vault or Vault namespace for each environment',
+      `declare environments.${environment}.vault in ${HUB_FILE} with the address and  prefix: NAME , or use a separate Vault`,
     )
   if (teams !== undefined && hub.teams === undefined)
     throw usageError(
@@ -110,7 +110,7 @@ export function validateChartOptions(
 
 function isSameVault(one: VaultTarget, other: VaultTarget): boolean {
   if (one.kind === 'embedded' || other.kind === 'embedded' || one.namespace !== other.namespace) return false
-  return new URL(one.address).href === new URL(other.address).href
+  return one.prefix === other.prefix && new URL(one.address).href === new URL(other.address).href
 }
 
 /**

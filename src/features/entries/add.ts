@@ -3,16 +3,7 @@
  * stored only in Vault, so they can differ between environments and can be edited in the web UI. Imported entries are
  * stored in the same way.
  */
-import {
-  assembleData,
-  type DeclaredEntry,
-  flattenData,
-  type Hub,
-  newIdsOf,
-  objectIn,
-  optionKey,
-  pathsOfObject,
-} from '../../hub/index.ts'
+import { assembleData, type DeclaredEntry, declaredName, flattenData, type Hub, newIdsOf, objectIn, optionKey, pathsOfObject } from '../../hub/index.ts'
 import { readConnectionText } from '../../hub/connection-text.ts'
 import { misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -186,7 +177,7 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
 
 function projectFor(hub: Hub, id: string): string {
   const names = hub.projects.map(({ name }) => name)
-  if (names.length === 0) return hub.name.replace(/[.-]+$/, '')
+  if (names.length === 0) return declaredName(hub).replace(/[.-]+$/, '')
   const [only, ...more] =
     names.length === 1 ? names : names.filter((name) => id.startsWith(`project_${name.replaceAll(/[.-]/g, '_')}_`))
   if (only !== undefined && more.length === 0) return only

@@ -35,6 +35,7 @@ import type { ImportOptions, ImportSource } from './options.ts'
 import { readLocalSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenedImport } from './opened-import.ts'
+import { declaredName } from '../../hub/index.ts'
 
 export async function openImport(
   source: ImportSource,
@@ -130,11 +131,11 @@ function requireKnownProjects({ current }: ImportHub, { entries }: Selection): v
 function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   const given = options.holding
   if (current === undefined || given !== 'unassigned') return given
-  const { name, projects, entries } = current.hub
+  const { projects, entries } = current.hub
   if (projects.some((project) => project.name === given)) return given
   const holders = entries.flatMap(({ id, project }) => (id === `${project}/${ENV_SECRET}` ? project : []))
   const only = isAfterImport(options) && holders.length === 1 ? holders[0] : undefined
-  return ['shared', name].find((project) => holders.includes(project)) ?? only ?? given
+  return ['shared', declaredName(current.hub)].find((project) => holders.includes(project)) ?? only ?? given
 }
 
 /** Selects entries using id spellings and project rules that the caller has already determined. */

@@ -11,6 +11,7 @@ import type { Complaint, Spot } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
 import { isMapping, valueAt } from '../value.ts'
 import { metadataTextProblem } from '../metadata-limits.ts'
+import { declaredName } from '../prefix.ts'
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/
 
@@ -23,7 +24,8 @@ export const PROJECT_NAME_FORM =
   'up to 63 lower-case letters, digits, underscores, dots or hyphens, starting with a letter or digit and not ending with a dot or hyphen'
 
 export function checkNames({ draft, document, findings }: RuleContext): void {
-  const { name, store, projects, environments } = draft.hub
+  const { store, projects, environments } = draft.hub
+  const name = declaredName(draft.hub)
   const report = (spot: Spot, complaint: Complaint | undefined): void => {
     if (complaint !== undefined) findings.error(spot, complaint)
   }

@@ -1,6 +1,6 @@
 /**
  * Checks the mount and the three folders under `vault` in plenum.yaml. Each must be a valid path, and the folders must
- * not overlap.
+ * not overlap. Also checks each environment's prefix.
  *
  * A common mistake is to include the mount or `data/` in a folder path. Vault clients already add these two prefixes,
  * so Plenum and Airflow would use different paths.
@@ -12,6 +12,7 @@ import type { Hub } from '../hub.ts'
 import { OWN_ROOT } from '../layout.ts'
 import type { Complaint } from '../messages.ts'
 import type { RuleContext } from './rule.ts'
+import { locationUnder, prefixOf } from '../prefix.ts'
 
 const FOLDERS = ['connections', 'variables', 'projects'] as const
 const SEGMENT = /^[A-Za-z0-9_.-]+$/
@@ -21,7 +22,12 @@ const RESERVED: ReadonlySet<string> = new Set(['sys', 'auth', 'cubbyhole', 'iden
 const KV_WORDS: ReadonlySet<string> = new Set(['data', 'metadata'])
 
 export function checkVaultPaths({ draft, findings }: RuleContext): void {
-  const { vault } = draft.hub
+  const { vault } = locationUnder(draft.hub, undefined)
+  for (const [name, target] of draft.hub.environments) {
+    const complaint = prefixComplaint(prefixOf(target), vault)
+    if (complaint !== undefined)
+      findings.error({ path: ['environments', name, 'vault', 'prefix'], on: 'value' }, complaint)
+  }
   for (const key of ['mount', ...FOLDERS] as const) {
     const complaint =
       formComplaint(vault[key]) ?? (key === 'mount' ? mountComplaint(vault.mount) : folderComplaint(vault[key]))
@@ -63,6 +69,28 @@ export function formComplaint(path: string): Complaint | undefined {
     code: 'hub-vault-path',
     text: 'invalid Vault path: use segments of letters, digits, underscores, dots and hyphens, separated by single slashes',
   }
+}
+
+/**
+ * Vault ignores case in policy and role names. With a hyphen, the names of the prefix `a` would match those of `a-b`.
+ */
+const PREFIX = /^[a-z0-9][a-z0-9_]{0,31}$/
+
+function prefixComplaint(prefix: string | undefined, vault: Hub['vault']): Complaint | undefined {
+  if (prefix === undefined) return undefined
+  if (!PREFIX.test(prefix))
+    return {
+      code: 'hub-name',
+      text: 'a prefix must start with a letter or digit and consist of at most 32 lower-case letters, digits or underscores',
+      hint: 'for example  prefix: staging_eu',
+    }
+  const hint = 'choose another prefix'
+  if (prefix === OWN_ROOT || prefix === vault.mount || KV_WORDS.has(prefix))
+    return { code: 'hub-vault-path', text: `${prefix} is reserved and cannot be a prefix`, hint }
+  const key = FOLDERS.find((one) => isWithin(vault[one], prefix))
+  if (key === undefined) return undefined
+  const text = `this prefix overlaps with the ${key} folder of an environment without a prefix`
+  return { code: 'hub-paths-overlap', text, hint }
 }
 
 function mountComplaint(mount: string): Complaint | undefined {
