@@ -111,7 +111,9 @@ function reserves(sources: ResolveOptions, { allow }: Project, reference: Source
     allow: { env: narrow(allow?.env).map(variableKey), files: narrow(allow?.files), vault: narrow(allow?.vault) },
   }
   if (reference.kind === 'env') return listsVariable(listed, variableKey(reference.name))
-  return reference.kind === 'file' ? listsFile(sources, listed, reference.path) : listsVaultPath(sources.hub, listed, reference.path)
+  return reference.kind === 'file'
+    ? listsFile(sources, listed, reference.path)
+    : listsVaultPath(sources.hub, listed, reference.path)
 }
 
 /** Checks whether two references specify exactly the same variable, file or Vault path. */

@@ -136,8 +136,7 @@ function pointingAtOriginals(hub: Layout, entries: readonly DraftEntry[]): Draft
 
 /** Replaces the path of each `vault` reference. */
 function withSources(entries: readonly DraftEntry[], replace: (path: string) => string): DraftEntry[] {
-  const follow = (one: Reference): Reference =>
-    one.kind === 'vault' ? { ...one, path: replace(one.path) } : one
+  const follow = (one: Reference): Reference => (one.kind === 'vault' ? { ...one, path: replace(one.path) } : one)
   return entries.map(({ entry, path, fields }) => ({
     entry: { ...entry, fields: new Map([...entry.fields].map(([name, one]) => [name, follow(one)])) },
     path,

@@ -3,7 +3,17 @@
  * stored only in Vault, so they can differ between environments and can be edited in the web UI. Imported entries are
  * stored in the same way.
  */
-import { assembleData, type DeclaredEntry, declaredName, flattenData, type Hub, newIdsOf, objectIn, optionKey, pathsOfObject } from '../../hub/index.ts'
+import {
+  assembleData,
+  type DeclaredEntry,
+  declaredName,
+  flattenData,
+  type Hub,
+  newIdsOf,
+  objectIn,
+  optionKey,
+  pathsOfObject,
+} from '../../hub/index.ts'
 import { readConnectionText } from '../../hub/connection-text.ts'
 import { misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'

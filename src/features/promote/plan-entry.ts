@@ -22,7 +22,7 @@ import { dueVersions, type Version } from './versions-to-copy.ts'
 import { promotedMarks } from './marks.ts'
 import { recordIn } from './record.ts'
 import { shape, type Shaped } from './shape.ts'
-import { addressOfEntry, newestData, type Side } from './side.ts'
+import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 
 /** One line of the promotion plan. Contains no values. */
@@ -80,10 +80,10 @@ export interface PromotionContext {
   readonly planned: ReadonlyMap<string, PlannedEntry>
 }
 
-/** Plans the promotion of one entry. `entry` can come from the source or the target. @throws {VaultError} */
+/** Plans the promotion of one entry. `entry.path` is its path in the target. @throws {VaultError} */
 export async function planEntry(entry: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
   const { from, to } = promoting
-  const source = from.entries.get(entry.path)
+  const source = from.entries.get(pathIn(from, to, entry))
   const target = to.entries.get(entry.path) ?? { ...entry, declared: undefined, stored: undefined }
   const stays = promotionSkipReason(source, target, promoting)
   const isDecided = target.declared?.external === false
@@ -177,7 +177,7 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     ({ version }, index, all) => index === all.length - 1 || (version > after && (!newest || record?.isOpen === true)),
   )
   const [{ found: read, gone }, present] = await Promise.all([
-    readVersions(from.client, from.mount, target.path, listed, from.signal),
+    readVersions(from.client, from.mount, pathIn(from, to, target), listed, from.signal),
     newestData(to, target),
   ])
   if (source !== undefined && read.at(-1)?.version !== versionOf(source))

@@ -27,7 +27,7 @@ import { publishHub } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
 import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.ts'
-import { addressOfEntry, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
+import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface PromoteOptions extends SideOptions {
   /** The entries to promote, each as an id or as `variable:id`. Defaults to all entries. */
@@ -117,6 +117,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
 }
 
+/** Returns the entries to promote, each with its path in the target. */
 async function selectEntries(from: Side, to: Side, { ids = [], project }: PromoteOptions): Promise<Entry[]> {
   const names = ids.map(parseName)
   const fits = ({ kind, id }: (typeof names)[number], entry: Entry): boolean =>
@@ -126,9 +127,10 @@ async function selectEntries(from: Side, to: Side, { ids = [], project }: Promot
     isOfProject(entry) && (ids.length === 0 || names.some((name) => fits(name, entry)))
   for (const side of [from, to]) await requireSeen(side, isWanted)
   const onlyThere = [...to.entries.values()].filter(
-    ({ path, declared }) => declared !== undefined && !from.entries.has(path),
+    ({ path, declared }) => declared !== undefined && !from.entries.has(pathIn(from, to, { path })),
   )
-  const known = [...from.entries.values(), ...onlyThere].filter(isOfProject)
+  const inSource = [...from.entries.values()].map((entry) => ({ ...entry, path: pathIn(to, from, entry) }))
+  const known = [...inSource, ...onlyThere].filter(isOfProject)
   const unknown = names.find((name) => !known.some((entry) => fits(name, entry)))
   if (unknown === undefined) return known.filter(isWanted)
   const nearest = nearestWord(

@@ -14,6 +14,7 @@ import { requireLayoutApplied } from '../../core/reconcile/team-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { isSameVault, variablesFor } from './variables.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { translatePath } from '../../hub/index.ts'
 
 export interface Side extends Session {
   /** All entries that the token can see, by path. */
@@ -53,8 +54,8 @@ export function withSide<T>(
   const twin = all.toSpliced(all.indexOf(hub), 1).find((other) => isSameVault(hub, other))
   if (twin !== undefined)
     throw usageError(
-      `${hub.environment} and ${twin.environment} use the same Vault`,
-      'specify environments that use different servers or namespaces',
+      `${hub.environment} and ${twin.environment} use the same Vault and the same paths`,
+      'specify environments that use different servers, namespaces or prefixes',
     )
   let saved: SavedSession | undefined
   return withVault({
@@ -104,6 +105,11 @@ export async function requireSeen(side: Side, isWanted: (entry: Entry) => boolea
 function inEnvironment(environment: string, cause: CommandError): CommandError {
   const hint = cause.hint?.replace('`plenum apply`', `\`plenum apply -e ${environment}\``) ?? ''
   return new CommandError(cause.code, `${environment}: ${cause.message}`, { hint, cause })
+}
+
+/** Returns the path that an entry of `from` has in `to`. The two differ if the environments have different prefixes. */
+export function pathIn(to: Side, from: Side, { path }: Pick<Entry, 'path'>): string {
+  return translatePath(path, from.hub, to.hub)
 }
 
 export function addressOfEntry({ kind, id }: Pick<Entry, 'kind' | 'id'>): Address {

@@ -56,9 +56,10 @@ export function variablesFor(
   )
 }
 
-/** Whether two environments use the same Vault, based only on plenum.yaml. */
+/** Whether two environments use the same paths of the same Vault, based only on plenum.yaml. */
 export function isSameVault(a: Known, b: Known): boolean {
   if (a.target.kind === 'embedded' || b.target.kind === 'embedded') return a.environment === b.environment
+  if (a.target.prefix !== b.target.prefix) return false
   return a.target.namespace === b.target.namespace && addressesIn(a).some((address) => addressesIn(b).includes(address))
 }
 
