@@ -236,7 +236,13 @@ async function shapeFor(
 ): Promise<Shaped> {
   if (declared?.external !== false) return { versions, own: [] }
   const coming = (other: string) => planned.get(other)?.due.at(-1)?.data
-  return shape(versions, { to, declared, inSource: from.entries.get(path)?.declared, present, coming })
+  return shape(versions, {
+    to,
+    declared,
+    inSource: from.entries.get(pathIn(from, to, { path }))?.declared,
+    present,
+    coming,
+  })
 }
 
 /**
