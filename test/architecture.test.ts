@@ -78,6 +78,7 @@ const TABLE = parseTable({
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
+  'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':

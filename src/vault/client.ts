@@ -68,6 +68,8 @@ export class VaultClient implements LoginTransport {
    * send many requests must limit their own concurrency.
    */
   readonly pace: AdaptiveLimit
+  /** Awaited before each request that may change something. If it throws, the request is not sent. */
+  beforeWrite: ((path: string) => Promise<void>) | undefined
   readonly #addressFrom: string | undefined
   readonly #deniedHint: string | undefined
   readonly #tlsHint: string | undefined
@@ -146,6 +148,7 @@ export class VaultClient implements LoginTransport {
    */
   async request(method: VaultMethod, path: string, options: VaultRequestOptions = {}): Promise<VaultAnswer> {
     const prepared = prepare(this.#sender, method, path, options)
+    if (this.beforeWrite !== undefined && !isReadOnly(prepared)) await this.beforeWrite(path)
     const deadline = new Deadline(this.#timeFor(prepared), options.signal, this.#now())
     try {
       const token = await this.#currentToken(prepared, deadline)

@@ -1,5 +1,25 @@
 /** Error codes for promoting entries and comparing environments. */
 export const ENVIRONMENTS = {
+  'environment-mismatch': {
+    happened: "the Vault holds another environment's data at this environment's paths, so nothing was read or changed",
+    fix: 'choose the right environment with `-e`, or unset `VAULT_ADDR`. To share one Vault, give the new environment a `prefix`. After renaming an environment, run `plenum apply --claim`',
+  },
+  'environment-moved': {
+    happened: 'the environment is known to be in another Vault, or at other paths, so nothing was changed',
+    fix: 'unset `VAULT_ADDR`, or correct plenum.yaml. To set the environment up in the new place, run `plenum apply --claim`, which copies no values',
+  },
+  'environment-not-applied': {
+    happened: 'the hub was never applied to this Vault, so its entries may belong to another Airflow',
+    fix: 'check the address, and run `plenum apply` if it is right',
+  },
+  'lease-held': {
+    happened: 'another command is changing the same entries, and did not finish within 15 seconds',
+    hint: 'try again when it has finished; if it was killed, the next attempt takes over',
+  },
+  'lease-lost': {
+    happened: 'the command was suspended or cut off from Vault for so long that another one took over',
+    hint: 'run the command again',
+  },
   'record-damaged': {
     happened: "one of Plenum's own records in Vault is damaged or was written by a newer version of Plenum",
     hint: 'upgrade Plenum, or restore the last version that Plenum wrote with `vault kv rollback`',

@@ -57,6 +57,11 @@ export function isLostRace(error: unknown): boolean {
   return error instanceof VaultError && error.code === 'vault-cas-mismatch'
 }
 
+/** Whether a record is out of reach because the hub's KV v2 mount does not exist yet. */
+export function isWithoutMount(error: unknown): boolean {
+  return error instanceof VaultError && error.code === 'vault-not-found'
+}
+
 /** Retries if another command wrote the record first. Writes nothing if `change` returns undefined. */
 export async function changeRecord<T>(
   record: VaultRecord<T>,

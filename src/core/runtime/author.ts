@@ -31,7 +31,7 @@ export function recordingOf(hub: OpenHub, client: VaultClient): Recording {
 }
 
 /** Returns a function that determines the author. The token is looked up on first use, once per client. */
-function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
+export function authorOf(hub: OpenHub, client: VaultClient): () => Promise<Author> {
   let author: Author | undefined
   return async () => {
     if (author !== undefined) return author
