@@ -106,7 +106,6 @@ export {
   type MarkedSource,
   marksOf,
   mergeMarks,
-  movedMarks,
   OWN_KEYS,
   OWNER,
   PROJECT,
@@ -119,8 +118,9 @@ export {
   WRITTEN_VERSION,
   writtenVersion,
 } from './marks.ts'
+export { copiedMarks, versionMap } from './mark-table.ts'
 export { DATABASE_OPTIONS, mayShareUser } from './database-users.ts'
-export { copyLoginMark, LOGIN, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
+export { copyLoginMark, loginMark, type LoginState, readLoginMark } from './login-mark.ts'
 export { describeReference, formatHubMessage, formatPosition, unsetVariable } from './messages.ts'
 export { isLinked, isOutsidePath, sourceName, type SourceReference } from './allow-list.ts'
 export {

@@ -1,10 +1,9 @@
 /**
  * The KV v2 `custom_metadata` keys that identify the secrets that Plenum manages. The code calls these keys "marks".
- * They are stored with each secret, so Plenum needs no state file.
+ * They are stored with each secret, so Plenum needs no state file. `mark-table.ts` says how each key is copied.
  *
  * Invariant: other keys in custom_metadata are preserved, and Plenum's keys are always replaced together.
  */
-import { LOGIN } from './login-mark.ts'
 
 export const MANAGED_BY = 'managed-by'
 export const HUB = 'hub'
@@ -145,7 +144,7 @@ export function mergeMarks(present: CustomMetadata, marks: CustomMetadata, versi
 }
 
 /** The metadata key that identifies a secret as a copy. Its value is the path of the source entry. */
-const COPY_OF = 'plenum-copy-of'
+export const COPY_OF = 'plenum-copy-of'
 
 /** When an entry is moved, a copy stays at the old path. This metadata key identifies that copy. */
 export const MOVED = 'plenum-moved'
@@ -184,20 +183,3 @@ export function copyMarks(hub: string, original: string, version?: number): Cust
 export const SYNC_VERSION = 'sync-version'
 export const SYNC_HELD = 'sync-held'
 export const SYNC_CLAIM: RegExp = /^sync-claim-(?<version>[1-9]\d{0,14})-/
-
-/**
- * Returns the custom_metadata for an entry that moves to a new path. Its versions are renumbered there, so `shift` is
- * added to the version numbers in the metadata.
- */
-export function movedMarks(metadata: CustomMetadata, shift: number): CustomMetadata {
-  const shifted = (version: string): string => String(Math.max(0, Number(version) + shift))
-  return Object.fromEntries(
-    Object.entries(metadata).flatMap(([key, value]) => {
-      if ([WRITTEN_VERSION, SYNC_VERSION, SYNC_HELD].includes(key)) return [[key, shifted(value)]]
-      if (key === LOGIN) return [[key, value.replace(/\d+$/, shifted)]]
-      if (!SYNC_CLAIM.test(key)) return [[key, value]]
-      const claim = key.replace(/\d+/, shifted)
-      return SYNC_CLAIM.test(claim) ? [[claim, value]] : []
-    }),
-  )
-}

@@ -20,9 +20,9 @@ import { FileEdits } from './file-edits.ts'
 import type { EntryOptions, Session } from './find.ts'
 import { readInventory } from './inventory.ts'
 import { withStore } from './write.ts'
-import { HISTORY_OPEN, OWN_KEYS, RENAMED_FROM, WRITTEN_VERSION } from '../../hub/marks.ts'
+import { marksAddedBy } from '../../hub/mark-table.ts'
+import { RENAMED_FROM } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
-import { PENDING_SET } from '../replaced/index.ts'
 import { denied } from './refusals.ts'
 
 export interface EntryReview {
@@ -125,8 +125,8 @@ export async function propose(
 function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void {
   if (action === 'remove') return
   const present = entry.stored?.customMetadata ?? {}
-  const added = action === 'rename' ? [RENAMED_FROM, HISTORY_OPEN] : [PENDING_SET]
-  const keys = [...added, WRITTEN_VERSION, ...(versionOf(entry) === 0 ? OWN_KEYS : [])]
+  const added = marksAddedBy(action === 'rename' ? 'rename' : 'set')
+  const keys = [...added, ...(versionOf(entry) === 0 ? marksAddedBy('create') : [])]
   const marks = Object.fromEntries(keys.map((key) => [key, key === RENAMED_FROM ? entry.id : '1']))
   const problem = metadataProblem({ ...present, ...marks })
   if (problem !== undefined)

@@ -82,11 +82,12 @@ interface HistoryWrite extends History {
 
 /**
  * Reads an entry's versions up to and including `newest`. The result can be written to another path on the same mount.
+ * `numbers` has the number of each version that was read.
  */
 export async function readHistory(
   kv: KvMount,
   newest: Pick<KvVersion, 'path' | 'version'> & { readonly data: SecretData },
-): Promise<History> {
+): Promise<History & { readonly numbers: readonly number[] }> {
   const state = await kv.readState(newest.path)
   const { versions, settings, isUntimed } = state
   const older: (typeof newest)[] = []
@@ -97,7 +98,8 @@ export async function readHistory(
   }
   const all = [...older, newest]
   const origins = all.map(({ version }) => originOf(state, version))
-  return { versions: all.map(({ data }) => data), origins, settings, isUntimed, mountKeeps: versions.length }
+  const numbers = all.map(({ version }) => version)
+  return { versions: all.map(({ data }) => data), numbers, origins, settings, isUntimed, mountKeeps: versions.length }
 }
 
 /**

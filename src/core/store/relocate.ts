@@ -7,7 +7,8 @@
  * Invariant: the entry has a source of truth after every step. If the move is interrupted, the next plan completes it.
  */
 import { originOf } from '../../hub/change-records.ts'
-import { copyMarks, MOVED, movedMarks } from '../../hub/marks.ts'
+import { copiedMarks, type VersionMap, versionMap } from '../../hub/mark-table.ts'
+import { copyMarks, MOVED } from '../../hub/marks.ts'
 import { isSameData, type KvMount, type KvValue, type KvVersion, type SecretData } from '../../vault/kv-mount.ts'
 import { changedFields } from './changed-fields.ts'
 import { closeCopy, isUnfinished, openCopyMarks, type Original, writeCopy } from './copies.ts'
@@ -39,8 +40,9 @@ export async function relocate(
   const original = { hub, path: from }
   let written: KvVersion = target
   let loss: string | undefined
+  let map: VersionMap
   if (how.withHistory && (!target.isLive || isUnfinished(target.marks))) {
-    ;({ written, loss } = await copyHistory(kv, original, { ...source, data }, target))
+    ;({ written, loss, map } = await copyHistory(kv, original, { ...source, data }, target))
   } else {
     if (!isSameData(data, target.data)) {
       // Record the original author on the team's copy too. If the entry later moves to that team, the copy becomes the
@@ -54,11 +56,12 @@ export async function relocate(
       })
     }
     if (how.kind === 'move') loss = await copySettings(kv, from, written)
+    map = versionMap([source.version], written.version)
   }
   if (how.kind === 'copy') {
     await closeCopy(kv, original, written)
   } else {
-    await writeMarks(kv, written, () => movedMarks(source.marks, written.version - source.version))
+    await writeMarks(kv, written, () => copiedMarks(source.marks, 'move', map))
     await writeMarks(kv, source, () => ({ ...copyMarks(hub, path, source.version), [MOVED]: '1' }))
   }
   return { version: written.version, loss }
@@ -68,9 +71,11 @@ async function copyHistory(kv: KvMount, original: Original, source: KvValue & { 
   const history = await readHistory(kv, source)
   const { data } = target
   // An interrupted run may have written the first versions already.
-  const begun = data === undefined ? [] : (await readHistory(kv, { ...target, data })).versions
-  const done = begun.every((one, index) => isSameData(one, history.versions[index])) ? begun.length : 0
-  return writeHistory(kv, target, { ...history, done, openingMarks: () => openCopyMarks(original, target) })
+  const begun = data && (await readHistory(kv, { ...target, data }))
+  const present = begun?.versions.every((one, index) => isSameData(one, history.versions[index])) ? begun.numbers : []
+  const openingMarks = () => openCopyMarks(original, target)
+  const copied = await writeHistory(kv, target, { ...history, done: present.length, openingMarks })
+  return { ...copied, map: versionMap(history.numbers, copied.written.version, present) }
 }
 
 /**

@@ -10,7 +10,7 @@
 import { expiryWarning, inheritedSettings, saveRecords, syncCopies, writeHistory } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
-import { movedMarks, TIMER_DUE } from '../../hub/index.ts'
+import { copiedMarks, TIMER_DUE, versionMap } from '../../hub/index.ts'
 import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readVersions, type SecretData } from '../../vault/index.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
@@ -127,8 +127,9 @@ async function writeVersions(
   wanted: readonly Version[],
   onUntouched: () => void,
 ): Promise<void> {
-  const marks = movedMarks(old.stored?.customMetadata ?? {}, wanted.length - versionOf(old))
   const inBackup = kvState(old.path, old.stored)
+  const numbers = wanted.map(({ version }) => version)
+  const marks = copiedMarks(inBackup.marks, 'restore', versionMap(numbers, numbers.length))
   let isBegun = false
   try {
     const { written, loss } = await withStore(session, entry, (_, seen) =>

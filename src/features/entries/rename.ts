@@ -17,14 +17,15 @@ import {
   writeHistory,
 } from '../../core/store/index.ts'
 import {
+  copiedMarks,
   decidingPath,
   HISTORY_OPEN,
   interruptedHistory,
-  movedMarks,
   RENAMED_FROM,
   renameKey,
   setValue,
   SOURCE,
+  versionMap,
 } from '../../hub/index.ts'
 import { isLostAnswer, readSecretVersions, readVersions } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
@@ -128,7 +129,8 @@ export function renameEntry(
               to: `${target.kind}:${target.id}`,
             }),
           async () => {
-            const moved = { ...movedMarks(marks, version - versionOf(entry)), [RENAMED_FROM]: entry.id }
+            const map = versionMap(history.numbers, version, present)
+            const moved = { ...copiedMarks(marks, 'move', map), [RENAMED_FROM]: entry.id }
             await mark(session, { ...target, stored: await storedAt(session, target) }, version, moved)
           },
           ...copySteps(session, { ...target, copies }, { kind: 'put', data }),

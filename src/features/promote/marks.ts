@@ -2,18 +2,8 @@
  * Builds an entry's custom_metadata after a promotion. Merges the target's metadata, the source's metadata and the keys
  * that Plenum sets, in that order. Pure.
  */
-import {
-  type CustomMetadata,
-  type Hub,
-  LOGIN,
-  mergeMarks,
-  PROMOTED,
-  TIMER_DUE,
-  WRITTEN_VERSION,
-} from '../../hub/index.ts'
-import { withoutRecords } from '../../hub/change-records.ts'
+import { copiedMarks, type CustomMetadata, type Hub, mergeMarks, PROMOTED, WRITTEN_VERSION } from '../../hub/index.ts'
 import { entryMarks } from '../../core/plan/index.ts'
-import { PENDING_SET } from '../../core/replaced/index.ts'
 import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
 import { recordMark } from './record.ts'
 
@@ -35,15 +25,11 @@ export function promotedMarks(
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
-  // Some metadata keys hold the change history or the state of `plenum sync`. Omit them, because they apply only to the
-  // source Vault.
-  const carried = Object.entries(withoutRecords(source?.stored?.customMetadata ?? {})).filter(
-    ([key]) => !key.startsWith('sync-') && ![WRITTEN_VERSION, PROMOTED, TIMER_DUE, LOGIN, PENDING_SET].includes(key),
-  )
+  const carried = copiedMarks(source?.stored?.customMetadata ?? {}, 'promote')
   const { [PROMOTED]: _, ...own } = present
   // Record which source version was promoted. An entry built only from plenum.yaml has no source version to record.
   const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false })
-  const marks = { ...own, ...Object.fromEntries(carried), ...record }
+  const marks = { ...own, ...carried, ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
   // Import and sync may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source

@@ -1,6 +1,6 @@
 /** Reads one entry from both Vaults and plans its promotion. Writes nothing. */
 import { ApplyError } from '../../core/apply/index.ts'
-import { fieldsOf, HubReferenceError, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
+import { fieldsOf, HubReferenceError, interruptedHistory, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
 import { differences } from '../../core/entries/content.ts'
@@ -101,6 +101,9 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
   const carried = stays === undefined ? source : undefined
+  const interrupted = carried && interruptedHistory(carried.stored?.customMetadata ?? {}, versionOf(carried))
+  if (interrupted !== undefined)
+    return idle(target, 'blocked', `in ${from.environment}, ${interrupted}: run that command again first`)
   const marking = { hub: to.hub, from: from.environment, source: carried, target }
   const problem = metadataProblem(promotedMarks(marking, marks, versionOf(target) + 1))
   if (problem !== undefined) return idle(target, 'blocked', `${problem}: ${METADATA_HINT}`)
