@@ -3,10 +3,10 @@
  *
  * There are two risks. An outdated plenum.yaml may still have the old ID. Applying it would delete the renamed entry
  * and recreate the old one with a wrong value. Or the rename may have been interrupted after it updated plenum.yaml. An
- * apply would then delete the old entry before its value is copied.
+ * apply would then delete the old entry before its newest value is copied.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { interruptedHistory, isCopy, RENAMED_FROM } from '../../hub/index.ts'
+import { interruptedHistory, isCopy, RENAMED_FROM, wasApplied } from '../../hub/marks.ts'
 import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
 
@@ -22,16 +22,24 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
   const stored = new Set(live.map(({ address }) => address))
   const leftAlone = new Set<Address>()
   const blocked: Blocked[] = []
-  for (const { kind, address: renamed, managed, metadata, version, team } of live) {
+  for (const { kind, address: renamed, managed, metadata, version, team, changedAt } of live) {
     const oldId = metadata[RENAMED_FROM]
     if (oldId === undefined) continue
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
-      if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
+      if (!declared.has(renamed)) continue
       // Honour the rename only if the old and new entries belong to the same team. Otherwise a team could forge rename
       // metadata to block the deletion of another team's entry.
-      if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
-        leftAlone.add(address)
+      const old = live.find((one) => one.address === address && one.team === team && !isCopy(one.metadata))
+      if (old === undefined) continue
+      if (interruptedHistory(metadata, version) !== undefined) leftAlone.add(address)
+      else if (!overwrite && (old.liveSince ?? 0) > changedAt && wasApplied(old.metadata)) {
+        leftAlone.add(address).add(renamed)
+        const [from, to] = [visible(oldId), visible(idOf(renamed))]
+        const text = `the entry was renamed from ${from}, but ${from} still exists and has a newer value`
+        const hint = `run \`plenum rename ${from} ${to}\` again to move that value, or \`plenum remove ${from}\` to discard it`
+        blocked.push({ kind, address: renamed, text, hint })
+      }
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {
       leftAlone.add(address).add(renamed)
       const text = `the entry was renamed to ${visible(idOf(renamed))}, but this plenum.yaml still has the old ID`

@@ -165,7 +165,8 @@ async function markOpen(
   count: number,
   announce: HistoryWrite['announce'],
 ): Promise<KvVersion> {
-  if (announce === undefined || count < 2) return seen
+  // A single version cannot be half copied, but a rename must still record its origin before the value appears.
+  if (announce === undefined || count < (announce.command === 'rename' ? 1 : 2)) return seen
   const mark = `${announce.command} ${seen.version} ${seen.version + count}`
   try {
     return await writeMarks(kv, seen, (present) => ({ ...present, ...announce.marks, [HISTORY_OPEN]: mark }))

@@ -209,7 +209,9 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
   if (begun !== undefined && isLive(begun.stored) && isBegunByRename(begun)) {
     const present = await overlap(session, begun, history)
     const isWhole = present.length === history.versions.length
-    if (isWhole || (present.length > 0 && !isInSync(begun.stored))) {
+    // A complete copy lacks the versions that an outdated checkout has since written to the old id.
+    const isOurs = !isInSync(begun.stored) || begun.stored?.customMetadata[RENAMED_FROM] === entry.id
+    if (isWhole || (present.length > 0 && isOurs)) {
       await requireChangeable(session, begun)
       return { target: begun, present }
     }
