@@ -4,6 +4,7 @@
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { StatusSection } from './status-format.ts'
 
+/** `hub`, `userpass`, `oidcRole` and `layout.vault` describe an environment without a prefix. */
 export interface UiHub {
   readonly hub: string
   /** The mount of the KV engine. */
@@ -72,6 +73,11 @@ export interface UiTestResult {
   readonly differs: readonly string[]
 }
 
+/** A hub's names and folders in one environment's Vault. */
+export interface UiNames extends Pick<UiHub, 'hub' | 'userpass' | 'oidcRole'> {
+  readonly vault: Catalog['vault'] | undefined
+}
+
 /** An environment whose Vault is served at `/env/<name>/v1/`. */
 export interface UiEnvironment {
   readonly name: string
@@ -81,6 +87,8 @@ export interface UiEnvironment {
   readonly id?: string
   /** Missing if an earlier release saved hub.json. */
   readonly kind?: 'embedded' | 'remote' | 'confined'
+  /** The names that replace the hub's if the environment has a `vault.prefix`. */
+  readonly prefixed?: UiNames
   /**
    * Whether an embedded environment has a data store (`none` if it was never started). Only set by a local `plenum ui`.
    */

@@ -11,11 +11,11 @@ import { useLoad, useTitle } from '../parts/hooks.ts'
 import { Ignored } from '../parts/ignored.tsx'
 import { Command, Notice, Pending } from '../parts/notices.tsx'
 import { RoleLegend } from '../parts/roles.tsx'
-import { type Holder, PREFIX, readAccess } from '../vault/access.ts'
+import { type Holder, readAccess } from '../vault/access.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 import { kv } from '../vault/kv.ts'
 import { type CapabilityCheck, readOwnCapabilities, sessions } from '../vault/session.ts'
-import { ENVIRONMENTS, site } from '../vault/site.ts'
+import { ENVIRONMENTS, namePrefixIn, site } from '../vault/site.ts'
 import { ageText } from '../format.ts'
 
 interface Area {
@@ -94,7 +94,7 @@ export function Access({ env }: { env: string }) {
             <Notice tone="warn">This table may be incomplete: you cannot read {access.closed.join(', ')}.</Notice>
           )}
           {access ? (
-            <Holders holders={access.holders} areas={areas} find={find} />
+            <Holders env={env} holders={access.holders} areas={areas} find={find} />
           ) : (
             <OwnPermissions env={env} areas={areas} />
           )}
@@ -122,7 +122,17 @@ export function Access({ env }: { env: string }) {
   )
 }
 
-function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: readonly Area[]; find: string }) {
+function Holders({
+  env,
+  holders,
+  areas,
+  find,
+}: {
+  env: string
+  holders: readonly Holder[]
+  areas: readonly Area[]
+  find: string
+}) {
   const entry = areas.find(({ isEntry }) => isEntry)
   const judged = useMemo(
     () =>
@@ -171,10 +181,10 @@ function Holders({ holders, areas, find }: { holders: readonly Holder[]; areas: 
             <tr>
               <th scope="row">
                 <code>
-                  {row.name.startsWith(PREFIX) ? (
+                  {row.name.startsWith(namePrefixIn(env)) ? (
                     <>
-                      <span class="quiet">{PREFIX}</span>
-                      {row.name.slice(PREFIX.length)}
+                      <span class="quiet">{namePrefixIn(env)}</span>
+                      {row.name.slice(namePrefixIn(env).length)}
                     </>
                   ) : (
                     row.name

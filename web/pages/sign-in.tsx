@@ -11,11 +11,11 @@ import {
   finishSsoSignIn,
   signIn,
   signInWithLink,
-  DEFAULT_SIGN_IN_METHODS,
+  defaultSignInMethods,
   type SignInMethod,
   listSignInMethods,
 } from '../vault/sign-in.ts'
-import { ENVIRONMENTS, site } from '../vault/site.ts'
+import { ENVIRONMENTS, hubIn, site } from '../vault/site.ts'
 
 const METHOD_LABELS = { userpass: 'Password', oidc: 'SSO', token: 'Token', approle: 'AppRole' }
 
@@ -108,16 +108,16 @@ export function isSsoTab(): boolean {
  */
 export function SignInForm({ env, onDone }: { env: string; onDone?: () => void }) {
   const listed = useLoad(() => listSignInMethods(env))
-  const methods = listed.value ?? DEFAULT_SIGN_IN_METHODS
+  const methods = listed.value ?? defaultSignInMethods(env)
   const [chosen, setChosen] = useState<SignInMethod>(
-    isSsoTab() ? { type: 'oidc', mount: '' } : DEFAULT_SIGN_IN_METHODS[0],
+    isSsoTab() ? { type: 'oidc', mount: '' } : defaultSignInMethods(env)[0],
   )
   const method =
     methods.find(({ mount }) => mount === chosen.mount) ?? methods.find(({ type }) => type === chosen.type) ?? chosen
   const { type, mount } = method
   const [name, setName] = useState('')
   const [secret, setSecret] = useState('')
-  const [role, setRole] = useState(site.oidcRole)
+  const [role, setRole] = useState(hubIn(env).oidcRole)
   const { run, isBusy, error } = useAction()
   const submit = () =>
     run(() =>

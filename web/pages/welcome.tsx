@@ -9,7 +9,7 @@ import { useAction, useTitle } from '../parts/hooks.ts'
 import { Notice, ErrorNotice } from '../parts/notices.tsx'
 import { requestVault, sessions } from '../vault/session.ts'
 import { signIn, unwrap } from '../vault/sign-in.ts'
-import { site } from '../vault/site.ts'
+import { hubIn, site } from '../vault/site.ts'
 
 const MIN_PASSWORD_LENGTH = 12
 /** Vault hashes passwords with bcrypt, which accepts at most 72 bytes. */
@@ -44,8 +44,8 @@ export function Welcome({ env }: { env: string }) {
     if (password !== again) throw new Error('The passwords do not match.')
     first.current ??= (await unwrap<FirstLogin>(env, wrapped)).data
     const { username } = first.current
-    await signIn(env, 'userpass', site.userpass, username, first.current.password)
-    await requestVault(env, 'POST', `auth/${site.userpass}/users/${username}/password`, { body: { password } })
+    await signIn(env, 'userpass', hubIn(env).userpass, username, first.current.password)
+    await requestVault(env, 'POST', `auth/${hubIn(env).userpass}/users/${username}/password`, { body: { password } })
     replace('/ui/')
   }
   return (

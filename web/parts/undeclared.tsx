@@ -2,12 +2,12 @@
 import { isFromUi } from '../../src/hub/marks.ts'
 import type { Entry } from '../model/entry.ts'
 import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { site } from '../vault/site.ts'
+import { hubIn } from '../vault/site.ts'
 import { declareCommand } from '../format.ts'
 import { Command, Notice } from './notices.tsx'
 
 export function Undeclared({ seen: { env, entry, history } }: { seen: EntrySnapshot }) {
-  if (entry.declared || history?.state !== 'there' || !isFromUi(history.marks, site.hub)) return null
+  if (entry.declared || history?.state !== 'there' || !isFromUi(history.marks, hubIn(env).hub)) return null
   return (
     <Notice>
       <span>Not in plenum.yaml as of the last apply. {untilDeclared(entry)}</span>

@@ -4,7 +4,7 @@
  */
 import { aclOf, holderFolders } from '../../src/core/access/permissions.ts'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { AUTH_MOUNT, namePrefix, POLICIES } from '../../src/hub/access-policies.ts'
+import { AUTH_MOUNT, POLICIES } from '../../src/hub/access-policies.ts'
 import type { Acl } from '../../src/server/policy/acl.ts'
 import { parsePolicy } from '../../src/server/policy/parse.ts'
 import type { Policy } from '../../src/server/policy/policy.ts'
@@ -12,9 +12,7 @@ import { PolicySyntaxError } from '../../src/server/policy/syntax-error.ts'
 import { MAX_PARALLEL_REQUESTS } from './kv.ts'
 import { expecting } from './request.ts'
 import { requestVault, list } from './session.ts'
-import { site } from './site.ts'
-
-export const PREFIX = namePrefix({ name: site.hub })
+import { hubIn, namePrefixIn } from './site.ts'
 
 export interface Holder {
   readonly name: string
@@ -93,7 +91,7 @@ export async function readAccess(env: string) {
   const holders = found.map(
     ({ names, path, ...rest }): Holder => ({
       ...rest,
-      isPlenums: `${rest.name}-`.startsWith(PREFIX) || path.startsWith(`auth/${site.userpass}/`),
+      isPlenums: `${rest.name}-`.startsWith(namePrefixIn(env)) || path.startsWith(`auth/${hubIn(env).userpass}/`),
       acl: aclOf(
         ['default', ...(names ?? [])].map((name) => policies.get(name)).filter((one) => typeof one === 'object'),
       ),

@@ -16,11 +16,12 @@ import {
   nameOf,
   projectOf,
 } from '../model/entry.ts'
-import { PREFIX, readPolicy } from './access.ts'
+import { readPolicy } from './access.ts'
 import { MAX_PARALLEL_REQUESTS, kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs, readIgnored } from './read-catalogs.ts'
 import { expecting, RequestFailure } from './request.ts'
 import { readOwnCapabilities } from './session.ts'
+import { namePrefixIn } from './site.ts'
 
 /** A snapshot of an entry in one environment. Every write uses the snapshot's version for check-and-set. */
 export interface EntrySnapshot {
@@ -65,7 +66,7 @@ export async function readEntrySnapshot(env: string, entry: Entry): Promise<Entr
 async function allowedCopies(env: string, { kind, path, catalog, declared }: Entry): Promise<readonly string[]> {
   const copies = declared?.copies ?? []
   if (catalog?.teams !== 'apart' || copies.length === 0) return copies
-  const policy = await readPolicy(env, `${PREFIX}ci-${catalog.vaultName}`)
+  const policy = await readPolicy(env, `${namePrefixIn(env)}ci-${catalog.vaultName}`)
   const acl = typeof policy === 'object' ? aclOf([policy]) : undefined
   const open = (await readCatalogs(env)).map((one) => `${folderOf(one, kind)}/`)
   const allowed = await mapBounded(copies, MAX_PARALLEL_REQUESTS, async (copy) => {

@@ -22,7 +22,7 @@ import { MAX_PARALLEL_REQUESTS, kv } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { expecting, isRequestFailure } from './request.ts'
 import { requestVault, readOwnCapabilities } from './session.ts'
-import { site } from './site.ts'
+import { hubIn } from './site.ts'
 
 export interface ProjectIndex
   extends Pick<IndexPart, 'at' | 'changesSeen' | 'usesAt' | 'unreadFiles' | 'computed' | 'missing'> {
@@ -75,7 +75,7 @@ export const readBareIndexes = cached(async (env, catalogs) => {
     return [name, { catalog, index, changed: [], hasOverflowed: false }]
   }
   const readUnowned = async () => {
-    const path = kv('data', indexPath(site.hub, WHOLE_HUB))
+    const path = kv('data', indexPath(hubIn(env).hub, WHOLE_HUB))
     return (await readOwnCapabilities(env, [path]))('read', path) ? [await read(undefined)] : []
   }
   const [unowned, owned] = await Promise.all([readUnowned(), mapBounded(catalogs, MAX_PARALLEL_REQUESTS, read)])
@@ -86,7 +86,7 @@ export const readIndexes = cached(async (env, catalogs) => {
   const indexes = await readBareIndexes(env)
   const isOwn = ownership(catalogs)
   const withChanges = await mapBounded([...indexes], MAX_PARALLEL_REQUESTS, async ([name, { catalog, index }]) => {
-    const list = await readRecord(env, changeListPath(site.hub, name))
+    const list = await readRecord(env, changeListPath(hubIn(env).hub, name))
     const seen = typeof index === 'string' ? 0 : index.changesSeen
     // Keep only the changes that are newer than the index. `seen` is the version that the change list had when the
     // index was written. If the list's version is now below `seen`, the list was recreated, so all its changes are new.
@@ -177,7 +177,7 @@ function joined(parts: readonly IndexPart[], isOwn: (row: IndexedEntry) => boole
 }
 
 async function readParts(env: string, name: string, folders: Catalog): Promise<IndexPart[] | 'absent' | 'damaged'> {
-  const first = await readRecord(env, indexPath(site.hub, name))
+  const first = await readRecord(env, indexPath(hubIn(env).hub, name))
   if (first === undefined) return 'absent'
   const head = parseIndexPart(first.json, folders, Date.now())
   if (head === undefined) return 'damaged'
@@ -185,7 +185,7 @@ async function readParts(env: string, name: string, folders: Catalog): Promise<I
   const numbers = Array.from({ length: head.parts - 1 }, (_, index) => index + 2)
   const rest = await mapBounded(numbers, MAX_PARALLEL_REQUESTS, async (part) => {
     if (size > MAX_CATALOG_SIZE) return undefined
-    const json = (await readRecord(env, indexPath(site.hub, name, part)))?.json ?? ''
+    const json = (await readRecord(env, indexPath(hubIn(env).hub, name, part)))?.json ?? ''
     size += json.length
     return parseIndexPart(json, folders, Date.now())
   })

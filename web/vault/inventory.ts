@@ -188,7 +188,7 @@ function itemsOf(
     const entry = declared.get(found.path) ?? shared.get(found.path) ?? found
     const item: Item = { env, entry, lacks: 'history', sources }
     const listed = entry.declared?.copies?.filter((path) => listedCopies.has(path))
-    if (listed?.length) item.copies = new Map(listed.map((path) => [path, historyOf(listedCopies.get(path))]))
+    if (listed?.length) item.copies = new Map(listed.map((path) => [path, historyOf(env, listedCopies.get(path))]))
     items.set(entry.path, item)
     return item
   }
@@ -204,7 +204,7 @@ function itemsOf(
       const own = entryIn(catalog, kind, name)
       const entry = isShared ? { ...own, path: `${folder.path}/${name}`, sharedBy: '' } : own
       if (isShared && declaredCopies.has(entry.path)) continue
-      if (metadata !== undefined) setItemHistory(add(entry), historyOf(metadata))
+      if (metadata !== undefined) setItemHistory(add(entry), historyOf(env, metadata))
       else if (
         !(copies.has(entry.path) && declaredCopies.has(entry.path)) ||
         declared.has(entry.path) ||
@@ -313,7 +313,7 @@ function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boole
   attachIndexData(item, undefined)
   const { env, entry, indexed } = item
   const published =
-    indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(indexed), at: indexed.at } : undefined
+    indexed?.row && !changed.has(entry.path) ? { history: indexedHistory(env, indexed), at: indexed.at } : undefined
   const earlier = memoryOf(env).histories.get(entry.path)
   const known = earlier && earlier.at > (indexed?.at ?? 0) ? earlier : published
   // Ignore a cached "does not exist" result if the entry now appears in the folder listing.
@@ -329,15 +329,15 @@ function fillFromCache(item: Item, changed: ReadonlySet<string>, isListed: boole
  */
 function compareWithIndex(item: Item): void {
   const { env, entry, history, indexed, copies = NO_COPIES } = item
-  const published = indexed?.row && indexedHistory(indexed)
+  const published = indexed?.row && indexedHistory(env, indexed)
   const isSame = (['number', 'at', 'state'] as const).every((key) => published?.[key] === history?.[key])
   setOutdated(env, entry.path, indexed?.row !== undefined && (!isSame || copyIssue(item, copies) !== undefined))
 }
 
-function indexedHistory({ row, project = '' }: Indexed): History | undefined {
+function indexedHistory(env: string, { row, project = '' }: Indexed): History | undefined {
   const newest = row?.newest
   if (newest === undefined) return undefined
-  const version = versionOf(newest)
+  const version = versionOf(env, newest)
   const marks = { [PROJECT]: project, [WRITTEN_VERSION]: newest.isMarked ? String(newest.version) : '' }
   return { ...version, versions: [version], marks }
 }

@@ -16,7 +16,7 @@ import { fieldsOf } from '../model/fields.ts'
 import { memoryOf } from './memory.ts'
 import { expecting, type Method, CONFLICT_MESSAGE, RequestFailure } from './request.ts'
 import { requestVault, sessions } from './session.ts'
-import { site } from './site.ts'
+import { hubIn, namePrefixIn, site } from './site.ts'
 
 /** The maximum number of parallel requests. Browsers open at most six connections per server. */
 export const MAX_PARALLEL_REQUESTS = 6
@@ -39,7 +39,7 @@ export function kv(
 }
 
 /** Converts KV metadata to a history. Returns undefined if the path never had a version. */
-export function historyOf(metadata: Metadata | undefined): History | undefined {
+export function historyOf(env: string, metadata: Metadata | undefined): History | undefined {
   const marks = metadata?.custom_metadata ?? {}
   const stored = Object.entries(metadata?.versions ?? {}).reverse()
   const parse = ([key, one]: (typeof stored)[number]): Version => {
@@ -49,7 +49,7 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
     // browser's clock may be behind Vault's, so a time less than 5 minutes ahead still counts as deleted.
     const isDeleted = deleted.at < Date.now() + 300_000
     return {
-      ...versionOf({
+      ...versionOf(env, {
         version,
         at,
         by: one.created_by?.actor || undefined,
@@ -57,7 +57,7 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
         state: one.destroyed ? 'destroyed' : isDeleted ? 'deleted' : 'there',
       }),
       deletion: isDeleted
-        ? written(deleted.at, one.deleted_by?.actor || undefined, readChangeRecord(marks, deleted))
+        ? written(env, deleted.at, one.deleted_by?.actor || undefined, readChangeRecord(marks, deleted))
         : undefined,
     }
   }
@@ -75,28 +75,29 @@ export function historyOf(metadata: Metadata | undefined): History | undefined {
   )
 }
 
-export function versionOf({ version, at, by, record, state }: Omit<IndexedVersion, 'isMarked'>): Version {
+export function versionOf(env: string, { version, at, by, record, state }: Omit<IndexedVersion, 'isMarked'>): Version {
   const origin = record?.origin
   return {
     number: version,
-    ...written(at, by, record),
-    origin: origin && written(origin.at, origin.by, recordOfOrigin(origin)),
+    ...written(env, at, by, record),
+    origin: origin && written(env, origin.at, origin.by, recordOfOrigin(origin)),
     state,
   }
 }
 
-function written(at: number, actor: string | undefined, reported: ChangeRecord | undefined): Written {
+function written(env: string, at: number, actor: string | undefined, reported: ChangeRecord | undefined): Written {
   const { by } = attribute(actor, reported)
-  return { at, by: describeAuthor(`plenum-${site.hub}-`, withoutMount(by), reported) || undefined, reported }
+  return { at, by: describeAuthor(namePrefixIn(env), withoutMount(env, by), reported) || undefined, reported }
 }
 
 /** Removes the auth mount prefix that Vault adds to a user's name. */
-function withoutMount(name: string | null): string | null {
-  return name?.startsWith(`${site.userpass}-`) === true ? name.slice(site.userpass.length + 1) : name
+function withoutMount(env: string, name: string | null): string | null {
+  const { userpass } = hubIn(env)
+  return name?.startsWith(`${userpass}-`) === true ? name.slice(userpass.length + 1) : name
 }
 
 export async function readHistory(env: string, path: string): Promise<History | undefined> {
-  const history = historyOf(await readMetadata(env, path))
+  const history = historyOf(env, await readMetadata(env, path))
   memoryOf(env).histories.set(path, { history, at: Date.now() })
   return history
 }
@@ -139,16 +140,17 @@ export function kvMount(env: string): KvMount {
     })
     return { version: response.version, createdAt: Date.parse(response.created_time) }
   }
+  const { vault } = hubIn(env)
   return {
     patchesMarks: true,
     resends: 'nothing',
     author: async () => ({ via: 'ui', ...sessions.get(env)?.identity }),
-    isConnection: (path) => site.layout !== undefined && path.startsWith(`${site.layout.vault.connections}/`),
+    isConnection: (path) => vault !== undefined && path.startsWith(`${vault.connections}/`),
     readState: (path) => readState(env, path),
     async readValue(path, wanted) {
-      if (path.startsWith(`${catalogFolder(site.hub)}/`)) return readChangeList(env, path)
+      if (path.startsWith(`${catalogFolder(hubIn(env).hub)}/`)) return readChangeList(env, path)
       const metadata = await readMetadata(env, path)
-      const history = historyOf(metadata)
+      const history = historyOf(env, metadata)
       const version = wanted ?? history?.number ?? 0
       const createdAt = history?.versions.find(({ number }) => number === version)?.at
       const data = await readValues(env, path, version).catch(expecting('absent'))
@@ -191,7 +193,7 @@ async function readChangeList(env: string, path: string): ReturnType<KvMount['re
 
 async function readState(env: string, path: string): Promise<KvState> {
   const metadata = await readMetadata(env, path)
-  const history = historyOf(metadata)
+  const history = historyOf(env, metadata)
   const all = history?.versions.toReversed() ?? []
   const deletion = Object.values(metadata?.versions ?? {}).at(-1)?.deletion_time
   return {

@@ -11,7 +11,7 @@ import { objectFolder, type ObjectKind, SHARED } from '../../src/hub/layout.ts'
 import { VERIFY_SECRET_ID_TTL } from '../../src/hub/team-ci-policy.ts'
 import { type Attention, type Entry, entryIn, findDeclared, folderOf } from '../model/entry.ts'
 import { unusableReasonFromNames, unusableReason } from '../model/fields.ts'
-import { PREFIX, readPolicy } from './access.ts'
+import { readPolicy } from './access.ts'
 import type { EntrySnapshot } from './catalogs.ts'
 import { kv, readHistory, readNames } from './kv.ts'
 import { readCatalogs } from './read-catalogs.ts'
@@ -19,6 +19,7 @@ import { expecting, isRequestFailure, send } from './request.ts'
 import { requestVault, list, readOwnCapabilities } from './session.ts'
 import { findSharer, locateToRead, sharingIssue } from './sharing.ts'
 import { tokenOf } from './sign-in.ts'
+import { namePrefixIn } from './site.ts'
 
 export interface LookupStep {
   readonly title: string
@@ -81,7 +82,7 @@ export async function runAirflowLookup({ env, kind, id, project, mayRead }: Look
     (seen?.entry ?? findDeclared(catalogs, kind, id))?.catalog ??
     catalogs[0]
   const isApart = asker.teams === 'apart'
-  const role = PREFIX + (isApart ? `team-${asker.vaultName}` : 'airflow')
+  const role = namePrefixIn(env) + (isApart ? `team-${asker.vaultName}` : 'airflow')
   const folders = [
     folderOf(asker, kind),
     ...(isApart && supportsPathLists(asker.airflow.provider) ? [objectFolder(asker.vault, kind, SHARED)] : []),

@@ -15,7 +15,7 @@ import { messageOf } from '../format.ts'
 import { readCatalogs } from './read-catalogs.ts'
 import { requesterOf } from './requester.ts'
 import { readOwnCapabilities } from './session.ts'
-import { site } from './site.ts'
+import { hubIn, site } from './site.ts'
 
 export interface Warning {
   readonly text: string
@@ -36,7 +36,7 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
   const { teams } = catalogs[0]
   return {
     hub: {
-      name: site.hub,
+      name: hubIn(env).hub,
       teams: teams === 'together' ? undefined : teams,
       projects: catalogs.map(({ project, vaultName }) => ({ name: project, vaultName })),
       entries: catalogs.flatMap(({ project, entries }) => entries.map((entry) => ({ ...entry, project }))),
@@ -53,10 +53,10 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
  */
 export async function readPeopleScreen(env: string) {
   const at = await peopleVault(env)
-  const anyUser = `auth/${site.userpass}/users/~`
+  const anyUser = `auth/${hubIn(env).userpass}/users/~`
   const [people, signedIn, methods, may, isOwn] = await Promise.all([
     unlessDenied(() => readPeople(at, kindOf(env) === 'confined')),
-    unlessDenied(() => listSignedIn(at.client, site.userpass)),
+    unlessDenied(() => listSignedIn(at.client, hubIn(env).userpass)),
     unlessDenied(() => readAuthMounts(at.client)),
     readOwnCapabilities(env, [anyUser]),
     readOwnName(at),
@@ -109,7 +109,7 @@ function refuseAdministrator(_: unknown, name: string): never {
  */
 async function logRemoval(env: string, at: PeopleVault, removal: Revocation, command: string): Promise<void> {
   const { client, observer } = at
-  const hub = { name: site.hub, vault: { mount: site.mount } }
+  const hub = { name: hubIn(env).hub, vault: { mount: site.mount } }
   try {
     await addToVaultLog({ client, hub }, [newEvent(removal, Date.now(), crypto.getRandomValues(new Uint8Array(8)))])
   } catch (error) {

@@ -18,11 +18,10 @@ import {
 } from '../../src/hub/catalog-trust.ts'
 import type { Catalogs } from '../model/entry.ts'
 import { applyCommand } from '../format.ts'
-import { PREFIX } from './access.ts'
 import { MAX_PARALLEL_REQUESTS, kv } from './kv.ts'
 import { expecting, isRequestFailure, RequestFailure } from './request.ts'
 import { requestVault, list, readOwnCapabilities, sessions } from './session.ts'
-import { site } from './site.ts'
+import { hubIn, namePrefixIn, site } from './site.ts'
 
 interface Read {
   readonly catalogs: Catalogs
@@ -63,8 +62,8 @@ function readRecent(env: string): Promise<Read> {
   return reading
 }
 
-function pathOf(name: string, part?: number): string {
-  return kv('data', catalogPath(site.hub, name, part))
+function pathOf(env: string, name: string, part?: number): string {
+  return kv('data', catalogPath(hubIn(env).hub, name, part))
 }
 
 async function readAll(env: string): Promise<Read> {
@@ -72,7 +71,7 @@ async function readAll(env: string): Promise<Read> {
     'denied',
     `You have no access to any project in ${env}. An administrator can grant it with plenum people.`,
   )
-  const names = (await list(env, kv('metadata', catalogFolder(site.hub))).catch(expecting('denied')))?.filter(
+  const names = (await list(env, kv('metadata', catalogFolder(hubIn(env).hub))).catch(expecting('denied')))?.filter(
     (name) => !name.endsWith('/'),
   )
   if (names === undefined) throw closed
@@ -80,7 +79,7 @@ async function readAll(env: string): Promise<Read> {
     throw new RequestFailure('absent', `There are no projects in ${env} yet. Run ${applyCommand(env)} to create them.`)
   const may = await readOwnCapabilities(
     env,
-    names.map((name) => pathOf(name)),
+    names.map((name) => pathOf(env, name)),
   )
   const ignored = new Map<string, string>()
   const report = (name: string, problem: string) =>
@@ -90,7 +89,7 @@ async function readAll(env: string): Promise<Read> {
     report(name, `${error.message}. That project is not shown`)
     return []
   }
-  const open = names.filter((name) => may('read', pathOf(name)))
+  const open = names.filter((name) => may('read', pathOf(env, name)))
   const stored = (
     await mapBounded(open, MAX_PARALLEL_REQUESTS, (name) =>
       readStored(env, name).catch((error: unknown) => skip(name, error)),
@@ -99,7 +98,7 @@ async function readAll(env: string): Promise<Read> {
   const hub = { teams: await teamsOf(env, stored), vaultNames: new Set(names) }
   const [first, ...rest] = stored.flatMap(({ vaultName, ...one }) => {
     try {
-      const place = { ...hub, vault: foldersOf(stored), vaultName, project: projectOf(vaultName) }
+      const place = { ...hub, vault: foldersOf(env, stored), vaultName, project: projectOf(vaultName) }
       const { catalog, ignored: dropped } = trustCatalog(one, place)
       if (dropped.length > 0)
         report(
@@ -125,12 +124,14 @@ type Named = StoredCatalog & Pick<Catalog, 'vaultName'>
 async function readStored(env: string, vaultName: string): Promise<Named[]> {
   let size = 0
   const read = async (part: number) => {
-    const found = await requestVault<{ data: { json?: unknown } | null }>(env, 'GET', pathOf(vaultName, part)).catch(
-      (error: unknown) => {
-        if (isRequestFailure(error, 'refused')) throw new CatalogError('cannot be read', { cause: error })
-        return expecting('absent')(error)
-      },
-    )
+    const found = await requestVault<{ data: { json?: unknown } | null }>(
+      env,
+      'GET',
+      pathOf(env, vaultName, part),
+    ).catch((error: unknown) => {
+      if (isRequestFailure(error, 'refused')) throw new CatalogError('cannot be read', { cause: error })
+      return expecting('absent')(error)
+    })
     if (found === undefined) return undefined
     const json = typeof found.data?.json === 'string' ? found.data.json : ''
     size += json.length
@@ -163,7 +164,9 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
   if (stored.some(({ teams }) => teams === 'apart')) return 'apart'
   const claimed = stored[0]?.teams ?? 'together'
   if (site.layout?.teams !== 'apart') return claimed
-  const common = await requestVault(env, 'GET', `${POLICIES}/${PREFIX}airflow`).catch(expecting('absent', 'denied'))
+  const common = await requestVault(env, 'GET', `${POLICIES}/${namePrefixIn(env)}airflow`).catch(
+    expecting('absent', 'denied'),
+  )
   return common === undefined ? 'apart' : claimed
 }
 
@@ -171,8 +174,9 @@ async function teamsOf(env: string, stored: readonly Named[]): Promise<Catalog['
  * Returns the hub's Vault folders. If hub.json was written by an earlier release, it does not include the folders. They
  * are then taken from the catalogs, which must all agree.
  */
-function foldersOf([first, ...rest]: readonly Named[]): Catalog['vault'] {
-  if (site.layout !== undefined) return site.layout.vault
+function foldersOf(env: string, [first, ...rest]: readonly Named[]): Catalog['vault'] {
+  const declared = hubIn(env).vault
+  if (declared !== undefined) return declared
   if (first && rest.every(({ vault }) => JSON.stringify(vault) === JSON.stringify(first.vault))) return first.vault
   throw new Error(
     'The projects’ catalogs in Vault disagree about which folders the hub uses. Replace /ui/hub.json with a new copy from a running plenum ui.',

@@ -10,7 +10,7 @@ import type { EntrySnapshot } from './catalogs.ts'
 import { MAX_PARALLEL_REQUESTS, kv, readValues } from './kv.ts'
 import { expecting } from './request.ts'
 import { list, readOwnCapabilities } from './session.ts'
-import { site } from './site.ts'
+import { hubIn } from './site.ts'
 
 export interface Revoked {
   readonly fields: readonly string[]
@@ -27,7 +27,7 @@ export async function findRevoked(
   values: Fields,
   secrets: readonly string[],
 ): Promise<Revoked> {
-  const hub = { name: site.hub }
+  const hub = { name: hubIn(env).hub }
   const own = `${revokedFolder(hub, entry.kind === 'secret' ? 'secrets' : 'airflow')}/${entry.catalog?.vaultName ?? '_'}`
   if (!(await readOwnCapabilities(env, [kv('data', own)]))('read', kv('data', own)))
     return { fields: [], isChecked: false }

@@ -3,7 +3,7 @@ import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
 import { type VaultResponseBody, expecting, isRequestFailure, send } from './request.ts'
 import { beginSession, beginSessions } from './session.ts'
-import { site, vaultIdOf } from './site.ts'
+import { hubIn, vaultIdOf } from './site.ts'
 import { readStored, store } from './tab-storage.ts'
 
 export interface SignInMethod {
@@ -11,16 +11,18 @@ export interface SignInMethod {
   readonly mount: string
 }
 
-export const DEFAULT_SIGN_IN_METHODS: readonly [SignInMethod, ...SignInMethod[]] = [
-  { type: 'userpass', mount: site.userpass },
-  { type: 'oidc', mount: 'oidc' },
-  { type: 'token', mount: 'token' },
-  { type: 'approle', mount: AUTH_MOUNT },
-]
+export function defaultSignInMethods(env: string): readonly [SignInMethod, ...SignInMethod[]] {
+  return [
+    { type: 'userpass', mount: hubIn(env).userpass },
+    { type: 'oidc', mount: 'oidc' },
+    { type: 'token', mount: 'token' },
+    { type: 'approle', mount: AUTH_MOUNT },
+  ]
+}
 
 /**
  * Returns the sign-in methods to offer. Before login, Vault lists only the auth methods that are configured as publicly
- * visible. The UI therefore also offers the methods in `DEFAULT_SIGN_IN_METHODS`, in case they are enabled but
+ * visible. The UI therefore also offers the methods in `defaultSignInMethods`, in case they are enabled but
  * unlisted.
  */
 export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
@@ -28,7 +30,7 @@ export async function listSignInMethods(env: string): Promise<SignInMethod[]> {
     expecting('absent', 'denied'),
   )
   const listed = Object.entries(response?.data.auth ?? {})
-  return DEFAULT_SIGN_IN_METHODS.flatMap((usual) => {
+  return defaultSignInMethods(env).flatMap((usual) => {
     const mounts = listed.flatMap(([path, { type }]) => (type === usual.type ? path.slice(0, -1) : []))
     const all = usual.type === 'oidc' && mounts.length > 0 ? mounts : new Set([usual.mount, ...mounts])
     return Array.from(all, (mount) => ({ ...usual, mount }))

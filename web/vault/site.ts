@@ -1,5 +1,6 @@
 /** Loads the hub's settings from /ui/hub.json. This is the only data that the web UI does not get from Vault. */
-import type { UiHub } from '../../src/hub/ui-format.ts'
+import { namePrefix } from '../../src/hub/access-policies.ts'
+import type { UiHub, UiNames } from '../../src/hub/ui-format.ts'
 
 export const site = await fetch('/ui/hub.json')
   .then((response) => response.json() as Promise<UiHub>)
@@ -9,6 +10,17 @@ export const site = await fetch('/ui/hub.json')
   })
 
 export const ENVIRONMENTS = site.environments.map(({ name }) => name)
+
+/** Returns the hub's names and folders in an environment's Vault. They depend on the environment's prefix. */
+export function hubIn(env: string): UiNames {
+  const { hub, userpass, oidcRole, layout, environments } = site
+  return environments.find(({ name }) => name === env)?.prefixed ?? { hub, userpass, oidcRole, vault: layout?.vault }
+}
+
+/** Returns the start of the names of an environment's roles and policies. */
+export function namePrefixIn(env: string): string {
+  return namePrefix({ name: hubIn(env).hub })
+}
 
 /**
  * Returns an id for an environment's Vault. The web UI's URL is not enough to identify the Vault, because that URL may

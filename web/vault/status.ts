@@ -7,7 +7,7 @@ import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
 import { requestVault } from './session.ts'
-import { site } from './site.ts'
+import { hubIn } from './site.ts'
 
 export interface Status {
   /**
@@ -32,7 +32,7 @@ export async function readPublishedStatus(env: string): Promise<Status> {
     const { data } = await requestVault<{ data: { json?: unknown } | null }>(
       env,
       'GET',
-      kv('data', statusPath(site.hub)),
+      kv('data', statusPath(hubIn(env).hub)),
     )
     return { source: 'published', sections: parseStatus(data?.json) }
   } catch (error) {

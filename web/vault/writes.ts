@@ -52,7 +52,7 @@ import { indexedEntry } from './indexes.ts'
 import { MAX_PARALLEL_REQUESTS, kvMount, readValues } from './kv.ts'
 import { rememberWrite } from './memory.ts'
 import { findRevoked } from './revoked.ts'
-import { site } from './site.ts'
+import { hubIn } from './site.ts'
 
 interface Step {
   readonly name: string
@@ -116,7 +116,7 @@ async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void
       ([vaultName, ofProject]) =>
         noteChanges(
           kvMount(env),
-          { hub: site.hub, vaultName },
+          { hub: hubIn(env).hub, vaultName },
           ofProject.map(({ entry }) => entry.path),
         ),
     )
@@ -284,7 +284,7 @@ function skippedCopies({ env, entry, copies }: EntrySnapshot): string[] {
 
 function copySteps({ env, entry, copies }: EntrySnapshot, change: CopyChange): Step[] {
   return copies.map((path) => {
-    const update = copyUpdate(kvMount(env), { hub: site.hub, path: entry.path }, path, change)
+    const update = copyUpdate(kvMount(env), { hub: hubIn(env).hub, path: entry.path }, path, change)
     const run = async () => {
       if (!(await update()))
         throw new Error(
@@ -339,14 +339,14 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
  * this key to mean "Airflow's database already has this version". If the key were updated, the sync would mistake the
  * database's old value for a new edit, and copy it over the value in Vault.
  */
-function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
+function marksAfter({ env, entry, history }: EntrySnapshot, changed: readonly string[]): CustomMetadata | undefined {
   const { catalog } = entry
   if (history?.state !== 'there') {
     // If this path used to hold a copy of a shared entry, drop the custom metadata that the copy left behind.
     const kept = Object.entries(history?.marks ?? {}).filter(([key]) => !Object.hasOwn(copyMarks('', '', 1), key))
     return {
       ...Object.fromEntries(kept),
-      ...(catalog && marksOf({ hub: site.hub, project: catalog.project, owner: catalog.owner ?? undefined })),
+      ...(catalog && marksOf({ hub: hubIn(env).hub, project: catalog.project, owner: catalog.owner ?? undefined })),
       [SOURCE]: UI_SOURCE,
     }
   }
@@ -354,7 +354,7 @@ function marksAfter({ entry, history }: EntrySnapshot, changed: readonly string[
   // drift, and the next apply would overwrite the outside change without confirmation.
   const hidesDrift = !isWrittenByPlenum(history) && editedIn(entry) !== 'here'
   const version = history.number + 1
-  return isDefinedInConfig(entry) && isMarkedFor(history.marks, site.hub) && !hidesDrift
+  return isDefinedInConfig(entry) && isMarkedFor(history.marks, hubIn(env).hub) && !hidesDrift
     ? { ...copyLoginMark(history.marks, entry.declared?.rotate, changed, version), [WRITTEN_VERSION]: String(version) }
     : undefined
 }

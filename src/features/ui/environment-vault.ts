@@ -6,7 +6,15 @@
  * The `VAULT_*` variables describe a single Vault, so they apply only to the selected environment.
  */
 import { createHash } from 'node:crypto'
-import { isConfined } from '../../hub/index.ts'
+import {
+  type Hub,
+  isConfined,
+  locationUnder,
+  oidcRole,
+  peopleMount,
+  prefixOf,
+  type VaultTarget,
+} from '../../hub/index.ts'
 import { readVaultEnvironment, Relay } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { BorrowedStore } from '../../core/runtime/borrowed-store.ts'
@@ -46,11 +54,22 @@ export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer):
   return new Map(
     [...chosen.hub.environments].map(([environment, target]) => {
       const isChosen = environment === chosen.environment
-      const hub = isChosen ? chosen : { ...chosen, environment, target, run: runOf(chosen, environment), env }
+      const hub = isChosen
+        ? chosen
+        : { ...chosen, hub: hubAt(chosen.hub, target), environment, target, run: runOf(chosen, environment), env }
       const store = isLocal && usesEmbedded(hub) ? new BorrowedStore(hub, observer) : undefined
       return [environment, new EnvironmentVault(hub, store)]
     }),
   )
+}
+
+/**
+ * Returns the hub with another environment's names and folders. An action that needs the entries reloads the hub for
+ * its environment, so that an error in one environment's overrides does not stop the web UI.
+ */
+function hubAt(hub: Hub, target: VaultTarget): Hub {
+  const prefix = prefixOf(target)
+  return prefix === hub.prefix ? hub : { ...hub, ...locationUnder(hub, prefix), prefix, entries: [] }
 }
 
 export async function closeVaults(vaults: Vaults): Promise<void> {
@@ -86,7 +105,16 @@ export class EnvironmentVault {
   describe(): UiEnvironment {
     const store = this.#store && (hasStore(this.hub.run.home) ? 'exists' : 'none')
     const kind = isConfined(this.hub.target) ? 'confined' : this.hub.target.kind
-    return { name: this.hub.environment, address: this.#address(), id: this.id, kind, store }
+    const { hub, environment } = this.hub
+    const prefixed = { hub: hub.name, userpass: peopleMount(hub), oidcRole: oidcRole(hub), vault: hub.vault }
+    return {
+      name: environment,
+      address: this.#address(),
+      id: this.id,
+      kind,
+      store,
+      ...(hub.prefix !== undefined && { prefixed }),
+    }
   }
 
   /**

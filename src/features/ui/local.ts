@@ -89,7 +89,7 @@ async function reopenSignedIn(hub: OpenHub, signal: AbortSignal): Promise<OpenHu
   if (isDeepStrictEqual(vaultOf(current), vaultOf(hub))) return current
   throw new CommandError(
     'ui-hub-changed',
-    `the Vault address, hub name or mount of ${hub.environment} has changed in plenum.yaml`,
+    `the Vault address, hub name, prefix or mount of ${hub.environment} has changed in plenum.yaml`,
     {
       hint: 'restart `plenum ui`',
     },

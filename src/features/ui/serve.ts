@@ -9,7 +9,7 @@
  * The server has no sessions and no log: Vault authorizes and audits each request under the user's own token.
  */
 import type { ServerResponse } from 'node:http'
-import { oidcRole, peopleMount, type UiHub } from '../../hub/index.ts'
+import { locationUnder, oidcRole, peopleMount, type UiHub } from '../../hub/index.ts'
 import { VAULT_ID_HEADER } from '../../hub/ui-format.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
@@ -187,17 +187,18 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
 
 function describe({ hub: open, vaults, local, origins, isPublishing }: Site): UiHub {
   const { hub, environment } = open
+  const declared = locationUnder(hub, undefined)
   return {
-    hub: hub.name,
+    hub: declared.name,
     mount: hub.vault.mount,
     environment,
     environments: [...vaults.values()].map((vault) => vault.describe()),
-    userpass: peopleMount(hub),
-    oidcRole: oidcRole(hub),
+    userpass: peopleMount(declared),
+    oidcRole: oidcRole(declared),
     ...(local && { localOrigins: origins, signedOut: readSignedOut(open) }),
     ...(isPublishing && { isPublishing }),
     layout: {
-      vault: hub.vault,
+      vault: declared.vault,
       teams: hub.teams ?? 'together',
       renamed: hub.projects.flatMap(({ name, vaultName = name }) =>
         vaultName === name ? [] : { project: name, vaultName },

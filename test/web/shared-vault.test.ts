@@ -1,0 +1,42 @@
+/** One web UI for two environments that share a Vault. */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { openHub, silent } from '../../src/index.ts'
+import { usePlaces } from '../support/hub-place.helper.ts'
+import { SharedVaultHub } from '../support/shared-vault.helper.ts'
+import { openTarget } from '../support/target.helper.ts'
+import { serve, useBrowser, visit } from './visitor.helper.ts'
+
+useBrowser()
+usePlaces()
+
+let hub: SharedVaultHub
+
+beforeAll(async () => {
+  hub = await new SharedVaultHub(await openTarget(), 'orchard').declareBoth().up()
+})
+afterAll(() => hub.vault.close())
+
+it.each([
+  { served: 'prod', used: 'staging', name: 'orchard.staging', own: 'staging/airflow', other: 'airflow' },
+  { served: 'staging', used: 'prod', name: 'orchard', own: 'airflow', other: 'staging/airflow' },
+])('started for $served, signs in to $used and changes only its entry', async ({ served, used, name, own, other }) => {
+  await hub.ok(`people add ada --role edit --all-projects -e ${used} --yes`)
+  const password = `password-in-${used}`
+  await hub.vault.request('POST', `auth/plenum-${name}/users/ada/password`, { body: { password } })
+  const processEnv = { HOME: hub.place.home, XDG_CONFIG_HOME: `${hub.place.home}/config` }
+  const ui = await serve(openHub({ hub: hub.place.hub, environment: served, processEnv }, silent))
+  const before = await hub.stored(`${other}/connections/ledger`, 'password')
+
+  const ada = await visit(`${ui.address}/ui/sign-in?env=${used}`)
+  await ada.type('Username', 'ada')
+  await ada.enter('Password', password)
+  await ada.press('Entries', 'ledger')
+  await ada.type('Password', `changed-in-${used}`)
+  await ada.key('Control+Enter')
+  await ada.save(2)
+
+  expect(await hub.stored(`${own}/connections/ledger`, 'password')).toBe(`changed-in-${used}`)
+  expect(await hub.stored(`${other}/connections/ledger`, 'password')).toBe(before)
+  await ada.press('Access')
+  await ada.sees(`plenum-${name}-airflow`)
+})
