@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
-import { INTEGRATION_FOLDERS, TEAM_TASKS } from './scripts/suites.mjs'
+import { AIRFLOW_ON_VAULT, INTEGRATION_FOLDERS } from './scripts/suites.mjs'
 import { NODE_FLAGS } from './test/support/plenum.helper.ts'
 
 const CPU_TIME = 'test/cpu-time.helper.ts'
@@ -173,7 +173,7 @@ const config: ViteUserConfig = defineConfig({
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
           'test/airflow/page-listing.test.ts',
-          TEAM_TASKS,
+          ...AIRFLOW_ON_VAULT,
           ...ALSO_ON_VAULT.map((name) => `test/{features/*,server}/${name}.test.ts`),
         ],
         withOwn('vault'),
@@ -197,7 +197,7 @@ const config: ViteUserConfig = defineConfig({
         ? []
         : [pooled('soak', ['test/simulation/long.soak.ts'], { execArgv: ['--max-semi-space-size=64'] })]),
       // A hook creates and migrates Airflow's databases.
-      pooled('airflow', ['test/airflow/**/*.test.ts', `!${TEAM_TASKS}`], {
+      pooled('airflow', ['test/airflow/**/*.test.ts', ...AIRFLOW_ON_VAULT.map((file) => `!${file}`)], {
         testTimeout: 300_000,
         hookTimeout: 1_800_000,
       }),

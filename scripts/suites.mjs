@@ -7,11 +7,11 @@ export function suiteOf(file) {
   const [, folder] = /^test\/([^/]+)\//.exec(file) ?? []
   if (folder === undefined) return 'unit'
   if (INTEGRATION_FOLDERS.includes(folder)) return 'integration'
-  return folder === 'kubernetes' || file === TEAM_TASKS ? 'vault' : folder
+  return folder === 'kubernetes' || AIRFLOW_ON_VAULT.includes(file) ? 'vault' : folder
 }
 
 /** On HashiCorp Vault alone: `team-workers` runs the teams' tasks on the embedded server. */
-export const TEAM_TASKS = 'test/airflow/team-tasks.test.ts'
+export const AIRFLOW_ON_VAULT = ['test/airflow/team-tasks.test.ts', 'test/airflow/shared-vault.test.ts']
 
 /** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */
 export const MAIN_PATHS = {

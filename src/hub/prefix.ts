@@ -56,6 +56,30 @@ export function otherEnvironmentAt(hub: Hub, path: string): string | undefined {
   })?.[0]
 }
 
+/** Returns the environments that plenum.yaml puts in the same Vault as `target`, under another prefix or none. */
+export function neighboursOf({ environments }: Pick<Hub, 'environments'>, target: VaultTarget): string[] {
+  if (target.kind === 'embedded') return []
+  const addresses = [target.address, ...target.otherAddresses]
+  return [...environments].flatMap(([name, other]) =>
+    other.kind === 'remote' &&
+    other.prefix !== target.prefix &&
+    other.namespace === target.namespace &&
+    [other.address, ...other.otherAddresses].some((address) => addresses.includes(address))
+      ? name
+      : [],
+  )
+}
+
+/**
+ * Names the other environments in the Vault of `target`, for a message. Returns undefined if the Vault is not shared.
+ * A prefix counts as sharing, because another environment may spell the address differently.
+ */
+export function describeNeighbours(hub: Pick<Hub, 'environments'>, target: VaultTarget): string | undefined {
+  const names = neighboursOf(hub, target)
+  if (names.length > 0) return names.join(', ')
+  return prefixOf(target) === undefined ? undefined : 'any other environment in this Vault'
+}
+
 function foldersAt(hub: HubLocation): string[] {
   return [hub.vault.connections, hub.vault.variables, hub.vault.projects, ownFolder(hub)]
 }

@@ -24,14 +24,14 @@ usePlaces()
 const ROLE = 'plenum-demo-backup'
 const SLOW = 400_000
 
-async function production(seal: 'static' | 'shamir') {
+async function production(seal: 'static' | 'shamir', prefix?: string) {
   const place = newPlace()
   const backups = await backupsOf(place)
   const nodes = await startNodes(1, { hub: place.hub, seal })
   onTestFinished(() => nodes.stop())
   const { folder } = nodes
   const file = join(place.hub, 'plenum.yaml')
-  const target = JSON.stringify({ address: folder.nodes[0]?.address, ca_cert: folder.caFile })
+  const target = JSON.stringify({ address: folder.nodes[0]?.address, ca_cert: folder.caFile, prefix })
   writeFileSync(file, readFileSync(file, 'utf8').replace('dev: { vault: embedded }', `prod: { vault: ${target} }`))
   const hub = backups.open('prod')
   const cluster = await findCluster(hub, backups.how)
@@ -179,6 +179,22 @@ it(
     })
     expect(await vault.readPolicy(root, 'plenum-demo-airflow')).toContain('deny')
     expect(readdirSync(hub.run.path)).not.toContain('restoring-prod')
+  },
+  SLOW,
+)
+
+it(
+  'rolls back the other environments of a shared Vault only when told to',
+  async () => {
+    const { hub, how, root, warnings } = await production('static', 'live')
+    await takeBackup(hub, how)
+    // This path is outside the prefix, where an environment without one keeps its entries.
+    await writeValues(root, REPORT, 4, 4)
+    await expect(restoreBackup(hub, { ...how, replace: true })).rejects.toMatchObject({ code: 'backup-target-in-use' })
+    expect(await valuesOf(root, REPORT)).toEqual([1, 2, 3, 4])
+    await restoreBackup(hub, { ...how, replace: true, allEnvironments: true })
+    expect(await valuesOf(root, REPORT)).toEqual([1, 2, 3])
+    expect(warnings).toContainEqual(expect.objectContaining({ text: expect.stringContaining('also rolls back') }))
   },
   SLOW,
 )

@@ -114,8 +114,9 @@ export const BACKUP = {
     fix: 'run the backup with the role that `plenum cluster harden` creates, or with a token that has [the same permissions](backups.md#backup-permissions)',
   },
   'backup-target-in-use': {
-    happened: 'the target of a full restore is a Vault that is already initialised or running. Nothing was changed',
-    fix: 'restore into empty nodes, or pass `--overwrite`. For the embedded server, stop it first with `plenum down`',
+    happened:
+      'the target of a full restore is a Vault that is already initialised or running, or that other environments share. Nothing was changed',
+    fix: 'restore into empty nodes, or pass `--overwrite`. A shared Vault also needs `--all-environments`. For the embedded server, stop it first with `plenum down`',
   },
   'backup-lacks-entry': {
     happened: 'the entry did not exist, or had been deleted, when the backup was taken',

@@ -12,7 +12,7 @@ export const HUB = {
   },
   'hub-airflow-auth': {
     happened:
-      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would admit everyone or another team, or that would block all logins',
+      '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would admit everyone, another team or another environment, or that would block all logins',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
   'hub-auth': {
@@ -71,8 +71,8 @@ export const HUB = {
     fix: 'add the key shown in the message. See [plenum-yaml.md](plenum-yaml.md#top-level-keys) for where each key belongs',
   },
   'hub-name': {
-    happened: 'a hub, project, environment or owner name is invalid',
-    fix: 'use lower-case letters, digits, `_`, `.` and `-`. A hub name must not contain `-project`, a project name must not end with `.` or `-`, and an owner must be a single line',
+    happened: 'a hub, project, environment or owner name, or a prefix, is invalid',
+    fix: 'use lower-case letters, digits, `_`, `.` and `-`. A hub name must not contain `-project`, a project name must not end with `.` or `-`, a prefix must contain neither, and an owner must be a single line',
   },
   'hub-no-owner': {
     happened:
@@ -104,8 +104,9 @@ export const HUB = {
     fix: "use `_` instead of `/` in the nested entry's id",
   },
   'hub-paths-overlap': {
-    happened: 'two of the Vault folders for `connections`, `variables` and `projects` overlap',
-    fix: 'use separate folders for `connections`, `variables` and `projects`',
+    happened:
+      'two of the Vault folders for `connections`, `variables` and `projects` overlap, or one of them starts with the prefix of an environment',
+    fix: 'use separate folders for `connections`, `variables` and `projects`, or choose another prefix',
   },
   'hub-plain-http': {
     happened:
@@ -124,8 +125,8 @@ export const HUB = {
   },
   'hub-reference-not-allowed': {
     happened:
-      "a reference points to an environment variable, file or Vault path that is not on its project's `allow` list",
-    fix: "use a name from the `allow` list, or ask the hub's owner to add this name to the list in `plenum.yaml`",
+      "a reference points to an environment variable, file or Vault path that is not on its project's `allow` list, or to another environment's entry",
+    fix: "use a name from the `allow` list, or ask the hub's owner to add this name to the list in `plenum.yaml`. Write an entry's path without any prefix",
   },
   'hub-rotate': {
     happened:

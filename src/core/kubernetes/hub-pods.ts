@@ -43,8 +43,9 @@ export function centralPodRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>)
   return roleOf(accessOf(hub, target), { kind: hub.teams === undefined ? 'airflow' : 'shared' })
 }
 
-export function secretNameOf(role: HubRole): string {
-  return objectName(`plenum-${shortRoleName(role)}`)
+/** The name includes the prefix, so that one environment's Secret cannot replace another's in the same namespace. */
+export function secretNameOf({ prefix }: Pick<Hub, 'prefix'>, role: HubRole): string {
+  return objectName(`plenum-${prefix === undefined ? '' : `${prefix}-`}${shortRoleName(role)}`)
 }
 
 export interface HubPods extends PodSetup {
@@ -87,7 +88,7 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
     const { settings } = secretsSettings(direct)
     const sidecar = whyNoSidecar(hub, roles) === undefined ? sidecarOf(hub, role, endpoint, direct) : undefined
     const hasSecret = login === undefined || (role === central && options.clientCert !== undefined)
-    return { settings, secret: hasSecret ? secretNameOf(role) : undefined, sidecar }
+    return { settings, secret: hasSecret ? secretNameOf(hub.hub, role) : undefined, sidecar }
   }
   return {
     roles,

@@ -22,7 +22,7 @@ export function secretCommands(hub: OpenHub, pods: HubPods, namespace: string): 
   const kubectl = `kubectl -n ${shellQuote(namespace)}`
   return rolesWithSecret(pods).map((role) => {
     const folder = shellQuote(shown(airflowCredentialFiles(hub, role).pod))
-    const create = `${kubectl} create secret generic ${secretNameOf(role)} --from-file ${folder} --dry-run=client -o yaml`
+    const create = `${kubectl} create secret generic ${secretNameOf(hub.hub, role)} --from-file ${folder} --dry-run=client -o yaml`
     return `${create} | ${kubectl} apply --server-side --force-conflicts -f -`
   })
 }

@@ -3,7 +3,14 @@
  */
 import { readActual, readOccupied } from '../apply/index.ts'
 import { type ConfinedOptions, hiddenAsMissing, leaveToAdministrator } from '../admin/state.ts'
-import { hubOfProject, isConfined, operatorName, projectsLeftOut, withoutCopiesAt } from '../../hub/index.ts'
+import {
+  describeNeighbours,
+  hubOfProject,
+  isConfined,
+  operatorName,
+  projectsLeftOut,
+  withoutCopiesAt,
+} from '../../hub/index.ts'
 import {
   type Actual,
   addressOf,
@@ -156,8 +163,13 @@ const OPERATOR_CAUTION =
 function withCaution({ hub, target }: OpenHub, plan: Plan): Plan {
   if (target.kind === 'embedded') return plan
   const operator = addressOf('policy', operatorName(hub))
+  const others = describeNeighbours(hub, target)
+  const caution =
+    others === undefined
+      ? OPERATOR_CAUTION
+      : `the \`operator\` and \`ci\` roles can write policies, and can use that to reach the entries of ${others}\n${OPERATOR_CAUTION}`
   const changes = plan.changes.map((one) =>
-    one.action === 'create' && one.address === operator ? { ...one, caution: OPERATOR_CAUTION } : one,
+    one.action === 'create' && one.address === operator ? { ...one, caution } : one,
   )
   return { ...plan, changes }
 }

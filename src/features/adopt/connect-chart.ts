@@ -92,7 +92,9 @@ export function withAccounts(
   const teams = teamsWithWorkers(hub).map((name) => {
     const role = roleOf(access, { kind: 'team', project: name })
     const keepsAppRole =
-      options.login === undefined && target.airflowAuth !== undefined && written.includes(`"${secretNameOf(role)}"`)
+      options.login === undefined &&
+      target.airflowAuth !== undefined &&
+      written.includes(`"${secretNameOf(target, role)}"`)
     return { project: name, queue: vaultNameOf(hub.hub, name), isOpen: role.login === undefined && !keepsAppRole }
   })
   return withLogins(text, { environment, release, namespace: facts.namespace, central: target.airflowAuth, teams })

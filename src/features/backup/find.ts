@@ -23,6 +23,7 @@ import {
   listStored,
   readEncrypted,
 } from '../../core/backups/stored.ts'
+import { declaredName } from '../../hub/index.ts'
 
 export interface BackupPlaceOptions extends OperationOptions, S3Encryption {
   /** A folder, or `s3://BUCKET/FOLDER`. */
@@ -116,6 +117,11 @@ export async function findBackup(
       `no backup ${which} found in ${place.address}${at === Infinity ? '' : ' at or before the requested time'}`,
     )
   }
+  if (backup.hub !== hub.hub.name && `${backup.hub}.`.startsWith(`${declaredName(hub.hub)}.`))
+    throw new BackupError(
+      'backup-foreign',
+      `${backup.name} belongs to ${backup.hub}, not ${hub.hub.name}: use an environment with the same vault.prefix`,
+    )
   if (backup.hub !== hub.hub.name)
     throw new BackupError('backup-foreign', `${backup.name} belongs to another hub, ${backup.hub}`)
   return backup

@@ -38,6 +38,7 @@ import { withClient } from '../../vault/with-client.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import { sealKeyIdOf } from '../../core/backups/archive.ts'
 import { sealKeyFile } from '../../core/cluster/description.ts'
+import { describeNeighbours } from '../../hub/index.ts'
 
 const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
 const RESUMED_RESTORE_NOTE =
@@ -63,6 +64,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
         hint: 'pass --overwrite and --recipient to back up this Vault and then replace its data, or pass --entry ID to restore one entry',
       },
     )
+  guardNeighbours(hub, isInUse, given)
   const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given
   if (isInUse) return replace(cluster, fetched, options)
   const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, undefined, options))]
@@ -88,6 +90,23 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   writeUnfinishedRestore(hub, { ...restore, isInstalled: true })
   dropFirstKeys(hub)
   return { outcome: 'restored', name, notes: begun === undefined ? notes : [...notes, RESUMED_RESTORE_NOTE] }
+}
+
+/** A snapshot contains every environment in the Vault, but the revocation log covers only this one. */
+function guardNeighbours({ hub, target, environment }: OpenHub, isInUse: boolean, options: RestoreRun): void {
+  const others = describeNeighbours(hub, target)
+  if (others === undefined) return
+  if (isInUse && options.allEnvironments !== true)
+    throw new CommandError(
+      'backup-target-in-use',
+      `restoring the whole Vault of ${environment} would also roll back ${others}; nothing was changed`,
+      { hint: 'pass --entry ID to restore one entry, or --all-environments to roll back every environment' },
+    )
+  warn(
+    options.observer,
+    `this restore also rolls back ${others}, where credentials, people and values revoked since the backup will work again`,
+    `Plenum reapplies only the revocations of ${environment}; repeat the others afterwards`,
+  )
 }
 
 /**

@@ -13,6 +13,8 @@ export interface RestoreBackupOptions extends StoredBackupOptions {
    * encrypts the backup for `recipient`.
    */
   readonly replace?: boolean | undefined
+  /** With `replace`, also allow rolling back the other environments that share the Vault. Default false. */
+  readonly allEnvironments?: boolean | undefined
   readonly recipient?: readonly string[] | undefined
   /**
    * Do not repeat the revocations, removals and retirements made after the backup. Everything that was revoked, removed

@@ -9,7 +9,8 @@ import { backupTimerRole } from '../../core/credentials/timer-roles.ts'
 import { type EntryOptions, inChangeSession } from '../../core/entries/find.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import { isConfined, type PlatformLogin } from '../../hub/index.ts'
+import { describeNeighbours, isConfined, type PlatformLogin } from '../../hub/index.ts'
+import { warn } from '../../core/runtime/observer.ts'
 
 /**
  * Creates the backup role and its credentials, reusing a secret ID that still works. Needs an operator's token.
@@ -24,6 +25,7 @@ export async function setUpBackup(
       'backups of the embedded server do not need credentials, so there is nothing to set up',
       'use -e to select an environment on another server',
     )
+  warnOfNeighbours(open, options)
   const role = backupTimerRole(open.hub)
   return inChangeSession(open, options, async (session) => {
     const setUp = () => setUpTimerLogin(open, role, session)
@@ -48,7 +50,18 @@ export function setUpBackupAccount(
   account: PlatformLogin,
   options: EntryOptions & AccountOptions & PreviewOptions,
 ): Promise<void> {
+  warnOfNeighbours(open, options)
   return inChangeSession(open, options, (session) =>
     setUpTimerAccount(open, backupTimerRole(open.hub), account, session, options),
+  )
+}
+
+function warnOfNeighbours({ hub, target, environment }: OpenHub, { observer }: EntryOptions): void {
+  const others = describeNeighbours(hub, target)
+  if (others === undefined) return
+  warn(
+    observer,
+    `the backup role of ${environment} can also read the entries of ${others}`,
+    'a backup covers the whole Vault, so protect its credentials like those of production',
   )
 }

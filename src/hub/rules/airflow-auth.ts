@@ -5,13 +5,14 @@
 import { AirflowVersionError, FIRST_WITH_JWT, logsInWithJwt } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { AUTH_MOUNT } from '../access-policies.ts'
-import type { PlatformLogin } from '../hub.ts'
+import type { PlatformLogin, VaultTarget } from '../hub.ts'
 import type { Complaint, DocPath } from '../messages.ts'
 import { loginsOverlap } from '../platform-login.ts'
 import { isMapping, valueAt } from '../value.ts'
 import type { RuleContext } from './rule.ts'
 import { unknownProject } from './teams.ts'
 import { formComplaint } from './vault-paths.ts'
+import { neighboursOf } from '../prefix.ts'
 
 export function checkAirflowAuth(context: RuleContext): void {
   const { draft, document } = context
@@ -21,7 +22,27 @@ export function checkAirflowAuth(context: RuleContext): void {
     if (document.has([...path, 'airflow_auth']))
       checkLoginMethod(target.airflowAuth, [...path, 'airflow_auth'], context)
     if (target.teamAuth !== undefined) checkTeams(target.teamAuth, [...path, 'team_auth'], context)
+    checkNeighbours(target, path, context)
   }
+}
+
+/** Environments that share a Vault need different identities, because a client chooses which role it logs in to. */
+function checkNeighbours(target: VaultTarget, above: DocPath, { draft: { hub }, findings }: RuleContext): void {
+  for (const [below, login] of loginsOf(target)) {
+    const other = neighboursOf(hub, target).find((name) =>
+      loginsOf(hub.environments.get(name)).some(([, one]) => loginsOverlap(login, one)),
+    )
+    if (other === undefined) continue
+    const text = `Airflow in ${other} could also log in with this identity and read this environment's entries`
+    const hint = 'give each environment its own service account, namespace or subject, or each cluster its own mount'
+    findings.error({ path: [...above, ...below], on: 'key' }, { code: 'hub-airflow-auth', text, hint })
+  }
+}
+
+function loginsOf(target: VaultTarget | undefined): (readonly [DocPath, PlatformLogin])[] {
+  if (target?.kind !== 'remote') return []
+  const teams = [...(target.teamAuth ?? [])].map(([project, login]) => [['team_auth', project], login] as const)
+  return target.airflowAuth === undefined ? teams : [[['airflow_auth'], target.airflowAuth], ...teams]
 }
 
 function checkTeams(logins: ReadonlyMap<string, PlatformLogin>, above: DocPath, context: RuleContext): void {

@@ -70,6 +70,10 @@ export const RESTORE_OPTIONS = {
     alias: '--replace',
     conflicts: ['entry'],
   },
+  '--all-environments': {
+    help: 'with --overwrite, also ROLL BACK the other environments that share this Vault',
+    conflicts: ['entry'],
+  },
   '--recipient <key>': { help: 'public key for encrypting the backup taken before --overwrite', repeat: true },
   '--leave-open': 'do not reapply revocations and removals made after the backup: revoked access WORKS AGAIN',
   ...KEYS,
