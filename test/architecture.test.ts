@@ -74,7 +74,7 @@ const TABLE = parseTable({
   'core/credentials':
     'airflow base/system core/apply core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
-    'airflow base/system core/apply core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
@@ -82,11 +82,11 @@ const TABLE = parseTable({
   'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
+    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
   'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':
-    'airflow base/system core/apply core/plan core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'airflow base/system core/apply core/plan core/records core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
     'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',

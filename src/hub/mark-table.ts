@@ -17,6 +17,7 @@ import {
   PENDING_SET,
   PROMOTED,
   RENAMED_FROM,
+  RENAMING_TO,
   SYNC_CLAIM,
   SYNC_HELD,
   SYNC_VERSION,
@@ -53,6 +54,7 @@ export const MARKS: readonly Mark[] = [
   ),
   { key: WRITTEN_VERSION, copiedBy: SAME_ENVIRONMENT, versions: [0], addedBy: ['create', 'set', 'rename'] },
   { key: RENAMED_FROM, copiedBy: EVERY_COPY, addedBy: ['rename'] },
+  { key: RENAMING_TO, copiedBy: [] },
   { key: PENDING_SET, copiedBy: SAME_ENVIRONMENT, addedBy: ['set'] },
   { key: LOGIN, copiedBy: SAME_ENVIRONMENT, versions: [1] },
   // Word 2 is a version in the other environment.

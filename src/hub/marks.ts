@@ -48,6 +48,14 @@ export const PENDING_SET = 'plenum-set'
 /** The metadata key for an entry's id before its last rename. */
 export const RENAMED_FROM = 'plenum-renamed-from'
 
+/** The metadata key for an entry's new id. It is set at the old path until the rename has finished. */
+export const RENAMING_TO = 'plenum-renaming-to'
+
+/** Tells a rename's copy, which gets its marks last, from an entry that took the new id after the rename failed. */
+export function isRenameTarget(metadata: CustomMetadata, oldId: string): boolean {
+  return metadata[RENAMED_FROM] === oldId || !isMarked(metadata)
+}
+
 /** The prefix of the metadata keys of change records. See `change-records.ts` for the format. */
 export const CHANGE_PREFIX = 'plenum-change-'
 

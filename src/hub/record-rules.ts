@@ -53,5 +53,10 @@ export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
 
 /** Returns the rules for the pipeline that applies one project, or the whole hub. */
 export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
-  return [...writerRecordRules(hub, project)]
+  return [
+    ...writerRecordRules(hub, project),
+    ...(project === undefined
+      ? [optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')]
+      : []),
+  ]
 }

@@ -9,6 +9,6 @@ export function approving({ yes = false, environment }: Flags<typeof YES>, scree
   return async (steps, address) => {
     const text = [`in environment ${environment} at ${address}:`, ...steps].join('\n  ')
     screen[yes ? 'say' : 'sayAlways'](text)
-    return confirmOrFail({ question: 'Continue?' }, { yes }, screen)
+    return confirmOrFail({ question: 'Continue?', isPlaceShown: true }, { yes }, screen)
   }
 }

@@ -5,6 +5,8 @@ import type { Screen } from './screen.ts'
 
 export interface Confirmation {
   readonly question: string
+  /** Set if the text above the question already names the environment and the address. */
+  readonly isPlaceShown?: boolean
 }
 
 /**
@@ -18,13 +20,21 @@ export async function confirmOrFail(
   screen: Screen,
 ): Promise<boolean> {
   if (yes) return true
-  const question = typeof what === 'string' ? questionOf(what) : what.question
-  if (screen.interactive) return confirmed(question, screen.io)
+  const { question, isPlaceShown = false } = typeof what === 'string' ? { question: questionOf(what) } : what
+  if (screen.interactive) return confirmed(isPlaceShown ? question : withPlace(question, screen), screen.io)
   const message = typeof what === 'string' ? `confirmation required to ${what}` : 'confirmation required'
   throw new CommandError('apply-unconfirmed', message, {
     hint: 'pass --yes when not running in a terminal',
     status: 2,
   })
+}
+
+/** Adds the environment and the Vault's address to a question that lacks them. */
+export function withPlace(question: string, screen: Screen): string {
+  const { environment, address } = screen.connection() ?? {}
+  if (address === undefined || question.includes(`${environment} at `)) return question
+  const start = question.replace(/\?$/, '')
+  return start.endsWith(` in ${environment}`) ? `${start} at ${address}?` : `${start} (${environment} at ${address})?`
 }
 
 function questionOf(action: string): string {

@@ -60,6 +60,7 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
         return
       }
       // Ignore these events here, because each command prints them in its own format.
+      case 'connected':
       case 'planned':
       case 'applied':
       case 'declared':

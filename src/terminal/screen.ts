@@ -68,6 +68,8 @@ export interface Screen extends Observer, Messages {
   failure(failure: Failure): void
   /** Whether the command runs in a terminal and can prompt the user. */
   readonly interactive: boolean
+  /** The Vault that the command opened last, if any. */
+  readonly connection: () => { readonly environment: string; readonly address: string } | undefined
 }
 
 /** The version of the `--json` output. It changes only if a field is removed or its meaning changes. */
@@ -96,6 +98,7 @@ export function createScreen(options: ScreenOptions): Screen {
   let documented = false
   const interactive = io.stdin.isTTY === true && io.stderr.isTTY === true && !json
   let tellEvent: Observer['tell'] | undefined
+  let connection: ReturnType<Screen['connection']>
   const screen: Screen = {
     argv,
     io,
@@ -139,7 +142,9 @@ export function createScreen(options: ScreenOptions): Screen {
       screen.document({ errors: problems.map(({ code, message, hint }) => ({ code, message, hint })) })
     },
     interactive,
+    connection: () => connection,
     tell(event) {
+      if (event.kind === 'connected') connection = event
       tellEvent ??= createReporter(screen)
       tellEvent(event)
     },

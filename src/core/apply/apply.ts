@@ -36,6 +36,8 @@ export interface ApplyOptions extends PromptOptions {
   readonly concurrency: ConcurrencyLimit
   /** A cryptographically secure source of random bytes, for `generate`. */
   readonly random: (bytes: number) => Buffer
+  /** Called once the KV mount exists, before any other change. If it rejects, so does the apply. */
+  readonly onMountReady?: (() => Promise<void>) | undefined
   readonly onResult?: ((result: ChangeResult) => void) | undefined
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   /** After an abort, no new changes are started. Changes in progress are finished. */
@@ -53,7 +55,7 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
   const gate = new Gate({ access: options.access, hub: options.hub, sources, plan, signal })
   const answers = await askForAnswers(plan.changes, resolved, options, signal)
   const execute = executor(options, resolved, answers)
-  for (const stage of stagesOf(options.hub, plan.changes, sources)) {
+  const run = async (stage: readonly Change[]): Promise<void> => {
     await mapBounded(stage, concurrency, async (change) => {
       const closed = gate.reasonToSkip(change)
       const outcome: Outcome = closed === undefined ? await execute(change) : { status: 'skipped', reason: closed }
@@ -64,10 +66,14 @@ export async function applyPlan(plan: Plan, options: ApplyOptions): Promise<Appl
       onProgress?.(results.size, plan.changes.length)
     })
   }
+  await run(plan.changes.filter(({ kind, action }) => kind === 'mount' && action !== 'delete'))
+  const isMounted = [...results.values()].every(({ status }) => status === 'applied')
+  if (isMounted && plan.blocked.every(({ kind }) => kind !== 'mount')) await options.onMountReady?.()
+  for (const stage of stagesOf(options.hub, plan.changes, sources)) await run(stage)
   return { results: plan.changes.map((change) => results.get(change)).filter((result) => result !== undefined) }
 }
 
-const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['mount', 'auth'], ['policy'], ['role']]
+const FIRST_STAGES: readonly (readonly ResourceKind[])[] = [['auth'], ['policy'], ['role']]
 const ENTRIES: readonly ResourceKind[] = ['connection', 'variable', 'secret']
 /**
  * Roles are deleted before policies. Plenum recognizes its roles by their policies, so it could not recognize a role

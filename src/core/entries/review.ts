@@ -24,6 +24,9 @@ import { marksAddedBy } from '../../hub/mark-table.ts'
 import { RENAMED_FROM } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { denied } from './refusals.ts'
+import { withLease } from '../lease/lease.ts'
+import { requireApplied } from '../runtime/check-environment.ts'
+import { requireNoRename } from './unfinished-rename.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
@@ -31,6 +34,8 @@ export interface EntryReview {
   readonly id: string
   readonly newId?: string
   readonly environment: string
+  /** The Vault's address, unless it is the embedded server. */
+  readonly address?: string
   /** The version of the entry that the change is based on. 0 if the entry has no versions yet. */
   readonly follows: number
   /**
@@ -67,6 +72,8 @@ interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'no
   /** The entry's new path, for a rename. */
   readonly newPath?: string
   readonly edits: FileEdits
+  /** Runs before the files change, so that Vault shows what was meant if the command is killed. */
+  readonly announce?: () => Promise<void>
   /**
    * A function that makes the change in Vault and returns the newest version number. `save` is undefined if there is
    * nothing to change.
@@ -84,7 +91,7 @@ interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'no
  */
 export async function propose(
   session: Session,
-  { entry, newPath, edits, save, finish, ...summary }: Proposal,
+  { entry, newPath, edits, announce, save, finish, ...summary }: Proposal,
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
@@ -92,6 +99,7 @@ export async function propose(
     kind: entry.kind,
     id: entry.id,
     environment: session.environment,
+    ...(session.endpoint.kind === 'remote' && { address: session.endpoint.address }),
     follows: versionOf(entry),
     ...summary,
     files: edits.paths.map((path) => shown(path)),
@@ -102,18 +110,25 @@ export async function propose(
   requireRoomForMarks(entry, summary.action)
   if (!(await approve(review))) return { ...untouched, status: 'declined' }
   session.signal.throwIfAborted()
-  await withStore(session, entry, requireUnchanged)
-  const version = await saveWithFiles(edits, save)
-  const publish = () => publishHub(hub, { ...session, project: entry.project })
   const unfinished: string[] = []
-  for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : [])]) {
-    try {
-      await step()
-    } catch (error) {
-      if (!(error instanceof VaultError || error instanceof CommandError)) throw error
-      unfinished.push(error.message)
+  const write = async (): Promise<number> => {
+    const now = await withStore(session, entry, requireUnchanged)
+    if (summary.action !== 'rename' && now.isLive) await requireNoRename(session, entry, now.marks)
+    await announce?.()
+    const version = await saveWithFiles(edits, save)
+    const publish = () => publishHub(hub, { ...session, project: entry.project })
+    for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : [])]) {
+      try {
+        await step()
+      } catch (error) {
+        if (!(error instanceof VaultError || error instanceof CommandError)) throw error
+        unfinished.push(error.message)
+      }
     }
+    return version
   }
+  const hasSeveralPaths = summary.action === 'rename' || (entry.copies ?? []).length > 0
+  const version = await (hasSeveralPaths ? withLease(session, { project: entry.project }, write) : write())
   if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
 }
@@ -137,12 +152,14 @@ function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void 
  * Throws if the entry cannot be changed. Called before prompting, so that the user does not type a value in vain.
  * @throws {CommandError | VaultError}
  */
-export async function requireChangeable({ hub, client, mount, signal }: Session, entry: Entry): Promise<void> {
+export async function requireChangeable(session: Session, entry: Entry): Promise<void> {
+  const { hub, client, mount, signal } = session
   const marks = entry.stored?.customMetadata ?? {}
   if (isMarked(marks) && !isMarkedFor(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
       hint: 'change the entry from the hub that manages it',
     })
+  if (!isMarked(marks)) requireApplied(session)
   // A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value.
   if (isCopy(marks) && isLive(entry.stored))
     throw new CommandError(

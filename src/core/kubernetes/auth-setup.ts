@@ -41,6 +41,7 @@ import {
 } from './auth-script.ts'
 import type { Kubectl } from './kubectl.ts'
 import { readData } from './workloads.ts'
+import { checkVault } from '../runtime/with-vault.ts'
 
 export interface MethodState extends AuthMethod {
   /** `ready` means that the method is configured, but not necessarily for this cluster. */
@@ -135,6 +136,7 @@ export async function setUpAuthMethod(hub: OpenHub, method: MethodState, options
   if (state !== 'not-enabled' && state !== 'not-configured' && !replaces) throw refused(method.text)
   const endpoint = await endpointOf(hub)
   return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
+    await checkVault({ ...hub, endpoint, client, observer, signal }, 'write')
     await requirePermissions(client, method, signal)
     const { about, config, fallback } =
       kind === 'jwt' ? await jwtConfig(await options.kubectl()) : await kubernetesConfig(hub, endpoint, options)

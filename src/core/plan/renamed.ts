@@ -6,9 +6,10 @@
  * apply would then delete the old entry before its newest value is copied.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { interruptedHistory, isCopy, RENAMED_FROM, wasApplied } from '../../hub/marks.ts'
+import { interruptedHistory, isCopy, isRenameTarget, RENAMED_FROM, RENAMING_TO, wasApplied } from '../../hub/marks.ts'
 import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
+import { shellQuote } from '../../airflow/index.ts'
 
 export interface Renames {
   /** The entries that the plan must neither create nor delete, as `kind:id`. */
@@ -22,9 +23,21 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
   const stored = new Set(live.map(({ address }) => address))
   const leftAlone = new Set<Address>()
   const blocked: Blocked[] = []
+  for (const { kind, address, metadata, team, managed } of live) {
+    const newId = metadata[RENAMING_TO]
+    if (newId === undefined || !managed || isCopy(metadata)) continue
+    const renamed = addressOf(kind, newId)
+    const isCopied = live.some(
+      (one) => one.address === renamed && one.team === team && isRenameTarget(one.metadata, idOf(address)),
+    )
+    if (!isCopied && (declared.has(address) || !declared.has(renamed) || stored.has(renamed))) continue
+    leftAlone.add(address).add(renamed)
+    const hint = `finish it with \`plenum rename ${visible([address, newId].map(shellQuote).join(' '))}\``
+    blocked.push({ kind, address, text: `the rename to ${visible(newId)} is unfinished`, hint })
+  }
   for (const { kind, address: renamed, managed, metadata, version, team, changedAt } of live) {
     const oldId = metadata[RENAMED_FROM]
-    if (oldId === undefined) continue
+    if (oldId === undefined || leftAlone.has(renamed)) continue
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
       if (!declared.has(renamed)) continue

@@ -11,6 +11,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
 import { warnOfValue } from './value-warnings.ts'
+import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
 
 export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
@@ -18,8 +19,12 @@ export interface ExecuteOptions extends OperationOptions {
   readonly client: VaultClient
 }
 
-export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOptions): Promise<ApplyResult> {
-  const { access, resolved, client, observer, signal } = options
+export async function executePlan(
+  hub: OpenHub,
+  plan: Plan,
+  options: ExecuteOptions & Pick<Connected, 'endpoint'>,
+): Promise<ApplyResult> {
+  const { access, resolved, endpoint, client, observer, signal } = options
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
     await recordHistoryOfMovedEntries(hub, plan, options)
@@ -29,6 +34,7 @@ export async function executePlan(hub: OpenHub, plan: Plan, options: ExecuteOpti
       access: withoutCopiesAt(hub.hub, access, plan.occupied),
       resolved,
       recording: recordingOf(hub, client),
+      onMountReady: () => recordEnvironment({ ...hub, endpoint, client, observer }),
       concurrency: client.pace,
       random: randomBytes,
       prompt: observer.person?.askSecret,

@@ -51,7 +51,7 @@ export interface PlanHubOptions extends OperationOptions {
 }
 
 /** Returns the plan for a hub without changing anything. @throws {HubReferenceError | CommandError | VaultError} */
-export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<Plan> {
+export async function planHub(open: OpenHub, options: PlanHubOptions & Pick<VaultWork<Plan>, 'claims'>): Promise<Plan> {
   const { overwrite = false, atOnce, handOver, project, observer, signal } = options
   const resolved = resolvedOf(open, project)
   return withVault({
@@ -60,6 +60,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions): Promise<P
     signal,
     needsStore: 'unless-new',
     readOnly: true,
+    claims: options.claims,
     enter: options.enter,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })

@@ -10,6 +10,7 @@
  *     sessions/<digest of addresses>.json          the token from `plenum login` (0600), see saved-session.ts
  *     trusted/<digest>.json                        an address trusted for a folder (0600), see consent-records.ts
  *     hubs/<digest>.json                           the embedded stores of a hub (0600), see known-stores.ts
+ *     locations/<digest>.json                      where an environment was last applied (0600), see last-location.ts
  *
  * A copy of `.plenum` alone cannot be decrypted, and this folder alone contains keys but no store.
  */

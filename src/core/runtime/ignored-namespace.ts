@@ -6,13 +6,13 @@
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { accessOf, catalogFolder, roleOf } from '../../hub/index.ts'
-import { listSecrets, noToken, readPolicy, type VaultClient, VaultError } from '../../vault/index.ts'
+import { noToken, type VaultClient } from '../../vault/index.ts'
 import { ignoresNamespaces } from '../../vault/sys.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { type Endpoint, openClient } from './endpoint.ts'
 import { type Observer, warn } from './observer.ts'
 import type { OpenHub } from './open-hub.ts'
+import { isSetUp } from './set-up.ts'
 
 const CODE = 'vault-namespace-ignored'
 
@@ -51,7 +51,8 @@ export async function checkNamespace(
         hint: `replace namespace with  prefix: NAME  under environments.${hub.environment}.vault, or use a separate Vault`,
       },
     )
-  if (!(await isSetUp(hub, client)))
+  // A token that cannot tell is not able to set up a hub either.
+  if ((await isSetUp(hub.hub, client)) === false)
     throw new CommandError(CODE, `${ignored}; nothing was written`, { hint: `to use the root namespace, ${remove}` })
   warn(observer, `${ignored}: hub ${hub.hub.name} is in the root namespace`, remove, CODE)
 }
@@ -71,26 +72,4 @@ function twinOf({ hub, target }: OpenHub): string | undefined {
       other.namespace !== target.namespace &&
       [other.address, ...other.otherAddresses].some((address) => addresses.includes(address)),
   )?.[0]
-}
-
-/**
- * Returns whether the hub already exists in Vault. If the token can read neither the hub's catalogs nor its policies,
- * the hub is assumed to exist. That is safe, because such a token cannot set up a hub.
- */
-async function isSetUp({ hub, target }: OpenHub, client: VaultClient): Promise<boolean> {
-  const hasCatalog = await exists(async () => (await listSecrets(client, hub.vault.mount, catalogFolder(hub.name)))[0])
-  if (hasCatalog === true) return true
-  const { name } = roleOf(accessOf(hub, target), { kind: 'operator' })
-  return (await exists(() => readPolicy(client, name))) ?? hasCatalog ?? true
-}
-
-/** Returns whether `read` finds something, or undefined if permission is denied. */
-async function exists(read: () => Promise<unknown>): Promise<boolean | undefined> {
-  try {
-    return (await read()) !== undefined
-  } catch (error) {
-    if (error instanceof VaultError && error.code === 'vault-denied') return undefined
-    if (error instanceof VaultError && error.code === 'vault-not-found') return false
-    throw error
-  }
 }

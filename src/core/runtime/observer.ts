@@ -26,6 +26,8 @@ export type OperationEvent =
   /** Progress of a long-running step, such as `read Vault`, `apply` or `verify`. */
   | { readonly kind: 'progress'; readonly step: string; readonly done: number; readonly total: number }
   | { readonly kind: 'step-ended'; readonly step: string }
+  /** The operation has opened this environment's Vault. Confirmations name both. */
+  | { readonly kind: 'connected'; readonly environment: string; readonly address: string }
   /** The plan is ready. Sent before the user is asked to confirm it. */
   | { readonly kind: 'planned'; readonly plan: Plan }
   | { readonly kind: 'applied'; readonly applied: ApplyResult }

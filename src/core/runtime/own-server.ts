@@ -87,14 +87,7 @@ export async function requireOwnServer(hub: OpenHub, endpoint: Endpoint, check: 
 export async function refuseOtherEnvironment(hub: OpenHub, endpoint: Endpoint): Promise<void> {
   const { environments } = hub.hub
   if (environments.size === 1 || isDeclared(hub, endpoint)) return
-  const others = [...environments]
-    .filter(([environment]) => environment !== hub.environment)
-    .map(([environment, target]) => ({
-      ...hub,
-      environment,
-      target,
-      run: runOf(hub, environment),
-    }))
+  const others = otherEnvironments(hub)
   if (others.some((other) => isDeclared(other, endpoint)) || (await reportsIdOf(others, hub, endpoint)))
     await requireOwnServer(hub, endpoint, { acceptUnknown: true })
 }
@@ -109,6 +102,19 @@ async function reportsIdOf(others: readonly OpenHub[], hub: OpenHub, endpoint: E
   if (reported === undefined || reported === hub.env.get('PLENUM_VAULT_CLUSTER_ID')) return false
   const own = await idsOf(hub)
   return own.some((id) => id !== reported) && (await Promise.all(others.map(idsOf))).flat().includes(reported)
+}
+
+/** Only `environment`, `target` and `run` describe the other environment. */
+export function otherEnvironments(hub: OpenHub): OpenHub[] {
+  return [...hub.hub.environments]
+    .filter(([environment]) => environment !== hub.environment)
+    .map(([environment, target]) => ({ ...hub, environment, target, run: runOf(hub, environment) }))
+}
+
+/** Returns the cluster IDs that the environment's own addresses report, or else those saved with its credentials. */
+export async function knownIds(hub: OpenHub, endpoint: Endpoint): Promise<string[]> {
+  const declared = await declaredIds(hub, endpoint)
+  return declared.length > 0 ? declared : recordedIds(roleFolders(hub))
 }
 
 function recordedIds(roles: readonly RoleFolder[]): string[] {

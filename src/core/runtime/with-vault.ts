@@ -12,13 +12,14 @@ import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { isOnDemand } from './on-demand.ts'
-import { connect, type Job } from './connect.ts'
+import { connect, type Job, usesOwnRole } from './connect.ts'
 import { checkStore, findMissingStore } from './missing-store.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
 import { noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
@@ -34,6 +35,10 @@ export interface VaultWork<T> {
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
   readonly readOnly?: boolean | undefined
+  /** Accepts a Vault that is not this environment's yet. The caller must then claim it. */
+  readonly claims?: boolean | undefined
+  /** A running Vault that the caller has already located. */
+  readonly endpoint?: Endpoint | undefined
   /** Runs before `work`, but only if this command had to start the embedded server. */
   readonly prepare?: ((client: VaultClient) => Promise<void>) | undefined
   /** The role to log in as if the server is already running. Default: the operator. */
@@ -49,7 +54,7 @@ export async function withVault<T>(options: VaultWork<T>): Promise<T> {
   const { hub, observer, env, readOnly = false } = options
   // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
   // run with a root token instead of the user's token.
-  if (hub.onlyToken !== undefined) return onRunning(options)
+  if (hub.onlyToken !== undefined || options.endpoint !== undefined) return onRunning(options)
   // If another command holds the store's lock, that command may stop the server at any moment. Do not rely on the
   // server in that case.
   const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
@@ -82,16 +87,27 @@ async function onStarted<T>(options: VaultWork<T>): Promise<T> {
 }
 
 async function onRunning<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, as, enter, env, observer } = options
-  const endpoint = await endpointOf(hub, env)
+  const { hub, as, enter, env, observer, signal, readOnly = false, claims = false } = options
+  const endpoint = options.endpoint ?? (await endpointOf(hub, env))
   const client = enter?.(endpoint) ?? connect(hub, { as: as ?? 'operator', endpoint, env })
   return withClient(client, async () => {
-    await checkNamespace(hub, endpoint, client, observer)
+    await checkVault({ ...hub, endpoint, client, observer, signal }, claims ? 'claim' : readOnly ? 'read' : 'write', as)
     return doWork(options, endpoint, client)
   })
 }
 
+/** The checks that open every session. Call it directly only for a client that `withVault` cannot own. */
+export async function checkVault(session: Connected, intent: Intent, as?: Job): Promise<void> {
+  const { endpoint, client, observer } = session
+  await checkNamespace(session, endpoint, client, observer)
+  // A job's own credentials were issued for this environment, and `connect` sends them to no other server.
+  if (as === undefined || !usesOwnRole(session, as, endpoint)) await checkEnvironment(session, intent)
+}
+
 async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoint, client: VaultClient): Promise<T> {
+  const address =
+    endpoint.kind === 'embedded' && endpoint.connection.local !== undefined ? 'the embedded store' : endpoint.address
+  observer.tell({ kind: 'connected', environment: hub.environment, address })
   try {
     return await work(endpoint, client)
   } finally {

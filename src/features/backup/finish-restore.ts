@@ -25,7 +25,7 @@ import { removeUnfinishedRestore, type UnfinishedRestore } from '../../core/back
 import type { Session } from '../../core/entries/find.ts'
 import { mergeRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { revokedNames } from '../revoke/index.ts'
@@ -35,6 +35,7 @@ import { placeOf } from './find.ts'
 import { coverageOf } from './model/coverage.ts'
 import type { AfterRestore, RestoreBackupOptions, ShutOut } from './restore-options.ts'
 import { revocationReplaySteps } from './replay-revocation.ts'
+import { recordEnvironment } from '../../core/runtime/check-environment.ts'
 
 type Outcome = Pick<AfterRestore, 'shutOut' | 'rotated' | 'unfinished'>
 
@@ -61,7 +62,10 @@ export async function finishRestore(
   const all = withStoredEvents(restore, stored)
   const outcome: { -readonly [Key in keyof Outcome]: Outcome[Key] } = { shutOut: [], rotated: [], unfinished: null }
   let isCompared = false
+  // Another environment's backup is restored only when the user names it, which is consent to claim the copy.
+  const claims = backup.environment !== hub.environment && restore.entries === undefined
   const work = async (session: Session): Promise<void> => {
+    if (claims) await recordEnvironment(session, 'claim')
     // Merge the old store's digests of revoked values first, because reapplying the revocations adds more digests.
     if (digests !== undefined && options.leaveOpen !== true) await mergeReplacedDigests(session, digests)
     outcome.shutOut = await replayRevocations(session, all, options)
@@ -86,10 +90,18 @@ export async function finishRestore(
       await withVault({
         hub,
         observer,
+        claims,
         // This step may start a temporary embedded server. Use a random port, so that Airflow cannot reach that server.
         port: 0,
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),
       })
+    else if (claims && hub.target.kind === 'remote')
+      warn(
+        observer,
+        `the restored data still belongs to environment ${visible(backup.environment)}`,
+        `log in, then run \`${commandLineFor('apply --claim', hub)}\`; you can decline the plan that follows`,
+        'environment-mismatch',
+      )
     if (outcome.shutOut.some(({ state }) => state === 'open'))
       outcome.unfinished = 'some revocations or removals were not reapplied (see the items marked OPEN)'
     else removeUnfinishedRestore(hub)

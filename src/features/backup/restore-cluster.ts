@@ -39,6 +39,7 @@ import { BackupError } from '../../core/backups/errors.ts'
 import { sealKeyIdOf } from '../../core/backups/archive.ts'
 import { sealKeyFile } from '../../core/cluster/description.ts'
 import { describeNeighbours } from '../../hub/index.ts'
+import { checkVault } from '../../core/runtime/with-vault.ts'
 
 const OLD_CREDENTIALS = 'key shares, passwords and credentials are now as they were when the backup was taken'
 const RESUMED_RESTORE_NOTE =
@@ -199,6 +200,8 @@ async function replace(cluster: FoundCluster, fetched: Fetched, options: Restore
   ]
   return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
     const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+    // Only another environment's data is refused: moving to a new Vault is what a restore is for.
+    await checkVault(session, 'read')
     const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, await enginesOf(session), options))]
     if ((await sealStatus(client, signal)).clusterId !== fetched.backup.origin)
       warn(observer, `backup ${name} comes from a different cluster than the one you are about to overwrite`)

@@ -15,6 +15,7 @@ import {
   requireUnchanged,
   saveRecords,
   writeHistory,
+  writeMarks,
 } from '../../core/store/index.ts'
 import {
   copiedMarks,
@@ -63,6 +64,8 @@ import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
 import { copySteps, mark, withStore, withStoredCopies } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { projectPart, renamed, requireNoRename } from '../../core/entries/unfinished-rename.ts'
+import { RENAMING_TO } from '../../hub/marks.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -120,6 +123,7 @@ export function renameEntry(
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,
+        announce: () => pointTo(session, entry, target.id),
         save: () => copyHistory(session, entry, target, { ...history, present }, losses),
         finish: (version) => [
           () =>
@@ -137,7 +141,10 @@ export function renameEntry(
           ...copySteps(session, entry, { kind: 'delete' }),
           // Delete all versions at the old path, because older versions often contain the current password. If they
           // were kept, they would stay readable even after the renamed entry is revoked or moved to another project.
-          () => withStore(session, entry, (kv, seen) => remove(kv, seen, 'all')),
+          async () => {
+            await withStore(session, entry, (kv, seen) => remove(kv, seen, 'all'))
+            await pointTo(session, entry, undefined)
+          },
         ],
       },
       options,
@@ -205,8 +212,11 @@ async function targetOf(session: Session, entry: Entry, newName: string, history
       "renaming cannot change an entry's kind or project",
       'pass only the new name, without a kind or project',
     )
-  const begun = entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
-  if (begun !== undefined && isLive(begun.stored) && isBegunByRename(begun)) {
+  const marks = entry.stored?.customMetadata ?? {}
+  const isAnnounced = marks[RENAMING_TO] === id
+  if (!isAnnounced) await requireNoRename(session, entry, marks)
+  const begun = isAnnounced || entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
+  if (begun !== undefined && isLive(begun.stored) && (isAnnounced || isBegunByRename(begun))) {
     const present = await overlap(session, begun, history)
     const isWhole = present.length === history.versions.length
     // A complete copy lacks the versions that an outdated checkout has since written to the old id.
@@ -242,19 +252,17 @@ async function overlap({ client, mount, signal }: Session, target: Entry, { vers
   return start < 0 ? [] : found.slice(start).map(({ version }) => version)
 }
 
+/** Sets or clears the mark at the old path. Fails, and leaves the mark, if the entry has a newer version. */
+async function pointTo(session: Session, entry: Entry, id: string | undefined): Promise<void> {
+  await withStore(session, entry, async (kv, { path, version }) =>
+    writeMarks(kv, await requireUnchanged(kv, { path, version }), ({ [RENAMING_TO]: _old, ...rest }) =>
+      id === undefined ? rest : { ...rest, [RENAMING_TO]: id },
+    ),
+  )
+}
+
 function storedAt({ client, mount }: Session, { path }: Entry): Promise<Entry['stored']> {
   return readSecretVersions(client, mount, path)
-}
-
-function renamed(entry: Entry, id: string): Entry {
-  const { length } = projectPart(entry)
-  const moved = (path: string): string => path.slice(0, length - entry.id.length) + id.slice(length)
-  return { ...entry, id, path: moved(entry.path), copies: entry.copies?.map(moved), stored: undefined }
-}
-
-/** Returns the `PROJECT/` prefix of a service secret's id, or an empty string for other kinds. */
-function projectPart({ kind, id }: Entry): string {
-  return kind === 'secret' ? id.slice(0, id.indexOf('/') + 1) : ''
 }
 
 function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {

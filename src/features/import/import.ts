@@ -23,6 +23,7 @@ import { finishHistory, importHistory } from './history.ts'
 import { type ChangedFile, type Declared, requireImported } from './import-hub.ts'
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
 
 export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
@@ -59,7 +60,14 @@ export async function importEntries(
     signal,
     readOnly: dryRun,
     async work(endpoint, client) {
-      const planning = { client, history: opened.history, overwrite: options.overwrite === true, observer, signal }
+      const planning = {
+        endpoint,
+        client,
+        history: opened.history,
+        overwrite: options.overwrite === true,
+        observer,
+        signal,
+      }
       const planned = await planImport(hub, entries, planning)
       const { plan } = planned
       const leftAlone = leftAloneOf(plan, {
@@ -118,6 +126,8 @@ export async function checkImport(
   return { applied: NOTHING_DONE, leftAlone: [], proof }
 }
 
+type ImportTarget = PlanImportOptions & { readonly endpoint: Endpoint }
+
 /**
  * Writes any older versions of the entries, creating the mount if needed. These writes make the existing plan outdated,
  * so a new plan is returned.
@@ -126,7 +136,7 @@ async function afterHistory(
   hub: OpenHub,
   { selection }: OpenedImport,
   planned: ImportPlan,
-  options: PlanImportOptions,
+  options: ImportTarget,
 ): Promise<ImportPlan> {
   if (options.history.size === 0) return planned
   const settings = planned.plan.changes.filter(({ kind }) => kind === 'mount')
@@ -140,10 +150,10 @@ async function afterHistory(
 async function apply(
   hub: OpenHub,
   { plan, access, resolved }: ImportPlan,
-  { client, observer, signal }: PlanImportOptions,
+  { endpoint, client, observer, signal }: ImportTarget,
 ): Promise<ApplyResult> {
   if (plan.changes.length === 0) return NOTHING_DONE
-  return executePlan(hub, plan, { access, resolved, client, observer, signal })
+  return executePlan(hub, plan, { access, resolved, endpoint, client, observer, signal })
 }
 
 /** The number of bytes needed to detect a file's encoding, which is the length of the longest byte order mark. */

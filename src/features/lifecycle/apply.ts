@@ -1,7 +1,6 @@
 /** Applies plenum.yaml to Vault, for all projects or for one. Also publishes the data that the web UI needs. */
-import { NOTHING_DONE } from '../../core/apply/result.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
-import { executePlan } from '../../core/reconcile/execute-plan.ts'
+import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
 import {
   type Applied,
@@ -18,16 +17,22 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
+import { claimEnvironment } from '../../core/runtime/check-environment.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
+  /**
+   * Makes the Vault this environment's before planning, if the function agrees. `from` is the environment that the
+   * Vault belongs to now. By default, another environment's Vault is refused.
+   */
+  readonly claim?: ((from: string | undefined) => Promise<boolean>) | undefined
   /** Called after the apply if anything was changed. Receives the client that made the changes. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
 }
 
 /** Reports the plan, asks for approval and executes it. @throws {HubReferenceError | CommandError | VaultError} */
 export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise<Applied> {
-  const { overwrite = false, atOnce, handOver, project, signal, approve } = options
+  const { overwrite = false, atOnce, handOver, project, signal, approve, claim } = options
   const observer = withOneExpiryWarning(options.observer)
   const resolved = resolvedOf(open, project)
   return withVault({
@@ -35,18 +40,28 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
     observer,
     signal,
     needsStore: 'unless-new',
+    claims: claim !== undefined,
     enter: options.enter,
     async work(endpoint, client) {
-      const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
-      const reads = planReads()
-      const plan = await compareWithVault(hub, { ...wanted, client, overwrite, atOnce, handOver, onRead: reads.keep })
-      observer.tell({ kind: 'planned', plan })
-      const isIdle = plan.changes.length === 0
-      if (!isIdle && !(await approve(plan, endpoint))) return { plan, applied: undefined }
-      const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...wanted, client })
-      await publishAfter(hub.hub, plan, applied, { ...wanted, target: hub.target, isApplied: true })
+      const session = { ...open, endpoint, client, observer, signal }
+      if (claim !== undefined) await claimEnvironment(session, claim)
+      const result = await applyInTurn(session, {
+        project,
+        async plan() {
+          const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
+          const reads = planReads()
+          const plan = await compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, onRead: reads.keep })
+          observer.tell({ kind: 'planned', plan })
+          return { ...wanted, hub, plan, reads }
+        },
+        approve: (plan) => approve(plan, endpoint),
+        publish: ({ hub, plan, ...wanted }, applied) =>
+          publishAfter(hub.hub, plan, applied, { ...wanted, target: hub.target, isApplied: true }),
+      })
+      const { hub, plan, reads, applied } = result
+      if (applied === undefined) return { plan, applied }
       warnOfOutdatedJobs(open, endpoint, observer)
-      await warnOfNewExpiry(hub, applied, { ...wanted, client })
+      await warnOfNewExpiry(hub, applied, session)
       if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
       if (isComplete(plan, applied, signal))
         await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, project, {

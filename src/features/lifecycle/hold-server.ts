@@ -8,7 +8,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
-import { connect } from '../../core/runtime/connect.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { type Embedded, startEmbedded } from '../../core/runtime/embedded.ts'
 import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
@@ -20,7 +19,6 @@ import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
 import { asTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { withClient } from '../../vault/with-client.ts'
 import { type PreparationPreview, prepareHub, previewPreparation } from './prepare-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 
@@ -69,7 +67,7 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
     const usual = await settlePort(hub, undefined, observer)
     if (running !== undefined) {
       const endpoint = { ...embeddedEndpoint(running), airflowAddress: addressAt(usual) }
-      const report = await withClient(connect(hub, { as: 'operator', endpoint }), (client) => prepare(endpoint, client))
+      const report = await withVault({ hub, endpoint, observer, signal, work: prepare })
       return { endpoint, report, release: standBy(hub, running, observer) }
     }
     const own = await atAnyPort(usual, (port) => start(hub, port, observer))

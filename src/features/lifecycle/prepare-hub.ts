@@ -9,15 +9,14 @@ import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
 import { airflowCredentialsDir, settingsFile } from '../../core/credentials/airflow-files.ts'
-import { executePlan } from '../../core/reconcile/execute-plan.ts'
-import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
+import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
+import type { ApplyResult } from '../../core/apply/result.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
-import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
 import { isComplete, publishAfter } from '../../core/reconcile/publish.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
@@ -66,9 +65,8 @@ export async function previewPreparation(open: OpenHub, options: PlanningOptions
 }
 
 async function planPreparation(open: OpenHub, options: PlanningOptions) {
-  const { endpoint, client, overwrite, atOnce, signal } = options
+  const { client, overwrite, atOnce, signal } = options
   const observer = withOneExpiryWarning(options.observer)
-  await checkNamespace(open, endpoint, client, observer)
   const { hub, access, resolved } = await wantedOf(open, { resolved: options.resolved, client, observer, signal })
   const reads = planReads()
   const whole = await compareWithVault(hub, {
@@ -89,14 +87,25 @@ async function planPreparation(open: OpenHub, options: PlanningOptions) {
 /** Runs the steps of `plenum up` on a running Vault. Returns `undefined` if the plan was not approved. */
 export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<UpReport | undefined> {
   const { endpoint, client, signal, approve } = options
-  const { hub, access, resolved, observer, reads, kept, plan } = await planPreparation(open, options)
-  const idle = plan.changes.length === 0
-  // The embedded server belongs to the current user, so `up` changes it without asking for confirmation.
-  if (!idle && endpoint.kind !== 'embedded' && !(await approve(plan, endpoint))) return undefined
-  const apply = idle ? NOTHING_DONE : await executePlan(hub, plan, { access, resolved, client, observer, signal })
-  await noteWritten(hub.hub, client, observer)
-  if (signal.aborted) throw interrupted(apply)
-  await publishAfter(hub.hub, plan, apply, { client, target: hub.target, observer, signal, isApplied: kept.size === 0 })
+  const session = { ...open, endpoint, client, observer: options.observer, signal }
+  const result = await applyInTurn(session, {
+    plan: () => planPreparation(open, options),
+    // The embedded server belongs to the current user, so `up` changes it without asking for confirmation.
+    approve: async (plan) => endpoint.kind === 'embedded' || approve(plan, endpoint),
+    async publish({ hub, plan, kept, observer }, apply) {
+      await noteWritten(hub.hub, client, observer)
+      if (signal.aborted) throw interrupted(apply)
+      await publishAfter(hub.hub, plan, apply, {
+        client,
+        target: hub.target,
+        observer,
+        signal,
+        isApplied: kept.size === 0,
+      })
+    },
+  })
+  const { hub, access, observer, reads, kept, plan, applied: apply } = result
+  if (apply === undefined) return undefined
   warnOfOutdatedJobs(hub, endpoint, observer)
   requireRoles(hub, plan)
 

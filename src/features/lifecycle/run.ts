@@ -21,7 +21,7 @@ import { describeHolder, type Identity, identify } from '../../core/runtime/iden
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { isOnDemand, isUnannounced, recordStarter } from '../../core/runtime/on-demand.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { usesEmbedded } from '../../core/runtime/with-vault.ts'
+import { usesEmbedded, withVault } from '../../core/runtime/with-vault.ts'
 import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
@@ -68,11 +68,20 @@ export async function runWithAirflow(
     if (isFirstUse) recordStarter(hub, 'run')
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
     return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
-      if (login.own !== undefined) requireReader(hub, login.own.identity, project, observer)
-      if (login.own !== undefined && login.own.identity.grants.length > 0)
-        await withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
-          requireCurrentCheckout({ hub: hub.hub, client, signal }),
-        )
+      if (login.own !== undefined) {
+        const { identity } = login.own
+        requireReader(hub, identity, project, observer)
+        await withVault({
+          hub,
+          endpoint,
+          observer,
+          signal,
+          readOnly: true,
+          async work(_, client) {
+            if (identity.grants.length > 0) await requireCurrentCheckout({ hub: hub.hub, client, signal })
+          },
+        })
+      }
       signal.throwIfAborted()
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))

@@ -17,11 +17,9 @@ import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/
 import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
-import { connect } from '../../core/runtime/connect.ts'
 import { isTemporary } from '../../core/runtime/temporary-server.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
-import { withClient } from '../../vault/with-client.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 
 /** The Vault that `plenum up` will use. */
@@ -93,9 +91,13 @@ export async function bringUpThere(
   { overwrite = false, atOnce, observer, signal, approve }: UpOptions & { readonly approve: Approve },
 ): Promise<UpReport | undefined> {
   const resolved = resolveIncluded(hub)
-  return withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
-    prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
-  )
+  return withVault({
+    hub,
+    endpoint,
+    observer,
+    signal,
+    work: (_, client) => prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
+  })
 }
 
 /**
@@ -107,10 +109,8 @@ export async function previewUp(hub: OpenHub, place: UpPlace, options: UpOptions
   const resolved = resolveIncluded(hub)
   const work = (endpoint: Endpoint, client: VaultClient) =>
     previewPreparation(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal })
-  if (place.kind === 'there') {
-    const { endpoint } = place
-    return withClient(connect(hub, { as: 'operator', endpoint }), (client) => work(endpoint, client))
-  }
+  if (place.kind === 'there')
+    return withVault({ hub, endpoint: place.endpoint, observer, signal, readOnly: true, work })
   const { requireFreePort } = await import('../../core/runtime/embedded.ts')
   await requireFreePort(place.port)
   // Pass no environment variables, because `up` uses the embedded server even if VAULT_ADDR is set.

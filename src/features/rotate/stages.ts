@@ -32,6 +32,7 @@ import {
   UnchangedError,
 } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
+import { withLease } from '../../core/lease/lease.ts'
 
 export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
 
@@ -112,7 +113,7 @@ export class Stages {
         'create a different value in the service that issues it',
       )
     const next = { login, value }
-    await this.#journal.holding(async () => {
+    await this.#exclusively(async () => {
       const values = await this.#journal.keepValues({ old, next })
       await this.#journal.save({
         open: { stage: 'set', since: Date.now(), rule: this.#ruleText(), values, written: [] },
@@ -159,12 +160,19 @@ export class Stages {
         if (holder !== null && !isHolderActive(holder)) await journal.holding(async () => undefined)
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
-      await journal.holding(async () => {
+      await this.#exclusively(async () => {
         if (open?.stage === 'wait') await this.#advanceTo(open, 'retire')
         await this.#work()
       })
     }
     return { status: 'rotated', notes: [...this.#caveats] }
+  }
+
+  /** Runs a step under the project's lease and the rotation's lock. Like Ctrl-C, a lost lease must not stop it. */
+  #exclusively(work: () => Promise<void>): Promise<void> {
+    this.#journal.requireUnlocked()
+    const how = { project: this.#subject.entry.project, neverWaits: this.#options.begin === 'anew', neverStops: true }
+    return withLease(this.#session, how, () => this.#journal.holding(work))
   }
 
   /**

@@ -16,6 +16,7 @@ import { followSecrets } from '../../vault/service.ts'
 import type { FoundService } from './service.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 
 /** @throws {CommandError} if the user has no personal token */
 export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
@@ -26,6 +27,8 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
     throw new CommandError('credentials-missing', missing, {
       hint: `run \`plenum login\` to read the secrets as yourself, or ask the hub's operator to issue project credentials with \`plenum up\``,
     })
+  // Refuses another environment's Vault. `followSecrets` needs a client that it can close.
+  await withVault({ hub, endpoint, observer, readOnly: true, work: async () => undefined })
   const client = connect(hub, { as: 'operator', endpoint })
   warn(observer, `${missing}; using your personal token instead (from ${SOURCES[source]})`, undefined, 'own-login')
   const declared = declaredService(hub.hub, project)

@@ -16,11 +16,10 @@ import { databaseOf, type DatabaseSource } from '../import/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
-import { withVault } from '../../core/runtime/with-vault.ts'
+import { checkVault, withVault } from '../../core/runtime/with-vault.ts'
 import type { SyncOptions } from './options.ts'
 import { Session } from './session.ts'
 import { connect } from '../../core/runtime/connect.ts'
-import { checkNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions
@@ -101,7 +100,7 @@ export async function followDatabase(hub: OpenHub, call: FollowCall): Promise<vo
   const session = openSession(hub, call, { source, client, onNotify: () => alarm.ring() })
   try {
     await failOnPermanentError(signal, async () => {
-      await checkNamespace(hub, endpoint, client, call.observer)
+      await checkVault({ ...hub, endpoint, client, observer: call.observer, signal }, 'write', 'sync')
       await session.open()
     })
     const end = await onStart({ from: source.target.label, to: endpoint.address, outcomes: () => session.outcomes() })

@@ -79,8 +79,8 @@ export async function auditSteps({ client, described, observer, signal }: Harden
  * Plans the hub's mount, AppRole auth method, policies and roles. Uses the planner of `plenum apply`, with the entries
  * left out. The plan deletes nothing.
  */
-export async function accessStep({ hub, client, observer, signal }: Hardening): Promise<AccessStep> {
-  const how = { access: accessOf(hub.hub, hub.target), resolved: [], client, observer, signal }
+export async function accessStep({ hub, endpoint, client, observer, signal }: Hardening): Promise<AccessStep> {
+  const how = { access: accessOf(hub.hub, hub.target), resolved: [], endpoint, client, observer, signal }
   const plan = await compareWithVault(hub, { ...how, overwrite: false, partial: true })
   const obstacles = [...plan.blocked, ...plan.drifted].map(({ address }) => address)
   if (obstacles.length > 0)

@@ -45,6 +45,7 @@ import {
 import { lookupClusterToken, currentTokens } from './root-token.ts'
 import { passwordSession, startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { checkVault } from '../../../core/runtime/with-vault.ts'
 
 export interface HardenOptions
   extends NodesOptions,
@@ -73,6 +74,7 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
   await requireReady(cluster)
   const { tokens, isRoot } = await logInToHarden(cluster, options)
   return withClient(openClient(endpoint, tokens), async (client) => {
+    await checkVault({ ...hub, endpoint, client, observer, signal }, 'write')
     const root: Sensitive<string> | undefined = isRoot ? await tokens.token(client) : undefined
     const at = { ...cluster, client, methods: await readAuthMounts(client, signal) }
     const otherRoots = (await listRootTokens(client, signal)).length - Number(isRoot)

@@ -21,7 +21,7 @@ import { shellQuote } from '../../../airflow/index.ts'
 import { enterConnection } from './connection-form.ts'
 import { editText, enterValue } from '../../../terminal/input.ts'
 import { actionText, reviewText } from './output.ts'
-import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { confirmOrFail, withPlace } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -133,8 +133,9 @@ function change(
  * Asks whether to save the value that the user typed. The default answer is yes, unless the change both overwrites a
  * value and has warnings.
  */
-async function confirmTyped(review: EntryReview, { io }: Screen): Promise<boolean> {
-  const question = `${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`
+async function confirmTyped(review: EntryReview, screen: Screen): Promise<boolean> {
+  const { io } = screen
+  const question = withPlace(`${actionText(review).replace(/^./, (letter) => letter.toUpperCase())}?`, screen)
   if (review.action === 'add' || review.notes.length === 0) return askYesNo(question, true, io)
   while (!(await askYesNo(question, false, io))) if (await askYesNo('Discard what you typed?', false, io)) return false
   return true

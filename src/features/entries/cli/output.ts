@@ -85,8 +85,9 @@ export function lookupText({ kind, id, outcome, message, reason, mend, steps }: 
 }
 
 /** Describes the change in a phrase such as `change connection warehouse in dev`. */
-export function actionText({ action, kind, id, newId, environment }: EntryReview): string {
-  return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${environment}`)
+export function actionText({ action, kind, id, newId, environment, address }: EntryReview): string {
+  const place = address === undefined ? environment : `${environment} at ${address}`
+  return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${place}`)
 }
 
 const SIGNS = { added: '+', changed: '~', removed: '-' }

@@ -6,16 +6,23 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { reportApplied, confirmApply } from '../../../terminal/apply-report.ts'
 import { applyHub } from '../apply.ts'
 import type { ApplyFlags } from './options.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 export async function apply(options: ApplyFlags, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, handOver, project } = options
   const hub = openHub(options, screen, referencesOf(project))
+  const confirmClaim = (from: string | undefined): Promise<boolean> => {
+    if (from !== undefined) screen.warn(`environment ${visible(from)} will no longer be able to use this Vault`)
+    return confirmOrFail(`claim this Vault for environment ${hub.environment}`, options, screen)
+  }
   const result = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
       atOnce,
       handOver,
       project,
+      claim: options.claim === true ? confirmClaim : undefined,
       approve: (plan, where) => confirmApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,

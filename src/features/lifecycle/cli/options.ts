@@ -57,6 +57,7 @@ export type PlanFlags = Flags<typeof PLAN_OPTIONS>
 export const APPLY_OPTIONS = {
   ...YES,
   '--dry-run': 'only show the plan, as `plenum plan` does',
+  '--claim': "make this Vault the environment's, after a rename, a move or a restore from another environment",
   ...OVERWRITE,
   '--all': 'do not shorten long lists',
   ...PROJECT,

@@ -7,16 +7,16 @@ import { reportSkippedProjects } from '../../../terminal/apply-report.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { reportingToCi } from '../../../terminal/ci-report.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { PlanFlags } from './options.ts'
+import type { ApplyFlags, PlanFlags } from './options.ts'
 
 const STATUS_CHANGES = 3
 
-export async function plan(options: PlanFlags, screen: Screen): Promise<number> {
+export async function plan(options: PlanFlags & Pick<ApplyFlags, 'claim'>, screen: Screen): Promise<number> {
   const { all = false, overwrite, atOnce, handOver, project, exitCode = false, sarif } = options
   return reportingToCi(sarif, screen, async (observer) => {
     const hub = openHub(options, observer, referencesOf(project))
     const made = await interruptible((signal) =>
-      planHub(hub, { overwrite, atOnce, handOver, project, observer, signal }),
+      planHub(hub, { overwrite, atOnce, handOver, project, observer, signal, claims: options.claim }),
     )
     screen.print(screen.calls(renderPlan(made, { paint: screen.paint, all, now: Date.now() })))
     screen.document(planDocument(made))
