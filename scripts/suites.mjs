@@ -10,7 +10,7 @@ export function suiteOf(file) {
   return folder === 'kubernetes' || AIRFLOW_ON_VAULT.includes(file) ? 'vault' : folder
 }
 
-/** On HashiCorp Vault alone: `team-workers` runs the teams' tasks on the embedded server. */
+/** The Airflow suites for HashiCorp Vault alone. `team-workers` runs the teams' tasks on the embedded server. */
 export const AIRFLOW_ON_VAULT = ['test/airflow/team-tasks.test.ts', 'test/airflow/shared-vault.test.ts']
 
 /** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */

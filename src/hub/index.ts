@@ -10,7 +10,7 @@
  *   accessOf       builds a hub's policies and roles
  */
 export { namePrefix } from './access-policies.ts'
-export { declaredName, describeNeighbours, locationUnder, prefixOf, translatePath } from './prefix.ts'
+export { declaredName, declaredPath, describeNeighbours, locationUnder, prefixOf, translatePath } from './prefix.ts'
 export { isTimerRole, TIMER, timerRoleName } from './timers.ts'
 export {
   accessOf,

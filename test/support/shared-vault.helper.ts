@@ -22,13 +22,14 @@ export class SharedVaultHub extends ConfinedHub {
   /** `more` contains extra keys for each environment's `vault`. The mount is named after the hub. */
   declareBoth(more: object = {}, teams = 'together'): this {
     const vault = { address: this.vault.address, ...more }
+    const overrides = { shop: { variables: { copied_in_prod: SHOP.variables.copied } } }
     const hub = {
       version: 1,
       hub: this.name,
       teams,
       airflow: { version: '3.3', provider: '4.8', page: true },
       vault: { mount: this.name },
-      environments: { prod: { vault }, staging: { vault: { ...vault, prefix: 'staging' } } },
+      environments: { prod: { vault, overrides }, staging: { vault: { ...vault, prefix: 'staging' } } },
       projects: { shop: SHOP },
     }
     writeFileSync(join(this.place.hub, 'plenum.yaml'), stringify(hub, { aliasDuplicateObjects: false }))

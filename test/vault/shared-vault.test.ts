@@ -1,4 +1,6 @@
 /** Staging and prod on one HashiCorp Vault, separated by `vault.prefix`. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { listPolicies, readPolicy } from '../../src/vault/index.ts'
 import { usePlaces } from '../support/hub-place.helper.ts'
@@ -127,6 +129,12 @@ describe('by default', () => {
     expect((await hub.run('verify -e staging')).status).toBe(1)
     expect(await stateOfProd()).toEqual(before)
     await hub.ok('verify -e prod')
+  })
+
+  it("rename updates every environment's references, and writes no prefix", async () => {
+    await hub.ok('rename ledger books -e staging --yes')
+    const paths = readFileSync(join(hub.place.hub, 'plenum.yaml'), 'utf8').match(/(?<=path: )\S+/g)
+    expect(paths).toEqual(['airflow/connections/books', 'airflow/connections/books'])
   })
 })
 

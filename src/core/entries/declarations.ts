@@ -5,8 +5,9 @@ import {
   type Hub,
   overridePaths,
   setValue,
-  type YamlLocation,
+  translatePath,
   writtenAt,
+  type YamlLocation,
 } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
@@ -55,7 +56,9 @@ export function declareExternal(open: OpenHub, edits: FileEdits, entry: Named): 
 export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: DeclaredEntry; field: string }[] {
   const isShared = entry.declared !== undefined && entry.declared.override?.isOnlyHere !== true
   const hubs = [open.hub, ...(isShared ? new FileEdits(open).elsewhere().values() : [])]
-  return hubs.flatMap((hub) => copiersOf(hub, entry).map((one) => ({ hub, ...one })))
+  return hubs.flatMap((hub) =>
+    copiersOf(hub, { ...entry, path: translatePath(entry.path, open.hub, hub) }).map((one) => ({ hub, ...one })),
+  )
 }
 
 /**

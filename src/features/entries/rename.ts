@@ -20,6 +20,7 @@ import {
 import {
   copiedMarks,
   decidingPath,
+  declaredPath,
   HISTORY_OPEN,
   interruptedHistory,
   RENAMED_FROM,
@@ -270,7 +271,7 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
   const edits = new FileEdits(session)
   for (const { hub: its, entry: other, field } of allCopiers(session, entry))
     edits.edit(decidingPath(its, other, field).file, (text) =>
-      setValue(text, [...fieldKeys(its, text, other, field), 'vault', 'path'], target.path),
+      setValue(text, [...fieldKeys(its, text, other, field), 'vault', 'path'], declaredPath(hub, target.path)),
     )
   for (const [option, secret] of hub.airflow.options)
     if (entry.kind === 'secret' && secret === entry.id)
