@@ -62,6 +62,7 @@ const ALSO_ON_VAULT = [
   'test-as-person',
   'teammates',
   'promote',
+  'target-values',
   'publish',
   'replaced',
   'revoke',

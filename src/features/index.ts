@@ -83,6 +83,7 @@ export {
 export { compareEnvironments, type CompareEnvironmentsOptions } from './promote/compare.ts'
 export type { EnvironmentComparison } from '../hub/comparison.ts'
 export type { PromotionStep } from './promote/plan-entry.ts'
+export type { OfferedField, TargetPrompts } from './promote/reused-values.ts'
 export { promote, type PromoteOptions, type Promotion, type PromotionPlan } from './promote/promote.ts'
 export type { AccessChange } from '../core/people/grants.ts'
 export type { Holder, People } from '../core/people/list.ts'

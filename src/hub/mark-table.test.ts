@@ -18,6 +18,7 @@ const SAMPLES = [
   ['plenum-login', 'works #', 'move restore'],
   ['plenum-promoted', '1 dev7 7 #', 'move restore'],
   ['plenum-promoted', '1 7 7 # open', 'move restore'],
+  ['plenum-promoted', '2 dev 7 # {"kept":["key 7 7"],"entered":[]}', 'move restore'],
   ['plenum-import-versions', '#', 'move restore'],
   ['plenum-history-open', 'restore # #', 'move'],
   ['plenum-timer-due', '1', 'move'],

@@ -116,6 +116,8 @@ export function wasApplied(metadata: CustomMetadata): boolean {
 }
 
 export const UI_SOURCE = 'ui'
+/** The origin of a value that `plenum add` or `plenum set` stored for an `external` entry. */
+export const COMMAND_SOURCE = 'command'
 
 /** Whether the entry was created in this hub's web UI. */
 export function isFromUi(metadata: CustomMetadata, hub: string): boolean {
@@ -138,7 +140,7 @@ export function interruptedHistory(metadata: CustomMetadata, version: number): s
   const [, writer, after, until] = /^(rename|restore) (\d+) (\d+)$/.exec(metadata[HISTORY_OPEN] ?? '') ?? []
   if (version > Number(after) && version < Number(until))
     return `the ${writer} was interrupted, so version ${version} may be an old value`
-  const [, from, follows] = /^1 (\S+) \d+ (\d+) open$/.exec(metadata[PROMOTED] ?? '') ?? []
+  const [, from, follows] = /^[12] (\S+) \d+ (\d+) open\b/.exec(metadata[PROMOTED] ?? '') ?? []
   const isPromoting = from !== undefined && version > Number(follows)
   if (!isPromoting && !(version <= Number(metadata[IMPORT_VERSIONS]))) return undefined
   const command = isPromoting ? `promotion from ${from}` : 'import'

@@ -30,7 +30,7 @@ export function useTwoVaults(): void {
     dev = await startTestServer({ mount: null, audit: false })
     prod = await openTarget()
     proxy = await startBetween(prod.address, ({ method, url }) =>
-      url.includes('/catalog/') ? undefined : onDone?.(method),
+      /\/(catalog|leases?)\b/.test(url) ? undefined : onDone?.(method),
     )
     work = mkdtempSync(join(tmpdir(), 'plenum-two-'))
     vi.stubEnv('DEV_TOKEN', dev.rootToken.reveal())
@@ -107,6 +107,7 @@ environments:
     write: number,
     loss: 'answer' | 'outage',
     id: string,
+    options: Partial<plenum.PromoteOptions> = {},
   ): Promise<{ writes: number; status: string }> {
     let writes = 0
     onDone = (method) => {
@@ -114,7 +115,7 @@ environments:
       if (loss === 'outage' ? writes >= write : writes === write && method === 'POST') throw new Error('lost')
     }
     try {
-      const { status } = await this.promote({ ids: [id], env: { VAULT_MAX_RETRIES: '0' } })
+      const { status } = await this.promote({ ...options, ids: [id], env: { VAULT_MAX_RETRIES: '0' } })
       return { writes, status }
     } finally {
       onDone = undefined

@@ -111,9 +111,10 @@ export async function changeFields(
     )
   const present = entry.stored?.customMetadata ?? {}
   const inFiles = content === undefined ? [] : [...places.keys()]
+  // An undeclared entry keeps its origin, so that `promote` does not take a UI's entry for another branch's.
   const marks = (version: number) =>
     declared === undefined
-      ? { ...present, ...firstMarks(session, entry) }
+      ? { ...present, ...(entry.declared === undefined ? {} : firstMarks(session, entry)) }
       : withPendingSet(
           mergeMarks(copyLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version),
           inFiles,

@@ -6,6 +6,7 @@
  */
 import { unlessDenied } from '../apply/index.ts'
 import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
+import { COMMAND_SOURCE } from '../../hub/marks.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { isSameData } from '../../vault/kv-mount.ts'
@@ -105,7 +106,7 @@ export function raceLost(session: Session, now: Entry): CommandError {
  */
 export function firstMarks({ hub }: Session, { project = '', declared }: Entry): CustomMetadata {
   const marks = marksOf({ hub: hub.name, project, owner: hub.projects.find(({ name }) => name === project)?.owner })
-  return declared?.external === false ? marks : { ...marks, [SOURCE]: 'command' }
+  return declared?.external === false ? marks : { ...marks, [SOURCE]: COMMAND_SOURCE }
 }
 
 /** Replaces the entry's custom metadata with `marks`. `version` is the entry's current version. */

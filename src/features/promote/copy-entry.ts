@@ -49,7 +49,7 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
     )
   const newest = await readBack(kv, planned, to)
   await writeMarks(kv, { ...newest, unsaved }, (present) =>
-    promotedMarks({ hub, from, source, target }, present, newest.version),
+    promotedMarks({ hub, from, source, target, fields: planned.step }, present, newest.version),
   )
 }
 
@@ -59,7 +59,7 @@ export async function copyEntry(planned: PlannedEntry, from: string, to: Side): 
  */
 async function writeDue(
   kv: KvMount,
-  { source, target, due }: PlannedEntry,
+  { source, target, due, step }: PlannedEntry,
   from: string,
   to: Side,
 ): Promise<KvVersion> {
@@ -70,7 +70,8 @@ async function writeDue(
   const origins = due.map(({ version }) => originOf(inSource, version))
   if (inherited.settings === undefined) {
     if (first === undefined) return seen
-    if (target.stored === undefined && due.length === 1 && (target.copies ?? []).length === 0)
+    const isOneWrite = due.length === 1 && (target.copies ?? []).length === 0 && step.entered === undefined
+    if (target.stored === undefined && isOneWrite)
       return writeVersion(kv, seen, {
         kind: 'put',
         data: first.data,
@@ -79,7 +80,7 @@ async function writeDue(
       })
   }
   const record =
-    first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true })
+    first && recordMark(from, { source: Math.max(0, first.version - 1), target: seen.version, isOpen: true }, step)
   const kept = Math.min(1, seen.version)
   // The result also says whether any history was lost, but that needs no check here. `readBack` verifies every version
   // afterwards, and `onDenied` aborts if a required setting cannot be written.

@@ -5,7 +5,7 @@
 import { copiedMarks, type CustomMetadata, type Hub, mergeMarks, PROMOTED, WRITTEN_VERSION } from '../../hub/index.ts'
 import { entryMarks } from '../../core/plan/index.ts'
 import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
-import { recordMark } from './record.ts'
+import { type EnteredFields, recordMark } from './record.ts'
 
 interface Marking {
   /** The hub as configured for the target environment. */
@@ -14,6 +14,7 @@ interface Marking {
   /** The source entry. Undefined if nothing is copied from the source. */
   readonly source: Entry | undefined
   readonly target: Entry
+  readonly fields?: Partial<EnteredFields>
 }
 
 /**
@@ -21,18 +22,21 @@ interface Marking {
  * the target Vault.
  */
 export function promotedMarks(
-  { hub, from, source, target }: Marking,
+  { hub, from, source, target, fields = {} }: Marking,
   present: CustomMetadata,
   version: number,
 ): CustomMetadata {
   const carried = copiedMarks(source?.stored?.customMetadata ?? {}, 'promote')
   const { [PROMOTED]: _, ...own } = present
   // Record which source version was promoted. An entry built only from plenum.yaml has no source version to record.
-  const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false })
+  const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false }, fields)
   const marks = { ...own, ...carried, ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
   // Import and sync may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source
-  // value, omit the key to protect the promoted value.
-  return isInSync(source?.stored) ? { ...marks, [WRITTEN_VERSION]: String(version) } : marks
+  // value or entered a field, omit the key to protect the promoted value.
+  const { kept = [], entered = [] } = fields
+  return isInSync(source?.stored) && kept.length + entered.length === 0
+    ? { ...marks, [WRITTEN_VERSION]: String(version) }
+    : marks
 }

@@ -3,7 +3,7 @@ import { ApplyError } from '../../core/apply/index.ts'
 import { fieldsOf, HubReferenceError, interruptedHistory, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
-import { differences } from '../../core/entries/content.ts'
+import { type Changes, differences, type Values } from '../../core/entries/content.ts'
 import {
   type Entry,
   isInSync,
@@ -14,13 +14,16 @@ import {
   versionOf,
 } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
+import { kvState } from '../../vault/kv2-mount.ts'
+import { COMMAND_SOURCE, SOURCE } from '../../hub/marks.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
 import type { RevokedValues } from '../../core/replaced/index.ts'
 import { checkVersions } from './returns.ts'
 import { dueVersions, type Version } from './versions-to-copy.ts'
 import { promotedMarks } from './marks.ts'
-import { recordIn } from './record.ts'
+import { type PromotionRecord, recordAfterRenames, recordIn, recordMark } from './record.ts'
+import { isFromVault, type ReusedField, reusedFields, targetValues, withTargetValues } from './target-values.ts'
 import { shape, type Shaped } from './shape.ts'
 import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
@@ -47,7 +50,7 @@ export interface PromotionStep {
   /**
    * Whether the promotion skips the older source versions. They are skipped if the target's current value was not
    * promoted from this source. They are also skipped if one of them would bring back a value that the target has
-   * replaced.
+   * replaced, or if the entry has `entered` or `kept` fields.
    */
   readonly leavesHistory: boolean
   /** The fields that will change in the target's existing value. */
@@ -56,6 +59,10 @@ export interface PromotionStep {
    * The fields that are not copied from the source, because plenum.yaml sets their values for the target environment.
    */
   readonly own: readonly string[]
+  /** The fields whose values the user entered for the target. */
+  readonly entered?: readonly string[]
+  /** The fields that keep the target's value, because it was entered during an earlier promotion. */
+  readonly kept?: readonly string[]
   /** The fields that would revert to an earlier value. This is a conflict unless `--overwrite` is passed. */
   readonly returns?: readonly RevertedField[]
 }
@@ -68,11 +75,16 @@ export interface PlannedEntry {
   readonly due: readonly Version[]
   /** The values that come from a sample file, such as `.env.example`. */
   readonly fromSamples?: readonly string[]
+  readonly reused?: readonly ReusedField[]
 }
 
 export interface PromotionContext {
   readonly from: Side
   readonly to: Side
+  /** Whether the user named the entries to promote. */
+  readonly isNamed: boolean
+  /** The values that the user entered, by path in the target. */
+  readonly answers: ReadonlyMap<string, Changes>
   readonly newest: boolean
   readonly overwrite: boolean
   readonly revoked: readonly RevokedValues[]
@@ -84,7 +96,7 @@ export interface PromotionContext {
 export async function planEntry(entry: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
   const { from, to } = promoting
   const source = from.entries.get(pathIn(from, to, entry))
-  const target = to.entries.get(entry.path) ?? { ...entry, declared: undefined, stored: undefined }
+  const target = to.entries.get(entry.path) ?? { ...entry, declared: undefined, stored: to.unwritten.get(entry.path) }
   const stays = promotionSkipReason(source, target, promoting)
   const isDecided = target.declared?.external === false
   const marks = target.stored?.customMetadata ?? {}
@@ -118,7 +130,7 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
 function promotionSkipReason(
   source: Entry | undefined,
   target: Entry,
-  { from, to }: PromotionContext,
+  { from, to, isNamed }: PromotionContext,
 ): string | undefined {
   for (const [{ hub, environment }, entry] of [
     [to, target],
@@ -135,7 +147,10 @@ function promotionSkipReason(
   if (from.copies.has(source.path))
     return `in ${from.environment}, this is only a copy of an entry that another team shares`
   if (isOfOtherHub(source, from)) return 'belongs to another hub'
-  return target.declared === undefined && needsDeclaration(from.hub, source) ? 'no longer declared' : undefined
+  // `apply` and `add` write only entries that plenum.yaml declares, so another branch declares this one, or once did.
+  const wasDeclared = needsDeclaration(from.hub, source) || source.stored.customMetadata[SOURCE] === COMMAND_SOURCE
+  if (target.declared !== undefined || !wasDeclared || isNamed) return undefined
+  return 'not declared in this plenum.yaml: name the entry to promote it'
 }
 
 function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
@@ -168,11 +183,14 @@ function idle(target: Entry, action: PromotionStep['action'], reason: string | n
   return { step, source: undefined, target, due: [] }
 }
 
+const REPLACE_HINT = "name the entry and pass --overwrite to copy the source's values"
+
 async function planWrite(source: Entry | undefined, target: Entry, promoting: PromotionContext): Promise<PlannedEntry> {
-  const { from, to, newest, overwrite } = promoting
+  const { from, to, newest, overwrite, isNamed, answers } = promoting
   const follows = versionOf(target)
   const marks = target.stored?.customMetadata ?? {}
-  const record = recordIn(marks, from.environment)
+  const inSource = kvState(target.path, source?.stored)
+  const record = recordAfterRenames(kvState(target.path, target.stored), inSource, from.environment)
   // Read only the source versions that might be written. After an interrupted promotion, also read the versions that
   // were already promoted, because they show where that promotion stopped.
   const after = follows === 0 ? 0 : (record?.source ?? Number.POSITIVE_INFINITY)
@@ -185,10 +203,27 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   ])
   if (source !== undefined && read.at(-1)?.version !== versionOf(source))
     return idle(target, 'skip', `deleted in ${from.environment}`)
-  const { versions, own } = await shapeFor(target, read, present, promoting)
-  const found = dueVersions(versions, { version: follows, data: present, record })
+  const given = { present, answers: answers.get(target.path), replace: overwrite && isNamed }
+  const { values, kept, entered, lost } = targetValues(target, given)
+  const combined = read.flatMap(({ version, data: old }) => {
+    const data = withTargetValues(target, old, values)
+    return data === undefined ? [] : { version, data }
+  })
+  if (combined.at(-1)?.version !== read.at(-1)?.version)
+    return idle(
+      target,
+      'blocked',
+      `its format in ${from.environment} has no place for the entered ${kept.join(', ')}: ${REPLACE_HINT}`,
+    )
+  const opening = { source: inSource.version, target: follows, isOpen: true }
+  if (metadataProblem(recordMark(from.environment, opening, { kept, entered })) !== undefined)
+    return idle(target, 'blocked', "the entered fields' names do not fit in Vault's metadata: use `plenum add` instead")
+  const { versions, own } = await shapeFor(target, combined, present, promoting)
+  const current = await recordAfterEdits(to, target, { record, present, kept })
+  const found = dueVersions(versions, { version: follows, data: present, record: current })
   const version = record?.isOpen === true && !found.isOwn ? record.target : follows
-  const checked = await checkVersions(newest ? found.due.slice(-1) : found.due, {
+  // An older version may have the source's host or secret in a field that the user was not asked about.
+  const checked = await checkVersions(newest || values.size > 0 ? found.due.slice(-1) : found.due, {
     ...promoting,
     target,
     version,
@@ -196,15 +231,17 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   })
   const { due, returns, samples } = checked
   const last = due.at(-1)
-  const { step } = idle(target, 'unchanged', null)
+  const step = { ...idle(target, 'unchanged', null).step, ...(values.size === 0 ? {} : { kept, entered }) }
   if (last === undefined) {
-    const wanted = promotedMarks({ hub: to.hub, from: from.environment, source, target }, marks, follows)
+    const wanted = promotedMarks({ hub: to.hub, from: from.environment, source, target, fields: step }, marks, follows)
     const isDue =
-      isUnfinished(target, from.environment) || (!found.isOwn && canonicalJson(wanted) !== canonicalJson(marks))
+      isUnfinished(target, from.environment) ||
+      entered.length > 0 ||
+      (!found.isOwn && canonicalJson(wanted) !== canonicalJson(marks))
     return { step: { ...step, action: isDue ? 'mark' : 'unchanged' }, source, target, due }
   }
-  const fields =
-    present === undefined ? [] : [...differences(fieldsOf(target, present), fieldsOf(target, last.data)).keys()].sort()
+  const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : fieldsOf(target, data))
+  const fields = present === undefined ? [] : [...differences(flat(present), flat(last.data)).keys()].sort()
   if (samples.length > 0) return idle(target, 'blocked', samplesText(samples))
   if (found.isOwn && !overwrite && !isOnlyBehindFiles(target, fields)) {
     const reason =
@@ -215,6 +252,15 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
   }
   if (returns.length > 0 && !overwrite)
     return { step: { ...step, action: 'conflict', reason: revertsText(returns), returns }, source, target, due: [] }
+  const reused = reusedFields(target, {
+    source: flat(read.at(-1)?.data),
+    present: flat(present),
+    after: flat(last.data),
+  })
+  if (lost.length > 0) {
+    const reason = `${to.environment} lacks the entered ${lost.join(', ')}: promote in a terminal, or ${REPLACE_HINT}`
+    return { ...idle(target, 'blocked', reason), reused }
+  }
   const hasHistory = (source?.stored?.versions.filter((one) => stateOf(one) === 'kept').length ?? 0) > 1
   const written = {
     versions: source === undefined ? [] : due.map(({ version }) => version),
@@ -227,8 +273,28 @@ async function planWrite(source: Entry | undefined, target: Entry, promoting: Pr
     source,
     target,
     due,
+    reused,
     fromSamples: checked.written.map(({ field, source: file }) => `${field} of ${target.id} (${file})`),
   }
+}
+
+/** Advances the record to the target's latest version if only `kept` fields have changed, as after a rotation. */
+async function recordAfterEdits(
+  { client, mount, signal }: Side,
+  target: Entry,
+  {
+    record,
+    present,
+    kept,
+  }: { record: PromotionRecord | undefined; present: SecretData | undefined; kept: readonly string[] },
+): Promise<PromotionRecord | undefined> {
+  if (kept.length === 0 || present === undefined || record?.isOpen !== false || record.target === versionOf(target))
+    return record
+  const listed = target.stored?.versions.filter(({ version }) => version === record.target) ?? []
+  const [promoted] = (await readVersions(client, mount, target.path, listed, signal)).found
+  if (promoted === undefined) return record
+  const changed = [...differences(fieldsOf(target, promoted.data), fieldsOf(target, present)).keys()]
+  return changed.every((field) => kept.includes(field)) ? { ...record, target: versionOf(target) } : record
 }
 
 async function shapeFor(
@@ -252,7 +318,8 @@ async function shapeFor(
  * Whether these fields differ only because plenum.yaml has not been applied to the target yet. If so, `plenum apply`
  * would change them without `--overwrite`.
  */
-function isOnlyBehindFiles({ declared, stored }: Entry, fields: readonly string[]): boolean {
-  const isKept = (field: string): boolean => ['generate', 'prompt'].includes(declared?.fields.get(field)?.kind ?? '')
+function isOnlyBehindFiles(target: Entry, fields: readonly string[]): boolean {
+  const { declared, stored } = target
+  const isKept = (field: string): boolean => isFromVault(target, field)
   return declared?.external === false && isLive(stored) && isInSync(stored) && !fields.some(isKept)
 }

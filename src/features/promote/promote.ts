@@ -15,7 +15,8 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { warnOfWrittenExpiry } from '../../core/reconcile/expiry.ts'
 import { warnOfSamples } from '../../core/reconcile/hold-back.ts'
 import { RevokedValues } from '../../core/replaced/index.ts'
-import type { Entry } from '../../core/entries/entry.ts'
+import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import { needsDeclaration } from '../../core/entries/summary.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
@@ -23,10 +24,12 @@ import { expiryWarning } from '../../core/store/index.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireAllowedReferences } from '../../core/reconcile/new-references.ts'
+import { withLease } from '../../core/lease/lease.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
-import { planEntry, type PlannedEntry, type PromotionStep } from './plan-entry.ts'
+import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
+import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface PromoteOptions extends SideOptions {
@@ -35,10 +38,15 @@ export interface PromoteOptions extends SideOptions {
   readonly project?: string | undefined
   /** Copies only the latest version of each entry. Default false. */
   readonly newest?: boolean | undefined
-  /** Also overwrites values that were set directly in the target. Default false. */
+  /**
+   * Also overwrites values that were set directly in the target. Values that were entered during a promotion are
+   * overwritten only if `ids` names the entry. Default false.
+   */
   readonly overwrite?: boolean | undefined
   /** Returns the plan without executing it. Default false. */
   readonly dryRun?: boolean | undefined
+  /** Lets the user enter the target's own hosts and secrets before `approve`. Not used in a dry run. */
+  readonly prompts?: TargetPrompts | undefined
   /** Asks the user to approve the plan. Called only if the plan would write something. */
   readonly approve: (plan: PromotionPlan) => Promise<boolean>
 }
@@ -78,14 +86,19 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
 }
 
 async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
-  const { project, ids = [], dryRun = false, approve } = options
+  const { project, ids = [], dryRun = false, approve, prompts } = options
   const entries = await selectEntries(from, to, options)
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
   )
   const settings = await planSetUp(to)
-  const planned = await planEntries(entries, from, to, options)
+  let planned = await planEntries(entries, from, to, options, new Map())
+  if (prompts !== undefined && !dryRun) {
+    const answers = await askTargetValues(planned, prompts, to.observer)
+    // Plan all entries again, because others may refer to an entered value.
+    if (answers.size > 0) planned = await planEntries(entries, from, to, options, answers)
+  }
   const plan: PromotionPlan = {
     formatVersion: 1,
     from: from.environment,
@@ -100,7 +113,14 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   for (const { source, target, due } of work) {
     const expiry = expiryWarning(kvState(target.path, target.stored), kvState(target.path, source?.stored))
     if (source !== undefined && due.length > 0 && expiry !== undefined) warn(to.observer, expiry)
+    if (source !== undefined && target.declared === undefined && needsDeclaration(from.hub, source))
+      warn(
+        to.observer,
+        `${titleOf(target)} is not declared in this plenum.yaml, so \`plenum apply -e ${to.environment}\` will delete it`,
+        'merge the branch that declares the entry before the next apply',
+      )
   }
+  warnOfReused(work, from.environment, to)
   warnOfSamples(
     to.environment,
     work.flatMap(({ fromSamples = [] }) => fromSamples),
@@ -108,13 +128,21 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   )
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
-  await setUp(to, settings)
-  // Publish the hub's declarations to the target Vault before copying the entries. In the reverse order, an interrupted
-  // run could leave them unpublished: a retry would find nothing to copy and return early.
-  if (ids.length === 0) await publishHub(to.hub, { ...to, project })
-  const result = await copyAll(work, from.environment, to)
-  if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
-  return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
+  // The set-up has its own lease, because a new Vault cannot store one until the mount exists.
+  if (plan.setUp.length > 0) await withLease(to, { project }, () => setUp(to, plan.setUp))
+  const [first, ...others] = new Set(work.map(({ target }) => target.project))
+  return withLease(
+    to,
+    { project: project ?? (ids.length > 0 && others.length === 0 ? first : undefined) },
+    async () => {
+      // Publish the hub's declarations to the target Vault before copying the entries. In the reverse order, an interrupted
+      // run could leave them unpublished: a retry would find nothing to copy and return early.
+      if (ids.length === 0) await publishHub(to.hub, { ...to, project })
+      const result = await copyAll(work, from.environment, to)
+      if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
+      return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
+    },
+  )
 }
 
 /** Returns the entries to promote, each with its path in the target. */
@@ -160,7 +188,10 @@ async function planSetUp(to: Side): Promise<Plan> {
   return { ...plan, changes: plan.changes.filter(({ action }) => action === 'create') }
 }
 
-async function setUp(to: Side, plan: Plan): Promise<void> {
+/** Creates whichever approved objects are still missing. Vault would overwrite one that was created in the meantime. */
+async function setUp(to: Side, approved: readonly Change[]): Promise<void> {
+  const now = await planSetUp(to)
+  const plan = { ...now, changes: now.changes.filter((one) => approved.some(({ address }) => address === one.address)) }
   const [first] = (await executePlan(to, plan, settingsOf(to))).notDone
   if (first !== undefined)
     throw new CommandError(
@@ -179,10 +210,12 @@ async function planEntries(
   entries: readonly Entry[],
   from: Side,
   to: Side,
-  { newest = false, overwrite = false }: PromoteOptions,
+  { ids = [], newest = false, overwrite = false }: PromoteOptions,
+  answers: PromotionContext['answers'],
 ): Promise<PlannedEntry[]> {
   const planned = new Map<string, PlannedEntry>()
   const revoked = [new RevokedValues(to), new RevokedValues(from)]
+  const context = { from, to, isNamed: ids.length > 0, newest, overwrite, revoked, planned, answers }
   const waiting = new Map(entries.map((entry) => [entry.path, entry]))
   const waits = ({ path }: Entry): boolean =>
     [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(
@@ -192,7 +225,7 @@ async function planEntries(
     while (waiting.size > 0) {
       const ready = [...waiting.values()].filter((entry) => !waits(entry))
       await mapBounded(ready.length > 0 ? ready : [...waiting.values()], from.client.pace, async (entry) => {
-        planned.set(entry.path, await planEntry(entry, { from, to, newest, overwrite, revoked, planned }))
+        planned.set(entry.path, await planEntry(entry, context))
         waiting.delete(entry.path)
         onProgress(planned.size, entries.length)
       })
@@ -226,7 +259,7 @@ async function copyAll(
         verified.push(address)
       } catch (error) {
         if (!(error instanceof VaultError || error instanceof CommandError)) throw error
-        isDown ||= error instanceof VaultError && !PER_ENTRY_ERRORS.includes(error.code)
+        isDown ||= error instanceof VaultError ? !PER_ENTRY_ERRORS.includes(error.code) : error.code === 'lease-lost'
         failed.push(...describeFailure(error).problems.map((problem) => ({ address, ...problem })))
       }
       onProgress(verified.length + failed.length, work.length)

@@ -10,6 +10,7 @@ import type { Entry } from '../../core/entries/entry.ts'
 import type { Hold, RevertedField } from '../../core/plan/index.ts'
 import { checkoutId, readReturns, type RevokedValues, secretsFromSamples } from '../../core/replaced/index.ts'
 import type { Side } from './side.ts'
+import { isFromVault } from './target-values.ts'
 import type { Version } from './versions-to-copy.ts'
 
 interface VersionCheckContext {
@@ -55,7 +56,7 @@ export async function checkVersions(due: readonly Version[], checking: VersionCh
   const returnsOf = ({ data }: Version): Promise<RevertedField[]> =>
     readReturns(kv, { entry: target, path, version, present, after: fieldsOf(target, data), files, revoked })
   const sourceOf = (field: string) =>
-    declared?.external !== false || ['generate', 'prompt'].includes(declared.fields.get(field)?.kind ?? '')
+    declared === undefined || isFromVault(target, field)
       ? { text: from.environment, isSample: false }
       : valueSource(declared, field, to)
   const last = due.at(-1)

@@ -4,7 +4,7 @@ import { type Address, addressOf } from '../../core/plan/index.ts'
 import { readSecret, type SecretData, VaultError } from '../../vault/index.ts'
 import { declaredEntry, type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
 import type { EntryOptions, Session } from '../../core/entries/find.ts'
-import { readInventory } from '../../core/entries/inventory.ts'
+import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
@@ -28,6 +28,8 @@ export interface Side extends Session {
   readonly copies: ReadonlySet<string>
   /** The declared entries that the token is not allowed to see. */
   readonly hidden: readonly Entry[]
+  /** The paths that have metadata but no version, as after an interrupted promotion. */
+  readonly unwritten: Survey['stored']
 }
 
 export interface SideOptions extends EntryOptions {
@@ -67,27 +69,29 @@ export function withSide<T>(
     enter: (endpoint) => saved && openClient(endpoint, sessionTokens(hub, endpoint, saved)),
     async work(endpoint, client) {
       const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
-      const entries = new Map((await entriesIn(session)).map((entry) => [entry.path, entry]))
+      const survey = await entriesIn(session)
+      const unwritten = new Map([...survey.stored].filter(([, one]) => one?.currentVersion === 0))
+      const entries = new Map(survey.entries.map((entry) => [entry.path, entry]))
       const hidden = hub.hub.entries
         .filter(({ path }) => !entries.has(path))
         .map((one) => declaredEntry(one, undefined))
       const byAddress = new Map<Address, Entry[]>()
       for (const entry of entries.values()) append(byAddress, addressOfEntry(entry), entry)
       const copies = new Set(hub.hub.entries.flatMap((one) => one.copies ?? []))
-      return work({ ...session, entries, byAddress, copies, hidden })
+      return work({ ...session, entries, byAddress, copies, hidden, unwritten })
     },
   })
 }
 
-async function entriesIn(session: Session): Promise<Entry[]> {
+async function entriesIn(session: Session): Promise<Pick<Survey, 'entries' | 'stored'>> {
   const { hub, client, signal, environment } = session
   try {
     await requireLayoutApplied(hub, client, signal)
-    return await readInventory(session)
+    return await surveyEntries(session)
   } catch (cause) {
     // A new Vault does not have the mount yet.
     if (cause instanceof VaultError && cause.code === 'vault-not-found')
-      return hub.entries.map((one) => declaredEntry(one, undefined))
+      return { entries: hub.entries.map((one) => declaredEntry(one, undefined)), stored: new Map() }
     if (!(cause instanceof CommandError)) throw cause
     throw inEnvironment(environment, cause)
   }

@@ -5,6 +5,7 @@ import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { comparisonText, promotionText } from './output.ts'
+import { targetPrompts } from './prompts.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -21,8 +22,9 @@ export async function promoteCommand(ids: readonly string[], options: PromoteFla
     const question = `Write these changes to environment ${plan.to} at ${plan.address}?`
     return confirmOrFail({ question }, options, screen)
   }
+  const prompts = screen.interactive && options.yes !== true ? targetPrompts(options, screen) : undefined
   const promotion = await interruptible((signal) =>
-    promote(from, to, { ...options, ids, approve, observer: screen, signal }),
+    promote(from, to, { ...options, ids, approve, prompts, observer: screen, signal }),
   )
   if (promotion.status === 'unchanged' || promotion.status === 'planned') show(promotion.plan)
   screen.document(promotion)

@@ -33,13 +33,26 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
 }
 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
-  const { action, reason, follows, versions, gone, leavesHistory, fields, own, returns = [] } = step
+  const {
+    action,
+    reason,
+    follows,
+    versions,
+    gone,
+    leavesHistory,
+    fields,
+    own,
+    kept = [],
+    entered = [],
+    returns = [],
+  } = step
   if (action === 'mark') return { text: 'value is up to date; only metadata will be written', note: '', hint: '' }
   if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: revertsHint(returns) }
   if (reason !== null) {
+    const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
     const hint =
       action === 'conflict'
-        ? "pass --overwrite to replace the target's value; to keep that value, declare an override in plenum.yaml"
+        ? `pass --overwrite to replace the target's value${scope}; to keep that value, declare an override in plenum.yaml`
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
@@ -47,6 +60,8 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
     versions.length === 0 ? `as declared for ${to}` : plural(versions.length, 'version'),
     fields.length > 0 && `changes ${fields.join(', ')}`,
     versions.length > 0 && own.length > 0 && `${own.join(', ')} as declared for ${to}`,
+    entered.length > 0 && `${entered.join(', ')} as entered`,
+    kept.length > 0 && `keeps ${to}'s ${kept.join(', ')}`,
     gone.length > 0 && `skips ${gone.length === 1 ? 'version' : 'versions'} ${gone.join(', ')} (deleted in ${from})`,
     leavesHistory && `older versions are not copied to ${to}`,
   ]

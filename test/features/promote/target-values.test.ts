@@ -1,0 +1,160 @@
+/** Tests what a promotion must not put into the target: the source's hosts and secrets, and other branches' entries. */
+import { readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import * as plenum from '../../../src/index.ts'
+import { CANARY, clean } from '../../support/entries.helper.ts'
+import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
+
+useTwoVaults()
+
+const DEV = { conn_type: 'postgres', host: 'localhost', login: 'app', password: `${CANARY}-dev` }
+const OWN = { host: 'db.example.com', password: `${CANARY}-prod` }
+const PROD = { ...DEV, ...OWN }
+
+const actions = ({ plan }: plenum.Promotion) => Object.fromEntries(plan.steps.map(({ id, action }) => [id, action]))
+const inProd = (hub: TwoVaults, id = 'db') => hub.versions('prod', `connections/${id}`)
+const entering = (answers: Record<string, string>): { prompts: plenum.TargetPrompts } => ({
+  prompts: { offer: async () => true, ask: async ({ field }) => plenum.sensitive(answers[field] ?? '') },
+})
+
+async function hubWith(...versions: Record<string, string>[]): Promise<TwoVaults> {
+  const hub = await new TwoVaults('\nprojects: { shop: { variables: { one: x } } }').apply('dev')
+  await hub.promote()
+  for (const data of versions) await hub.post('dev', 'data', 'connections/db', { data })
+  return hub
+}
+
+async function warningsOf(hub: TwoVaults, options: Partial<plenum.PromoteOptions> = {}): Promise<string[]> {
+  const texts: string[] = []
+  await hub.promote({
+    ...options,
+    observer: { tell: (one) => void (one.kind === 'warning' && texts.push(clean(one).text)) },
+  })
+  return texts
+}
+
+describe('values entered for the target', () => {
+  it('are in every version, and last until --overwrite names the entry', async () => {
+    const hub = await hubWith({ ...DEV, extra: `{"token":"${CANARY}"}` }, DEV)
+    expect(await warningsOf(hub, entering(OWN))).toEqual([])
+    expect(await inProd(hub)).toEqual([PROD])
+    await hub.set('dev', 'db', 'password', `${CANARY}-dev2`)
+    await hub.promote({ overwrite: true })
+    expect((await hub.promote()).status).toBe('unchanged')
+
+    const password = `${CANARY}-prod2`
+    await hub.set('prod', 'db', 'password', password)
+    await hub.promote()
+    await hub.set('dev', 'db', 'schema', 'sales')
+    for (const name of ['dev', 'prod'] as const) await plenum.renameEntry(hub.open(name), 'db', 'dwh', HOW)
+    await hub.promote()
+    expect(await inProd(hub, 'dwh')).toEqual([PROD, { ...PROD, password }, { ...PROD, password, schema: 'sales' }])
+
+    await hub.set('prod', 'dwh', 'schema', 'own')
+    expect(actions(await hub.promote({ ids: ['dwh'] }))).toEqual({ dwh: 'conflict' })
+    await hub.promote({ ids: ['dwh'], overwrite: true })
+    expect((await inProd(hub, 'dwh')).at(-1)).toEqual({ ...DEV, password: `${CANARY}-dev2`, schema: 'sales' })
+  })
+
+  it('are read from a stored record, and are not hidden by a URI in the source', async () => {
+    const conn_uri = `postgres://app:${CANARY}-dev@localhost/sales`
+    const hub = await hubWith(DEV, { conn_uri })
+    const sample = readFileSync(new URL('../../older-hubs/promoted-2/custom-metadata.json', import.meta.url), 'utf8')
+    await hub.post('prod', 'data', 'connections/db', { data: PROD })
+    await hub.post('prod', 'metadata', 'connections/db', { custom_metadata: JSON.parse(sample) })
+    await hub.promote()
+    await hub.post('dev', 'data', 'connections/db', { data: { conn_uri, schema: 'ignored' } })
+    expect(actions(await hub.promote())).toMatchObject({ db: 'blocked' })
+    expect(await inProd(hub)).toEqual([PROD, { ...PROD, schema: 'sales' }])
+  })
+
+  it('reach the entries that refer to them, and leave nothing to apply', async () => {
+    const hub = await new TwoVaults(`
+projects:
+  shop:
+    connections: { db: { conn_type: postgres, host: localhost, login: app, password: { generate: {} } } }
+    variables: { a_token: { vault: { path: airflow/connections/db, field: password } } }`).apply('dev')
+    expect(await warningsOf(hub, entering(OWN))).toEqual([expect.stringContaining('loopback')])
+    expect(await hub.pending('prod')).toEqual([])
+    expect((await hub.promote()).status).toBe('unchanged')
+    expect(await inProd(hub)).toEqual([{ ...PROD, host: 'localhost' }])
+    expect(await hub.versions('prod', 'variables/a_token')).toEqual([{ value: OWN.password }])
+  })
+
+  it.each([
+    [1, 'blocked'],
+    [2, 'mark'],
+    [3, 'unchanged'],
+  ])('are not replaced when an outage follows write %i', async (write, action) => {
+    const hub = await hubWith(DEV)
+    expect((await hub.promoteLosing(write, 'outage', 'db', entering(OWN))).status).toBe('unfinished')
+    expect(actions(await hub.promote())).toMatchObject({ db: action })
+    await hub.promote(entering(OWN))
+    expect(actions(await hub.promote())).toMatchObject({ db: 'unchanged' })
+    expect(await inProd(hub)).toEqual([PROD])
+  })
+})
+
+it('warns when it copies a loopback host or a secret, and not again for other changes', async () => {
+  const data = { ...DEV, host: 'http://LocalHost:8080/api' }
+  const hub = await hubWith(data)
+  expect(await warningsOf(hub)).toEqual([
+    expect.stringMatching(/loopback.*host of/),
+    expect.stringMatching(/password of/),
+  ])
+  expect(await inProd(hub)).toEqual([data])
+  await hub.set('dev', 'db', 'schema', 'sales')
+  expect(await warningsOf(hub)).toEqual([])
+})
+
+it("copies another branch's entries only by name, and a UI's entries always", async () => {
+  const hub = await hubWith()
+  const main = hub.text()
+  await hub.put('plenum.yaml', main.replace('one: x', 'one: x, applied: y')).apply('dev')
+  await plenum.addEntry(hub.open('dev'), { kind: 'variable', id: 'added', value: plenum.sensitive('z') }, HOW)
+  hub.put('plenum.yaml', main)
+  for (const id of ['ui', 'unmarked']) await hub.write('dev', id, 'ab')
+  await hub.post('dev', 'metadata', 'variables/ui', {
+    custom_metadata: { 'managed-by': 'plenum', hub: hub.name, source: 'ui' },
+  })
+  await hub.post('dev', 'delete', 'variables/ui', { versions: [2] })
+  await plenum.restoreEntry(hub.open('dev'), 'ui', 1, HOW)
+  expect((await hub.promote({ overwrite: true })).verified).toEqual(['variable:ui', 'variable:unmarked'])
+  expect((await hub.promote({ ids: ['added', 'applied'] })).verified).toEqual(['variable:added', 'variable:applied'])
+})
+
+it('blocks a source entry whose history is half copied', async () => {
+  const hub = await hubWith(DEV)
+  await hub.post('dev', 'metadata', 'connections/db', { custom_metadata: { 'plenum-history-open': 'restore 0 3' } })
+  expect(actions(await hub.promote())).toMatchObject({ db: 'blocked' })
+})
+
+describe('after a rename of a history with a gap', () => {
+  async function renamed(own: string): Promise<TwoVaults> {
+    const hub = await hubWith()
+    await hub.write('dev', 'v', 'abc')
+    await hub.promote()
+    await hub.write('prod', 'v', own)
+    for (const name of ['dev', 'prod'] as const) {
+      await hub.post(name, 'destroy', 'variables/v', { versions: [2] })
+      await plenum.renameEntry(hub.open(name), 'v', 'w', HOW)
+    }
+    await hub.write('dev', 'w', 'de')
+    return hub
+  }
+
+  it('continues with the new versions', async () => {
+    const hub = await renamed('')
+    await hub.promote()
+    expect(await hub.texts('prod', 'w')).toBe('acde')
+  })
+
+  it("keeps the target's own value, even if an older release did not renumber the record", async () => {
+    const hub = await renamed('X')
+    const marks = (await hub.stored('prod', 'variables/w'))?.customMetadata
+    expect(marks).toMatchObject({ 'plenum-promoted': '1 dev 3 2' })
+    expect(actions(await hub.promote())).toMatchObject({ w: 'conflict' })
+    await hub.post('prod', 'metadata', 'variables/w', { custom_metadata: { ...marks, 'plenum-promoted': '1 dev 3 3' } })
+    expect(actions(await hub.promote())).toMatchObject({ w: 'conflict' })
+  })
+})
