@@ -175,6 +175,7 @@ const config: ViteUserConfig = defineConfig({
           'test/airflow/credentials.test.ts',
           'test/airflow/page-listing.test.ts',
           ...AIRFLOW_ON_VAULT,
+          'test/core/{environment,lease}.test.ts',
           ...ALSO_ON_VAULT.map((name) => `test/{features/*,server}/${name}.test.ts`),
         ],
         withOwn('vault'),

@@ -50,6 +50,8 @@ export const MAIN_PATHS = {
 export const MAIN = [
   'test/cli/transcripts.test.ts',
   'test/core/store.test.ts',
+  'test/core/environment.test.ts',
+  'test/core/lease.test.ts',
   'test/server/vault-api.test.ts',
   ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),
 ]

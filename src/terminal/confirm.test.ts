@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { confirmOrFail } from './confirm.ts'
+import { confirmOrFail, withPlace } from './confirm.ts'
 
 const unattended = { interactive: false }
 
@@ -17,4 +17,13 @@ it.each([
     status: 2,
     message,
   })
+})
+
+it.each([
+  ['Rotate db in prod?', 'Rotate db in prod at https://vault.invalid?'],
+  ['Edit .env?', 'Edit .env (prod at https://vault.invalid)?'],
+  ['Apply 1 change to prod at https://vault.invalid?', 'Apply 1 change to prod at https://vault.invalid?'],
+])('names the environment and the address once in %j', (question, asked) => {
+  const connection = () => ({ environment: 'prod', address: 'https://vault.invalid' })
+  expect(withPlace(question, { connection })).toBe(asked)
 })

@@ -22,6 +22,7 @@ import { MAX_PARALLEL_REQUESTS, kv } from './kv.ts'
 import { expecting, isRequestFailure, RequestFailure } from './request.ts'
 import { requestVault, list, readOwnCapabilities, sessions } from './session.ts'
 import { hubIn, namePrefixIn, site } from './site.ts'
+import { environmentPath } from '../../src/hub/record-rules.ts'
 
 interface Read {
   readonly catalogs: Catalogs
@@ -77,10 +78,9 @@ async function readAll(env: string): Promise<Read> {
   if (names === undefined) throw closed
   if (names.length === 0)
     throw new RequestFailure('absent', `There are no projects in ${env} yet. Run ${applyCommand(env)} to create them.`)
-  const may = await readOwnCapabilities(
-    env,
-    names.map((name) => pathOf(env, name)),
-  )
+  const record = kv('data', environmentPath({ name: hubIn(env).hub }))
+  const may = await readOwnCapabilities(env, [record, ...names.map((name) => pathOf(env, name))])
+  if (may('read', record)) await refuseOtherEnvironment(env, record)
   const ignored = new Map<string, string>()
   const report = (name: string, problem: string) =>
     ignored.set(name, `The catalog of ${projectOf(name)} in ${env} ${problem}. Run ${applyCommand(env)} to rewrite it.`)
@@ -112,6 +112,21 @@ async function readAll(env: string): Promise<Read> {
   })
   if (first === undefined) throw ignored.size === 0 ? closed : new Error([...ignored.values()].join(' '))
   return { catalogs: [first, ...rest], ignored }
+}
+
+/** Every page reads the catalogs, so none shows or changes another environment's entries under this one's name. */
+async function refuseOtherEnvironment(env: string, record: string): Promise<void> {
+  // An embedded store that is opened through its folder always belongs to its environment.
+  if (site.environments.find(({ name }) => name === env)?.store !== undefined) return
+  const found = await requestVault<{ data: { environment?: unknown } | null }>(env, 'GET', record).catch(
+    expecting('absent'),
+  )
+  const owner = found?.data?.environment
+  if (typeof owner === 'string' && owner !== env)
+    throw new RequestFailure(
+      'refused',
+      `This Vault belongs to ${owner}, not ${env}. Check plenum.yaml and VAULT_ADDR, then restart plenum ui.`,
+    )
 }
 
 type Named = StoredCatalog & Pick<Catalog, 'vaultName'>

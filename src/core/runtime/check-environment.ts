@@ -7,11 +7,17 @@
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { declaredName, locationUnder } from '../../hub/index.ts'
+import { environmentPath } from '../../hub/record-rules.ts'
 import { lookupSelf, type VaultClient, VaultError } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/unreadable.ts'
-import { changeRecord, isWithoutMount, readRecord, type RecordTarget } from '../records/vault-record.ts'
+import {
+  changeRecord,
+  isWithoutMount,
+  readRecord,
+  type RecordTarget,
+  type VaultRecord,
+} from '../records/vault-record.ts'
 import type { Endpoint } from './endpoint.ts'
-import { ENVIRONMENT_RECORD, type Owner } from './environment-record.ts'
 import { locationOf, rememberLocation } from './last-location.ts'
 import { type Observer, warn } from './observer.ts'
 import { commandLineFor, type OpenHub } from './open-hub.ts'
@@ -27,6 +33,20 @@ export interface Connected extends OpenHub {
 
 /** `claim` is a write after the user has said that this Vault is the environment's. */
 export type Intent = 'read' | 'write' | 'claim'
+
+interface Owner {
+  readonly hub?: string
+  readonly environment?: string
+}
+
+const ENVIRONMENT_RECORD: VaultRecord<Owner> = {
+  pathOf: environmentPath,
+  schema: {
+    safeParse: ({ hub, environment }) =>
+      typeof hub === 'string' && typeof environment === 'string' ? { data: { hub, environment } } : {},
+  },
+  empty: {},
+}
 
 const ASK_OPERATOR = "ask the hub's operator to run `plenum apply`"
 const REPLACEABLE = { ...ENVIRONMENT_RECORD, ifDamaged: (): Owner => ({}) }
