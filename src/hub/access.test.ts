@@ -177,7 +177,7 @@ describe('CI', () => {
       deny('delete', `kv/metadata/${entry}`)
       deny('update', `kv/metadata/${entry}`, { max_versions: 1 })
       deny('update', `kv/metadata/${entry}`, { delete_version_after: '1s' })
-      deny('update', `kv/undelete/${entry}`)
+      allow('update', `kv/undelete/${entry}`)
       deny('update', `kv/destroy/${entry}`)
     }
     deny('update', 'kv/config')

@@ -56,6 +56,9 @@ interface Write extends Pick<Origin, 'at' | 'by'> {
   readonly version: number
 }
 
+/** The time in the record of a deletion that Vault has not confirmed yet. It matches no version in `plenum history`. */
+export const UNCONFIRMED = 0
+
 export interface ChangeEvent {
   readonly action: 'write' | 'delete'
   readonly version: number

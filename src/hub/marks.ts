@@ -56,6 +56,13 @@ export function isRenameTarget(metadata: CustomMetadata, oldId: string): boolean
   return metadata[RENAMED_FROM] === oldId || !isMarked(metadata)
 }
 
+/** The metadata key that names a deleted version while `plenum apply` undeletes it to read its values. */
+export const RECOVERING = 'plenum-recovering'
+
+export function isBeingRecovered(metadata: CustomMetadata, version: number): boolean {
+  return metadata[RECOVERING] === String(version)
+}
+
 /** The prefix of the metadata keys of change records. See `change-records.ts` for the format. */
 export const CHANGE_PREFIX = 'plenum-change-'
 

@@ -1,11 +1,11 @@
 /**
  * The paths of the records that coordinate a hub's writers, and the policy rules for them. Pure.
  *
- * Invariant: these rules are optional, and grant no access to entries. A login without them gets a warning.
+ * Invariant: these rules are optional, and let no login read or write more entries. A login without them gets a warning.
  */
 import type { Hub } from './hub.ts'
 import { OPTIONAL_RULE } from './index-rules.ts'
-import { ownFolder, vaultNameOf } from './layout.ts'
+import { ownFolder, projectFolder, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
 export function environmentPath(hub: Pick<Hub, 'name'>): string {
@@ -19,6 +19,11 @@ export function projectLeasesFolder(hub: Pick<Hub, 'name'>): string {
 /** Returns the path of a project's lease, or of the whole hub's. `team` is the project's name in Vault. */
 export function leasePath(hub: Pick<Hub, 'name'>, team?: string): string {
   return team === undefined ? `${ownFolder(hub)}/lease` : `${projectLeasesFolder(hub)}/${team}`
+}
+
+/** Returns the path of the newest commits that were applied for one project alone, or for the whole hub. */
+export function appliedCommitsPath(hub: Pick<Hub, 'name'>, team?: string): string {
+  return `${ownFolder(hub)}/commits/${team ?? '_hub'}`
 }
 
 const WRITE = ['create', 'read', 'update'] as const
@@ -53,7 +58,22 @@ export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
 
 /** Returns the rules for the pipeline that applies one project, or the whole hub. */
 export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
+  const { mount, connections, variables, projects } = hub.vault
+  // A team's other folders contain the deleted copies of entries that are no longer shared with the team.
+  const undeletes = (project === undefined ? [connections, variables, projects] : [projectFolder(hub, project)]).map(
+    (folder) => optional({ below: `${mount}/undelete/${folder}` }, ['create', 'update'], 'recover generated values'),
+  )
+  const purpose = 'the newest applied commit'
+  const commits =
+    project === undefined
+      ? [optional({ startingWith: dataAt(hub, appliedCommitsPath(hub, '')) }, WRITE, purpose)]
+      : [
+          optional({ exact: dataAt(hub, appliedCommitsPath(hub)) }, ['read'], purpose),
+          optional({ exact: dataAt(hub, appliedCommitsPath(hub, vaultNameOf(hub, project))) }, WRITE, purpose),
+        ]
   return [
+    ...undeletes,
+    ...commits,
     ...writerRecordRules(hub, project),
     ...(project === undefined
       ? [optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')]

@@ -16,6 +16,7 @@ import {
   projectFolder,
   projectNamed,
 } from '../../hub/index.ts'
+import { isBeingRecovered } from '../../hub/marks.ts'
 import { type ActualEntry, addressOf, type DesiredEntry } from '../plan/index.ts'
 import { type Fingerprint, fingerprint } from '../../base/sensitive/index.ts'
 import {
@@ -68,10 +69,8 @@ export class EntryReader {
       const keptBy = { team: located?.team ?? '', mayBeCopy: false, mayBeGivenUp: false }
       return { ...UNREAD, kind, address, path, keptBy }
     }
-    const read = await readSecret(this.#client, hub.vault.mount, path, {
-      exactNumbers: exactNumbers && kind === 'secret',
-      signal,
-    })
+    const how = { exactNumbers: exactNumbers && kind === 'secret', signal }
+    const read = beforeRecovery(entry, await readSecret(this.#client, hub.vault.mount, path, how))
     if (read.kind === 'absent') return undefined
     const { version, customMetadata: metadata } = read
     const team = located && teamOf(hub, located)
@@ -164,6 +163,14 @@ export class EntryReader {
     const found = foldFields(flattenData(kind, data), taken)
     return new Map([...found].map(([name, value]) => [name, fingerprint(value, this.#options.key)]))
   }
+}
+
+/** Treats a version as still deleted if an interrupted apply undeleted it, because it may contain a revoked value. */
+function beforeRecovery({ fields }: DesiredEntry, read: SecretRead): SecretRead {
+  if (read.kind !== 'found' || !isBeingRecovered(read.customMetadata, read.version)) return read
+  if ([...fields.values()].every(({ kind }) => kind !== 'keep')) return read
+  const { version, customMetadata, createdAt } = read
+  return { kind: 'deleted', version, destroyed: false, changedAt: createdAt, customMetadata }
 }
 
 function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined {

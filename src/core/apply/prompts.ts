@@ -2,15 +2,20 @@
  * Prompts for all `prompt` values, one at a time, before the first write. Cancelling therefore changes nothing, and no
  * prompt interrupts the progress bar.
  *
- * The plan determines which values are needed: all values of a new entry, and the values that an update adds.
+ * The plan determines which values are needed: all values of a new entry, and the values that an update adds. A value
+ * that can be recovered is not asked for.
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'
-import type { Address, Change } from '../plan/index.ts'
-import type { Sensitive } from '../../base/sensitive/index.ts'
+import type { Address, Change, Recovery } from '../plan/index.ts'
+import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import { ApplyError } from './errors.ts'
 
+type Values = ReadonlyMap<string, Sensitive<Json>>
+
 export interface PromptOptions {
+  /** Reads the values that a change recovers. If unset, such a change fails. */
+  readonly recover?: ((entry: DeclaredEntry, recovery: Recovery) => Promise<Values>) | undefined
   /**
    * Asks the user for a value. Called before the first write, one question at a time. If unset, entries that need a
    * `prompt` value fail.
@@ -23,9 +28,9 @@ export interface PromptOptions {
   readonly onSuspectValue?: ((entry: DeclaredEntry, problem: ValueProblem) => void) | undefined
 }
 
-/** The answers for one entry, or the error that prevented getting them. */
+/** The entered and recovered values of one entry, or the error that prevented getting them. */
 export type Answers =
-  | { readonly kind: 'answers'; readonly byField: ReadonlyMap<string, Sensitive<string>> }
+  | { readonly kind: 'answers'; readonly byField: Values }
   | { readonly kind: 'failed'; readonly error: unknown }
 
 export const NO_QUESTIONS: Answers = { kind: 'answers', byField: new Map() }
@@ -42,7 +47,8 @@ export async function askForAnswers(
     const entry = resolved.get(change.address)
     if (entry === undefined || signal?.aborted === true) continue
     const questions = questionsOf(change, entry)
-    if (questions.length > 0) answers.set(change.address, await ask(entry, questions, options))
+    if (questions.length > 0 || change.recovery !== undefined)
+      answers.set(change.address, await ask(entry, questions, change.recovery, options))
   }
   return answers
 }
@@ -65,11 +71,15 @@ function questionsOf(change: Change, resolved: ResolvedEntry): Question[] {
 async function ask(
   resolved: ResolvedEntry,
   questions: readonly Question[],
-  { prompt, onSuspectValue }: PromptOptions,
+  recovery: Recovery | undefined,
+  { prompt, recover, onSuspectValue }: PromptOptions,
 ): Promise<Answers> {
   const byField = new Map<string, Sensitive<string>>()
   try {
+    const recovered: Values | undefined = recovery === undefined ? new Map() : await recover?.(resolved.entry, recovery)
+    if (recovered === undefined) throw new TypeError('the plan recovers values, but the `recover` option is missing')
     for (const { field, text } of questions) {
+      if (recovered.has(field)) continue
       if (prompt === undefined) {
         throw new ApplyError(
           'apply-no-prompt',
@@ -85,7 +95,7 @@ async function ask(
       if (problem.severity === 'error') throw new CommandError('entry-value', problem.text, { hint: problem.hint })
       onSuspectValue?.(resolved.entry, problem)
     }
-    return { kind: 'answers', byField }
+    return { kind: 'answers', byField: new Map([...recovered, ...byField]) }
   } catch (error) {
     if (error instanceof CommandError && error.code === 'interrupted') throw error
     return { kind: 'failed', error }

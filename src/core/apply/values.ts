@@ -1,6 +1,6 @@
 /**
  * Builds an entry's data just before the write, and discards it afterwards. Each value is a literal, is kept from the
- * current version, is generated, is entered at a prompt, or is copied from another entry.
+ * current version or recovered from an earlier one, is generated, is entered at a prompt, or is copied from another entry.
  */
 import { assembleData, type DeclaredEntry, type ResolvedEntry, type ResolvedField } from '../../hub/index.ts'
 import type { EntryKind } from '../plan/index.ts'
@@ -21,8 +21,8 @@ export interface ValueSources {
 interface AvailableValues {
   /** The entry's current fields in Vault, from the version that the write replaces. */
   readonly present: ReadonlyMap<string, Sensitive<Json>>
-  /** Answers to `prompt`, by field. */
-  readonly answers: ReadonlyMap<string, Sensitive<string>>
+  /** Recovered values and answers to `prompt`, by field. */
+  readonly answers: ReadonlyMap<string, Sensitive<Json>>
 }
 
 /** Builds the data to write for an entry. Throws ApplyError, or a VaultError if a source entry cannot be read. */
@@ -45,14 +45,12 @@ async function fieldValue(
 ): Promise<Sensitive<Json>> {
   if (field.kind === 'value') return field.value
   if (field.kind === 'vault') return readSource(kind, name, field, sources)
-  const kept = present.get(name)
+  const kept = present.get(name) ?? answers.get(name)
   if (kept !== undefined) return kept
   if (field.make.kind === 'generate')
     return isFernetKey === true && name === 'value'
       ? generateFernetKey(sources.random)
       : generateValue(field.make, sources.random)
-  const answer = answers.get(name)
-  if (answer !== undefined) return answer
   throw new ApplyError(
     'apply-no-prompt',
     `${name} must be entered at a prompt, but Plenum cannot prompt in this session`,

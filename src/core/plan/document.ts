@@ -27,6 +27,7 @@
  * - `place` (`ChangePlace`) on a change, and `path` on a drifted copy, if teams have their own folders
  * - `origins` (`Origin`) on a change
  * - `returns` (`Return`) on drift or on a change that overwrites it; always present if the reason is `goes-back`
+ * - `recovers` on a change: the fields that get their last value back instead of a new one
  * - `leftOut`, the projects that were skipped because of a broken reference
  */
 import type { Json } from '../../base/sensitive/index.ts'
@@ -47,6 +48,7 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
       fields: fieldList(change.fields),
       ...(change.place === undefined ? {} : { place: change.place }),
       ...(change.origins === undefined ? {} : { origins: change.origins }),
+      ...(change.recovery === undefined ? {} : { recovers: change.recovery.fields }),
       ...(change.returns === undefined ? {} : { returns: change.returns }),
     })),
     drifted: plan.drifted.map((drift) => ({

@@ -17,11 +17,13 @@ export function heldBack(
     return { kind: 'drift', drift: { ...verdict.drift, returns: hold.returns } }
   if (hold === undefined || verdict.kind !== 'change') return verdict
   const { kind, address, cas, fields } = verdict.change
-  const { returns, samples, refusal } = hold
+  const { returns, samples, refusal, recovery } = hold
   if (refusal !== undefined) return { kind: 'blocked', blocked: { kind, address, ...refusal } }
   if (samples.length > 0)
     return { kind: 'blocked', blocked: { kind, address, text: samplesText(samples), hint: SAMPLE_HINT } }
-  if (overwrite) return { kind: 'change', change: { ...verdict.change, returns } }
+  const change = { ...verdict.change, ...(recovery && { recovery }) }
+  if (returns.length === 0) return { kind: 'change', change }
+  if (overwrite) return { kind: 'change', change: { ...change, returns } }
   const changedAt = actual?.changedAt ?? 0
   return { kind: 'drift', drift: { kind, address, reason: 'goes-back', version: cas, changedAt, fields, returns } }
 }

@@ -206,8 +206,20 @@ export type RevertedField = {
   readonly source?: string
 }
 
+/** Where to find the last values of the `generate` and `prompt` fields that an entry has lost. */
+export interface Recovery {
+  readonly path: string
+  /** The newest version at `path` when the plan was made. */
+  readonly newest: number
+  readonly fields: readonly string[]
+  /** The versions to search, newest first. */
+  readonly versions: readonly { readonly version: number; readonly isDeleted: boolean }[]
+}
+
 /** The reasons why an entry must not be written with its declared values. */
 export interface Hold {
+  /** The values that the write must recover instead of creating new ones. */
+  readonly recovery?: Recovery | undefined
   readonly returns: readonly RevertedField[]
   /** The secrets that would be overwritten with values from a sample file. */
   readonly samples: readonly { readonly field: string; readonly source: string }[]
@@ -234,6 +246,7 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   readonly origins?: readonly Origin[]
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
   readonly returns?: readonly RevertedField[]
+  readonly recovery?: Recovery
   /** A warning to show before the change is approved. Not included in JSON output. */
   readonly caution?: string
   readonly fields: readonly FieldChange[]

@@ -3,13 +3,14 @@ import { randomBytes } from 'node:crypto'
 import { applyPlan, type ChangeResult, unlessDenied } from '../apply/index.ts'
 import { type HubAccess, type ResolvedEntry, withoutCopiesAt } from '../../hub/index.ts'
 import { addressOf, type Plan } from '../plan/index.ts'
-import { recordLeftBehind } from '../replaced/index.ts'
+import { recordLeftBehind, RevokedValues } from '../replaced/index.ts'
 import { disableLockoutCommand, type VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
-import { recordingOf } from '../runtime/author.ts'
+import { authoredMount, recordingOf } from '../runtime/author.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import type { NotDone, ApplyResult } from '../apply/result.ts'
+import { recoverValues } from './recover.ts'
 import { warnOfValue } from './value-warnings.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
 
@@ -28,6 +29,7 @@ export async function executePlan(
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
     await recordHistoryOfMovedEntries(hub, plan, options)
+    const revoked = new RevokedValues({ hub: hub.hub, client })
     const { results } = await applyPlan(plan, {
       client,
       hub: hub.hub,
@@ -37,6 +39,7 @@ export async function executePlan(
       onMountReady: () => recordEnvironment({ ...hub, endpoint, client, observer }),
       concurrency: client.pace,
       random: randomBytes,
+      recover: (entry, recovery) => recoverValues(authoredMount(hub, client), revoked, entry, recovery),
       prompt: observer.person?.askSecret,
       onSuspectValue: (entry, problem) => warnOfValue(observer, entry, problem),
       onProgress,

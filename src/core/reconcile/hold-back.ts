@@ -36,6 +36,7 @@ import {
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { expiryDate } from './expiry.ts'
+import { readRecoveries } from './recover.ts'
 
 interface HoldOptions extends OperationOptions {
   readonly client: VaultClient
@@ -68,7 +69,7 @@ export async function readHolds(
   const hasNew = options.resolved.some(({ entry }) => !found.has(addressOf(entry.kind, entry.id)) && !entry.external)
   const kv = kvMount(client, open.hub.vault.mount, { signal })
   const known = { kv, revoked, inPredecessors: await readPredecessors(kv, hasNew ? deleted : []) }
-  const holds = new Map<Address, Hold>()
+  const holds = new Map<Address, Hold>(await readRecoveries(open.hub, plan, actual, options))
   const fromSamples: string[] = []
   await mapBounded(options.resolved, client.pace, async (resolved) => {
     const { kind, id, path } = resolved.entry
@@ -80,7 +81,8 @@ export async function readHolds(
     if (written.has(address) && hold.samples.length === 0)
       fromSamples.push(...fromSample.map(({ field, source }) => `${field} of ${id} (${source})`))
     const refusal = written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined
-    if (refusal !== undefined || hold.returns.length + hold.samples.length > 0) holds.set(address, { ...hold, refusal })
+    if (refusal !== undefined || hold.returns.length + hold.samples.length > 0)
+      holds.set(address, { ...holds.get(address), ...hold, ...(refusal && { refusal }) })
   })
   warnOfSamples(open.environment, fromSamples, observer)
   // Warn only about entries that already exist. A new entry has no earlier values of its own that could have been

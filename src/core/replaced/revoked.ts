@@ -106,6 +106,12 @@ export class RevokedValues {
     return false
   }
 
+  /** Returns whether the entry was revoked while this version was deleted. @throws {CommandError | VaultError} */
+  async hasDeleted(entry: EntryName, version: number): Promise<boolean> {
+    const index = await this.#read(revokedPath(this.#vault.hub, entry))
+    return typeof index === 'object' && index.entries.has(digestOf(deletedVersion(entry, version), index.key))
+  }
+
   /**
    * Checks whether `value` is one of the entry's old secrets, from before a move discarded its version history.
    *
@@ -164,7 +170,14 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
   const kv = kvMount(client, hub.vault.mount, { signal })
   const byRecord = new Map<string, (readonly [address: string, value: Sensitive<Json>])[]>()
   await mapBounded(entries, client.pace, async (entry) => {
-    for (const { fields } of await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 }))
+    const readable = await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 })
+    const numbers = new Set(readable.map(({ version }) => version))
+    // A recovery searches from the newest version down, so it is enough to record the first unreadable one.
+    let unread = entry.version
+    while (numbers.has(unread)) unread -= 1
+    if (part === 'entries' && unread > 0)
+      append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, deletedVersion(entry, unread)])
+    for (const { fields } of readable)
       for (const [field, value] of fields)
         if (
           entry.isNamed === true ? revocableFields(entry, fields).includes(field) : isSecretValue(entry, fields, field)
@@ -188,6 +201,11 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
     })
     await writeSecret(client, hub.vault.mount, path, data, version, signal)
   }
+}
+
+/** Stands in for the values of a deleted version, which cannot be read. */
+function deletedVersion({ kind, id }: EntryName, version: number): Sensitive<Json> {
+  return sensitive({ deleted: `${kind}:${id}`, version })
 }
 
 /** The records of revoked values, keyed by path. */

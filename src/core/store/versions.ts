@@ -12,7 +12,7 @@
  * To save a request, `writeMarks` also records the change for `plenum history`. A caller that skips `writeMarks` must
  * call `saveRecords` instead.
  */
-import { changeRecord, type Origin, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
+import { changeRecord, type Origin, UNCONFIRMED, withoutRecords, withRecordsOf } from '../../hub/change-records.ts'
 import { type ConnectionSummary, readSummaryRecord, summarize, summaryRecord } from '../../hub/connection-summary.ts'
 import { type CustomMetadata, isChangeRecord, isCopy } from '../../hub/marks.ts'
 import { type KvMount, type KvState, type KvVersion, type SecretData, writeChecked } from '../../vault/kv-mount.ts'
@@ -129,6 +129,7 @@ export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | '
     const now = await kv.readState(path)
     if (now.version === 0 && seen.isLive !== true) return now
     if (isRetry ? now.version !== version : !isUnchanged(seen, now)) throw kv.conflict(path)
+    if (!isRetry && versions === 'newest') await announceDeletion(kv, now)
     await kv.deleteVersions(path, versions === 'all' ? now.versions : [version])
     return now
   })
@@ -136,6 +137,14 @@ export async function remove(kv: KvMount, seen: Expected, versions: 'newest' | '
   if (!before.isLive || isCopy(before.marks)) return
   const deleted = await withDeletionRecord(kv, path, version)
   if (deleted !== undefined) await saveRecords(kv, deleted, true)
+}
+
+/** Records a deletion in advance. After a crash it would otherwise look like a user's request for new values. */
+async function announceDeletion(kv: KvMount, now: KvVersion): Promise<void> {
+  const author = now.isLive && !isCopy(now.marks) ? await kv.author?.() : undefined
+  if (author === undefined) return
+  const unsaved = changeRecord({ action: 'delete', version: now.version, at: UNCONFIRMED }, author)
+  await saveRecords(kv, { ...now, unsaved }, true)
 }
 
 /**
