@@ -82,7 +82,7 @@ const TABLE = parseTable({
   'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':
-    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/replaced core/runtime core/store core/verify hub vault node:crypto',
+    'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
   'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/runtime':

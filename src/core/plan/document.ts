@@ -28,6 +28,7 @@
  * - `origins` (`Origin`) on a change
  * - `returns` (`Return`) on drift or on a change that overwrites it; always present if the reason is `goes-back`
  * - `recovers` on a change: the fields that get their last value back instead of a new one
+ * - `message` and `hint` on drift whose reason is `removal`
  * - `leftOut`, the projects that were skipped because of a broken reference
  */
 import type { Json } from '../../base/sensitive/index.ts'
@@ -55,6 +56,7 @@ export function planDocument(plan: Plan): Readonly<Record<string, Json>> {
       ...thing(drift),
       ...(drift.path === undefined ? {} : { path: drift.path }),
       reason: drift.reason,
+      ...(drift.held === undefined ? {} : { message: drift.held.text, hint: drift.held.hint }),
       version: drift.version,
       changedAt: drift.changedAt === 0 ? null : new Date(drift.changedAt).toISOString(),
       fields: fieldList(drift.fields),

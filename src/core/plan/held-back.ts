@@ -1,9 +1,10 @@
 /**
- * Stops a plan from making two kinds of write. A write that would revert a field to an earlier value is reported as
- * drift. A write that takes a secret from a sample file is blocked. Pure.
+ * Stops a plan from making certain writes. A write that would revert a field, or drop one that must be kept, is reported
+ * as drift. A write that takes a secret from a sample file is blocked. Pure.
  */
 import { idOf } from './address.ts'
 import type { ActualEntry, Blocked, Change, Drift, Hold, RevertedField, Verdict } from './plan.ts'
+import { removalDrift } from './removals.ts'
 
 export const SAMPLE_HINT = 'set the real value in the environment, or in a file that comes earlier in env_files'
 
@@ -17,7 +18,8 @@ export function heldBack(
     return { kind: 'drift', drift: { ...verdict.drift, returns: hold.returns } }
   if (hold === undefined || verdict.kind !== 'change') return verdict
   const { kind, address, cas, fields } = verdict.change
-  const { returns, samples, refusal, recovery } = hold
+  const { returns, samples, refusal, recovery, removal } = hold
+  if (removal !== undefined) return { kind: 'drift', drift: { ...removalDrift(verdict.change, removal), returns } }
   if (refusal !== undefined) return { kind: 'blocked', blocked: { kind, address, ...refusal } }
   if (samples.length > 0)
     return { kind: 'blocked', blocked: { kind, address, text: samplesText(samples), hint: SAMPLE_HINT } }

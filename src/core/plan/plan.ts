@@ -206,6 +206,27 @@ export type RevertedField = {
   readonly source?: string
 }
 
+/** Why a removal is held back, and how to make it anyway. */
+export type HeldRemoval = Pick<Blocked, 'text' | 'hint'>
+
+export interface AppliedCommit {
+  /** The repository's folder relative to the hub's. Empty for the repository that contains plenum.yaml. */
+  readonly repository: string
+  readonly id: string
+  /** The committer date, in Unix seconds. */
+  readonly time: number
+  /** The repository's first commit. Unknown in a shallow clone. */
+  readonly root?: string | undefined
+}
+
+/** A commit to record for the hub, or for the project whose name in Vault is `team`. */
+export interface CommitUpdate {
+  readonly team: string | undefined
+  readonly commit: AppliedCommit
+  /** The commit that was on record when the plan was made. */
+  readonly replaces: string | undefined
+}
+
 /** Where to find the last values of the `generate` and `prompt` fields that an entry has lost. */
 export interface Recovery {
   readonly path: string
@@ -218,6 +239,8 @@ export interface Recovery {
 
 /** The reasons why an entry must not be written with its declared values. */
 export interface Hold {
+  /** Set if the write would drop a field that must be kept. */
+  readonly removal?: HeldRemoval | undefined
   /** The values that the write must recover instead of creating new ones. */
   readonly recovery?: Recovery | undefined
   readonly returns: readonly RevertedField[]
@@ -272,8 +295,10 @@ export interface Drift {
    * - `foreign`: it existed before Plenum and differs from the declaration.
    * - `other-hub`: Plenum created it for another hub, so two hubs declare the same resource.
    * - `goes-back`: the fields in `returns` would revert to earlier values.
+   * - `removal`: the change would remove something that this checkout or command may not remove. `held` says why.
    */
-  readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back'
+  readonly reason: 'changed' | 'foreign' | 'other-hub' | 'goes-back' | 'removal'
+  readonly held?: HeldRemoval
   /** The fields that an overwrite would revert to earlier values. Can be set with any `reason`. */
   readonly returns?: readonly RevertedField[]
   /** The path of the drifted copy. Set only if the drift is in a copy of a shared entry. */
@@ -346,6 +371,10 @@ export interface Plan {
    * sharing team's policies must not grant access to these paths. Not displayed.
    */
   readonly occupied?: readonly string[]
+  /** The commits to record after the apply. Not displayed. */
+  readonly commits?: readonly CommitUpdate[]
+  /** Set if the checkout lacks applied declarations. `teams` has the names in Vault of their projects. Not displayed. */
+  readonly outdated?: HeldRemoval & { readonly teams: readonly string[] }
   /**
    * The changes that only Vault's administrator can make, because plenum.yaml sets `confined: true`. The plan reports
    * them as blocked. This field adds their desired and stored settings, and is not displayed.

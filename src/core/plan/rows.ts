@@ -76,7 +76,8 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
   const fields = drift.fields.length === 0 ? '' : `: ${fieldsText(drift.fields, all)}`
   const note = drift.version === 0 ? '' : `(version ${drift.version}, ${ageText(now - drift.changedAt)})`
   const row = { ...named(drift.address), sign: '!', tone: 'warn', note } as const
-  const { reason, path, returns = [] } = drift
+  const { reason, path, returns = [], held } = drift
+  if (reason === 'removal') return { ...row, text: visible(held?.text ?? ''), note: '', hint: held?.hint ?? '' }
   if (reason === 'goes-back')
     return { ...row, text: visible(revertsText(returns)), note: '', hint: revertsHint(returns) }
   return {
@@ -86,7 +87,7 @@ export function driftRow(drift: Drift, now: number, all: boolean): Row {
   }
 }
 
-const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
+const DRIFT_TEXT: Readonly<Record<Exclude<Drift['reason'], 'goes-back' | 'removal'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
   foreign: 'not created by Plenum, and differs from plenum.yaml',
   'other-hub': 'created by Plenum for another hub',

@@ -30,7 +30,9 @@ import { withArrivals } from './arrivals.ts'
 import { requireCatalogsFit } from './catalog-size.ts'
 import { readMountExpiry } from '../../vault/kv2-expiry.ts'
 import { type Expiries, warnOfExpiry } from './expiry.ts'
-import { readHolds } from './hold-back.ts'
+import { readHolds, withKeptFields } from './hold-back.ts'
+import { checkCheckout, type CheckoutOptions, type CheckoutVerdict } from './older-checkout.ts'
+import { removalsIn, withRemovalsHeld } from '../plan/removals.ts'
 import { withoutLeftOut } from './left-out.ts'
 import { refuseNewReferences } from './new-references.ts'
 import { withoutOperatorsPart } from './publish.ts'
@@ -41,7 +43,12 @@ import { warnOfMalformedValues } from './value-warnings.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 import { warnOfPending } from '../credentials/pending-revocations.ts'
 
-export interface ComparisonOptions extends ExecuteOptions, Pick<ConfinedOptions, 'adding'> {
+export interface ComparisonOptions
+  extends ExecuteOptions,
+    Pick<ConfinedOptions, 'adding'>,
+    Pick<CheckoutOptions, 'isNewestCommit'> {
+  /** Skips every entry that would lose a field. Default false. */
+  readonly keepsFields?: boolean | undefined
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
   readonly handOver?: readonly string[] | undefined
@@ -120,13 +127,18 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       usedByOthers: usedByOthers(hub.hub, (one) => (project ?? one) === one && !leftOut.has(one)),
     }
     const first = makePlan(included.desired, compared, how)
-    const holds = await readHolds(hub, first, related, options)
+    const removals = partial ? [] : removalsIn(hub.hub, included.report(first), desired, actual)
+    const { held, ...checkout }: CheckoutVerdict = partial
+      ? { held: new Map() }
+      : await checkCheckout(hub, first, removals, options)
+    const holds = withKeptFields(await readHolds(hub, first, related, options), removals, held, options.keepsFields)
     let plan = holds.size === 0 ? first : makePlan(included.desired, compared, { ...how, holds })
     plan = included.report(occupied.length === 0 ? plan : { ...plan, occupied })
-    if (!partial) plan = withArrivals(plan, related, resolved)
     warnOfExpiry(observer, hub.hub, await expiriesOf(hub, plan, actual, options))
     warnOfSameIds(plan, actual, observer)
     if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+    plan = { ...withRemovalsHeld(plan, held), ...checkout }
+    if (!partial) plan = withArrivals(plan, related, resolved)
     plan = withoutRevoked(plan, actual, observer)
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)

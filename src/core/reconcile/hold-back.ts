@@ -19,12 +19,14 @@ import {
   type ActualEntry,
   type Address,
   addressOf,
+  type HeldRemoval,
   type Hold,
   isEntry,
   type Plan,
   SAMPLE_HINT,
 } from '../plan/index.ts'
 import { originalOf } from '../plan/placing.ts'
+import type { Removal } from '../plan/removals.ts'
 import {
   checkoutId,
   type Fields,
@@ -42,6 +44,24 @@ interface HoldOptions extends OperationOptions {
   readonly client: VaultClient
   readonly resolved: readonly ResolvedEntry[]
   readonly overwrite: boolean
+}
+
+const KEPT_BY_RUN: HeldRemoval = { text: '`plenum run` never drops a field', hint: 'run `plenum apply` to drop it' }
+
+/** Adds the entries that must keep a field to `holds`. With `keepsFields`, that is every entry. Pure. */
+export function withKeptFields(
+  holds: ReadonlyMap<Address, Hold>,
+  removals: readonly Removal[],
+  held: ReadonlyMap<Address, HeldRemoval>,
+  keepsFields = false,
+): ReadonlyMap<Address, Hold> {
+  const all = new Map(holds)
+  for (const { address, field } of removals) {
+    const removal = held.get(address) ?? (keepsFields ? KEPT_BY_RUN : undefined)
+    if (field !== undefined && removal !== undefined)
+      all.set(address, { returns: [], samples: [], ...holds.get(address), removal })
+  }
+  return all
 }
 
 /** @throws {CommandError | VaultError} */

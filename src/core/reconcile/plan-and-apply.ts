@@ -25,7 +25,7 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { warnOfWrittenExpiry } from './expiry.ts'
 
-export interface PlanHubOptions extends OperationOptions {
+export interface PlanHubOptions extends OperationOptions, Pick<ComparisonOptions, 'isNewestCommit'> {
   /** Overwrites values that were changed outside Plenum or that existed before Plenum managed them. Default false. */
   readonly overwrite?: boolean | undefined
   /** Allows a change of team isolation even if running tasks would lose access to their secrets. Default false. */
@@ -52,7 +52,7 @@ export interface PlanHubOptions extends OperationOptions {
 
 /** Returns the plan for a hub without changing anything. @throws {HubReferenceError | CommandError | VaultError} */
 export async function planHub(open: OpenHub, options: PlanHubOptions & Pick<VaultWork<Plan>, 'claims'>): Promise<Plan> {
-  const { overwrite = false, atOnce, handOver, project, observer, signal } = options
+  const { overwrite = false, atOnce, handOver, isNewestCommit, project, observer, signal } = options
   const resolved = resolvedOf(open, project)
   return withVault({
     hub: open,
@@ -65,7 +65,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions & Pick<Vaul
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
       await warnOfExpiringCredentials(hub, wanted.access, storeId, observer)
-      return compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, adding: options.adding })
+      return compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, isNewestCommit, adding: options.adding })
     },
   })
 }

@@ -19,6 +19,8 @@ import { withoutIndexRules } from '../../hub/index-rules.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { recordCommits } from './applied-commits.ts'
 import { settleArrivals } from './arrivals.ts'
 import { refreshTimerPolicy } from '../credentials/timer-login.ts'
 import { rotateRole } from '../credentials/timer-roles.ts'
@@ -71,18 +73,37 @@ export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal
 }
 
 /**
- * Updates the catalogs and user policies after an apply. Silently does nothing if the apply failed or was interrupted,
- * because the apply reports its own failure.
+ * Records the commit and updates the catalogs and user policies after an apply. Silently does nothing if the apply
+ * failed or was interrupted, because the apply reports its own failure.
  * @throws {VaultError}
  */
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
+  if ((await unlessDenied(() => recordCommits({ ...options, hub }, plan.commits ?? []))) === 'hidden')
+    leaveToOperator('the record of the applied commit', options.observer)
   await settleArrivals(hub, plan, applied, options)
+  if (plan.outdated !== undefined) return publishOutdated(hub, plan.outdated, options)
   // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the
   // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
   await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
+}
+
+/** Publishes only the catalogs that lose nothing. A user policy also covers other projects' shared entries. */
+async function publishOutdated(
+  hub: Hub,
+  { text, hint, teams }: NonNullable<Plan['outdated']>,
+  { client, project, observer, signal }: PublishOptions,
+): Promise<void> {
+  const left = [...teams]
+  for (const { name, vaultName = name } of hub.projects) {
+    if ((project ?? name) !== name || teams.includes(vaultName)) continue
+    if ((await unlessDenied(() => publishCatalogs(client, hub, { project: name, signal }))) === 'hidden')
+      left.push(name)
+  }
+  const catalogs = left.length === 0 ? '' : ` and the web UI's catalog of ${abridged(left, 5)}`
+  warn(observer, `the user policies${catalogs} were not updated: ${text}`, hint, 'checkout-outdated')
 }
 
 /**

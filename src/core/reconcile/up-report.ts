@@ -61,7 +61,8 @@ export function leftAloneOf(
 ): LeftAlone[] {
   return [
     ...blocked.map(({ address, text, hint }) => ({ address, text, hint })),
-    ...drifted.map(({ address, reason, version, path, returns = [] }) => {
+    ...drifted.map(({ address, reason, version, path, returns = [], held }) => {
+      if (reason === 'removal') return { address, text: held?.text ?? '', hint: held?.hint }
       if (reason === 'goes-back') return { address, text: revertsText(returns), hint: revertsHint(returns) }
       const text = `${path === undefined ? '' : `${path}: `}${DRIFT_LABELS[reason]}${version === 0 ? '' : ` (version ${version})`}`
       return { address, text, hint: driftHint }
@@ -77,7 +78,7 @@ export function leftAloneOf(
 const DRIFT_HINT =
   'run `plenum plan` to see the differences, or `plenum apply --overwrite` to overwrite the value in Vault'
 
-const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back'>, string>> = {
+const DRIFT_LABELS: Readonly<Record<Exclude<Drift['reason'], 'goes-back' | 'removal'>, string>> = {
   changed: 'changed in Vault since Plenum wrote it',
   foreign: 'already existed in Vault with a different value',
   'other-hub': 'was created by Plenum for another hub',

@@ -56,6 +56,10 @@ export async function planAdminSetup(open: OpenHub, options: AdminOptions): Prom
     throw new CommandError('token-missing', cause.message, { hint, cause })
   })
   const drifted = plan.drifted.find(needsAdministrator)
+  if (drifted?.held !== undefined)
+    throw new CommandError('plan-drifted', `${drifted.address} is ${drifted.held.text}`, {
+      hint: 'pull or merge that commit, or pass --overwrite',
+    })
   if (drifted !== undefined)
     throw new CommandError(
       'plan-drifted',

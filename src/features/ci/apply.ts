@@ -21,9 +21,9 @@ export async function applyMerged(
   const hub = withVariablesChecked(open, project)
   return signedIn(hub, 'apply', options, async (enter) => {
     requireNewest(hub, jobBranch(hub.env))
-    if (options.dryRun === true)
-      return { plan: await planHub(hub, { project, observer, signal, enter }), applied: undefined }
-    return applyHub(hub, { project, observer, signal, enter, approve: () => Promise.resolve(true) })
+    const how = { project, observer, signal, enter, isNewestCommit: true }
+    if (options.dryRun === true) return { plan: await planHub(hub, how), applied: undefined }
+    return applyHub(hub, { ...how, approve: () => Promise.resolve(true) })
   })
 }
 

@@ -50,7 +50,14 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
         async plan() {
           const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
           const reads = planReads()
-          const plan = await compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, onRead: reads.keep })
+          const plan = await compareWithVault(hub, {
+            ...wanted,
+            overwrite,
+            atOnce,
+            handOver,
+            isNewestCommit: options.isNewestCommit,
+            onRead: reads.keep,
+          })
           observer.tell({ kind: 'planned', plan })
           return { ...wanted, hub, plan, reads }
         },

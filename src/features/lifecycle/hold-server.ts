@@ -50,7 +50,7 @@ export function previewHold(hub: OpenHub, { observer, signal }: OperationOptions
 }
 
 /**
- * Makes the server available and applies plenum.yaml as `up` does, but without deleting entries.
+ * Makes the server available and applies plenum.yaml as `up` does, but without deleting entries or fields.
  * @throws {CommandError | VaultError}
  */
 export async function holdServer(hub: OpenHub, options: OperationOptions): Promise<HeldServer> {

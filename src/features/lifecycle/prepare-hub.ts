@@ -36,7 +36,7 @@ export interface ReadyOptions extends OperationOptions {
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
-  /** If true, entries that plenum.yaml no longer declares are reported instead of deleted. Default false. */
+  /** If true, entries and fields that plenum.yaml no longer declares are reported instead of deleted. Default false. */
   readonly keepsEntries?: boolean | undefined
   /** Omits the version warnings, which are the same on every start. Default false. */
   readonly skipsAdvice?: boolean | undefined
@@ -77,10 +77,16 @@ async function planPreparation(open: OpenHub, options: PlanningOptions) {
     atOnce,
     observer,
     signal,
+    keepsFields: options.keepsEntries,
     onRead: reads.keep,
   })
-  const kept = new Set(options.keepsEntries === true ? whole.changes.filter(deletesEntry) : [])
-  const plan = { ...whole, changes: whole.changes.filter((change) => !kept.has(change)) }
+  const kept = new Set(
+    options.keepsEntries === true ? whole.changes.filter(deletesEntry).map(({ address }) => address) : [],
+  )
+  const plan = {
+    ...whole,
+    changes: whole.changes.filter(({ action, address }) => action !== 'delete' || !kept.has(address)),
+  }
   return { hub, access, resolved, observer, reads, kept, plan }
 }
 
@@ -135,7 +141,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
     apply,
     leftAlone: [
       ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),
-      ...[...kept].map(({ address }) => ({ address, ...KEPT })),
+      ...[...kept].map((address) => ({ address, ...KEPT })),
       ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
     ],
     credentials,

@@ -131,7 +131,8 @@ export async function driftSection(
       ? [notChecked('pending revocations (your token cannot see them)')]
       : pending.map(pendingProblem).map(({ message, hint }) => problem(message, hint))),
     ...warnings,
-    ...listed(present(plan.drifted), 'changed in Vault', OVERWRITE),
+    ...listed(present(plan.drifted.filter(({ held }) => !held)), 'changed in Vault', OVERWRITE),
+    ...listed(present(plan.drifted.filter(({ held }) => held)), 'newer than this checkout', 'run `plenum plan`'),
     ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),

@@ -154,6 +154,18 @@ describe('plenum run on the embedded server', () => {
     expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe('404\n')
   })
 
+  it('drops no field, and keeps the copies of an entry that it keeps', async () => {
+    const place = await newHub()
+    const quota = 'quota: { value: "5", share_with: [trading] }'
+    const sales = `{ connections: { db: { conn_type: http, login: ada } }, variables: { ${quota} } }`
+    edit(place, 'projects:\n', `teams: apart\nprojects:\n  sales: ${sales}\n`)
+    const run = () => plenum(place, ['run', '--project', 'trading', '--', ...PROBE, 'quota'])
+    await run()
+    for (const removed of [', login: ada', quota]) edit(place, removed, '')
+    expect(await run()).toMatchObject({ stdout: '5\n', stderr: expect.stringMatching(/db .*login/) })
+    expect((await plenum(place, ['show', 'db', '--reveal', 'login'])).stdout).toContain('ada')
+  })
+
   it("requires a team with `teams: apart`, and reads only that team's entries", async () => {
     const place = await newHub()
     edit(place, 'projects:\n', 'teams: apart\nprojects:\n  sales: { variables: { quota: "5" } }\n')

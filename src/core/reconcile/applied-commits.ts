@@ -1,0 +1,43 @@
+/**
+ * The record of the newest applied commit of each repository. The hub has one record. Each project has another for
+ * `--project`, so that a team's pipeline cannot affect other teams.
+ */
+import * as z from 'zod'
+import { appliedCommitsPath } from '../../hub/record-rules.ts'
+import { unlessDenied } from '../apply/index.ts'
+import type { AppliedCommit, CommitUpdate } from '../plan/index.ts'
+import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
+
+const ID = z.string().regex(/^[0-9a-f]{40,64}$/)
+const COMMIT = z.object({ repository: z.string(), id: ID, time: z.number().int().min(0), root: ID.optional() })
+const SCHEMA = z.object({ commits: z.array(COMMIT) })
+
+function recordOf(team: string | undefined): VaultRecord<{ readonly commits: readonly AppliedCommit[] }> {
+  return { pathOf: (hub) => appliedCommitsPath(hub, team), schema: SCHEMA, empty: { commits: [] } }
+}
+
+/** @throws {CommandError | VaultError} */
+export function readAppliedCommits(
+  at: RecordTarget,
+  team: string | undefined,
+  onDamaged?: (path: string) => void,
+): Promise<readonly AppliedCommit[] | 'hidden'> {
+  const record = recordOf(team)
+  const ifDamaged = (path: string) => {
+    onDamaged?.(path)
+    return record.empty
+  }
+  return unlessDenied(
+    async () => (await readRecord({ ...record, ...(onDamaged && { ifDamaged }) }, at)).content.commits,
+  )
+}
+
+/** If another apply has recorded a commit since the plan, the later one stays. @throws {CommandError | VaultError} */
+export async function recordCommits(at: RecordTarget, updates: readonly CommitUpdate[]): Promise<void> {
+  for (const { team, commit, replaces } of updates)
+    await changeRecord(recordOf(team), at, ({ commits }) => {
+      const there = commits.find(({ repository }) => repository === commit.repository)
+      if (there !== undefined && there.id !== replaces && there.time >= commit.time) return undefined
+      return { commits: [...commits.filter((one) => one !== there), commit] }
+    })
+}
