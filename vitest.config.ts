@@ -170,7 +170,7 @@ const config: ViteUserConfig = defineConfig({
         'vault',
         [
           'test/{vault,kubernetes}/**/*.test.ts',
-          'test/core/{connect,store,history}.test.ts',
+          'test/core/{connect,store,history,recover}.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
           'test/airflow/page-listing.test.ts',

@@ -21,6 +21,7 @@ const SAMPLES = [
   ['plenum-promoted', '2 dev 7 # {"kept":["key 7 7"],"entered":[]}', 'move restore'],
   ['plenum-import-versions', '#', 'move restore'],
   ['plenum-history-open', 'restore # #', 'move'],
+  ['plenum-recovering', '7', ''],
   ['plenum-timer-due', '1', 'move'],
   ['plenum-copy-of', 'airflow/variables/7', 'move restore'],
   ['plenum-moved', '1', 'move restore'],

@@ -16,6 +16,7 @@ import {
   OWN_KEYS,
   PENDING_SET,
   PROMOTED,
+  RECOVERING,
   RENAMED_FROM,
   RENAMING_TO,
   SYNC_CLAIM,
@@ -62,6 +63,7 @@ export const MARKS: readonly Mark[] = [
   { key: IMPORT_VERSIONS, copiedBy: SAME_ENVIRONMENT, versions: [0], announces: true },
   // A restore uses these two for its own progress.
   { key: HISTORY_OPEN, copiedBy: ['move'], versions: [1, 2], announces: true, addedBy: ['rename'] },
+  { key: RECOVERING, copiedBy: [] },
   { key: TIMER_DUE, copiedBy: ['move'] },
   { key: COPY_OF, copiedBy: SAME_ENVIRONMENT },
   { key: MOVED, copiedBy: SAME_ENVIRONMENT },

@@ -293,8 +293,8 @@ describe.each(['client operator', 'client edit', 'web operator', 'web edit'])('%
           check: async (isDone) => expect(await lettersAt(seen.path)).toBeOneOf(isDone ? ['a'] : ['a', 'ab']),
         }
       })
-      // The last two requests store the change record.
-      expect(runs).toBe(4)
+      // Three of the requests store the change record.
+      expect(runs).toBe(5)
     })
 
     it('finishes a copy in the next run, and writes its value once', async () => {

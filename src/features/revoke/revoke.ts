@@ -132,7 +132,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
 }
 
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
-  if (scope.owned.length === 0) return []
+  if (scope.owned.length + scope.deleted.length === 0) return []
   if (!(await rememberValues(session, scope))) return [VALUES_NOT_RECORDED]
   const inForce = await revokedNames(session, 'all')
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])

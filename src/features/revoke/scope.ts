@@ -60,6 +60,8 @@ export interface Scope {
   readonly reach: readonly Entry[]
   /** The entries being revoked directly: the named entry, or the entries of the named project. */
   readonly owned: readonly Entry[]
+  /** Like `owned`, but with no readable version. An apply could still recover their values. */
+  readonly deleted: readonly Entry[]
   /** Warnings about access that may remain, each with a suggested action. */
   readonly gaps: readonly string[]
 }
@@ -151,6 +153,9 @@ export async function readScope(session: Session, name: string, auditLogs?: read
     couldIssue: issuable.length > 0,
     reach,
     owned,
+    deleted: inventory.filter(
+      (one) => owns(one) && one.stored?.versions.every((version) => stateOf(version) !== 'kept'),
+    ),
     gaps,
   }
 }

@@ -17,8 +17,11 @@ import type { Scope } from './scope.ts'
  * lacks permission.
  * @throws {CommandError | VaultError}
  */
-export async function rememberValues(session: Session, { of, owned }: Pick<Scope, 'of' | 'owned'>): Promise<boolean> {
-  const versioned = owned.map((entry) => ({
+export async function rememberValues(
+  session: Session,
+  { of, owned, deleted }: Pick<Scope, 'of' | 'owned' | 'deleted'>,
+): Promise<boolean> {
+  const versioned = [...owned, ...deleted].map((entry) => ({
     ...entry,
     version: versionOf(entry),
     isNamed: of === `${entry.kind}:${entry.id}`,
