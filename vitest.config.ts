@@ -171,6 +171,7 @@ const config: ViteUserConfig = defineConfig({
         [
           'test/{vault,kubernetes}/**/*.test.ts',
           'test/core/{connect,store,history,recover}.test.ts',
+          'test/features/lifecycle/older-checkout.test.ts',
           'test/airflow/added.test.ts',
           'test/airflow/credentials.test.ts',
           'test/airflow/page-listing.test.ts',

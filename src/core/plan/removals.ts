@@ -1,7 +1,6 @@
 /** Lists what a plan would take away, and holds those changes back as drift. Pure. */
 import { roleName } from '../../hub/access.ts'
 import { withoutLeftovers } from '../../hub/confinement.ts'
-import { withoutIndexRules } from '../../hub/index-rules.ts'
 import {
   hasDenial,
   type Hub,
@@ -45,9 +44,7 @@ export function removalsIn(hub: Hub, plan: Plan, desired: readonly Desired[], ac
     if (kind !== 'policy')
       return fields.flatMap(({ field, change }) => (change === 'removed' ? { ...whole, field } : []))
     const kept = rulePaths(wanted.get(address) ?? '')
-    return [...rulePaths(withoutIndexRules(withoutLeftovers(before)))].flatMap((path) =>
-      kept.has(path) ? [] : { ...whole, path },
-    )
+    return [...rulePaths(withoutLeftovers(before))].flatMap((path) => (kept.has(path) ? [] : { ...whole, path }))
   })
 }
 

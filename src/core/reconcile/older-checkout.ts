@@ -119,11 +119,14 @@ async function unintended(
   const covers = (one: string | undefined): boolean =>
     (team ?? one) === one && (checkout.teams?.includes(one ?? '') ?? true)
   const teams = hub.projects.map(({ name }) => vaultNameOf(hub, name)).filter(covers)
-  // A plan never deletes an external entry, but the apply would drop it from the catalog and the user policies.
+  // A plan leaves external and drifted entries alone, but the apply would still narrow the catalog and user policies.
   const published = await mapBounded(teams, client.pace, async (name) =>
     ((await readCatalog(client, hub, name, signal)) ?? [])
       .filter(({ kind }) => ['connection', 'variable', 'secret'].includes(kind))
-      .map(({ kind, id }): Removal => ({ kind, address: addressOf(kind, id), team: name })),
+      .flatMap(({ kind, id, fields }): Removal[] => {
+        const whole = { kind, address: addressOf(kind, id), team: name }
+        return [whole, ...Object.keys(fields).map((field) => ({ ...whole, field }))]
+      }),
   )
   const ofPlan = new Set(planned.map(({ address }) => address))
   const isDeclared = declaredBy(hub, access)
