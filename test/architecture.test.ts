@@ -112,7 +112,7 @@ const TABLE = parseTable({
   'features/import': 'features/doctor',
   'features/init': 'features/doctor features/import',
   'features/lifecycle': 'features/publish',
-  'features/lifecycle/cli': 'features/rotate',
+  'features/lifecycle/cli': 'features/entries/cli features/rotate',
   'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
   'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
   'features/promote': 'features/publish',

@@ -8,6 +8,7 @@ projects:
     connections:
       orders: { conn_type: postgres, host: orders.example.com, password: { env: ORDERS_PASSWORD } }
       warehouse: { external: true }
+      added: { external: true } # plenum: postgres (host, port, login, password, extra.sslmode)
     variables:
       region: north
       limits: { external: true }

@@ -26,6 +26,7 @@ import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts
 import { hasAnchor, keyText, NodeIndex } from './node-index.ts'
 import { describeSyntaxError } from './syntax-errors.ts'
 import { isStringKey } from './text-places.ts'
+import { findShapeComment } from './shape-comment.ts'
 
 export interface HubDocument {
   /** The parsed data. Undefined if the text is invalid YAML or cannot be represented as JSON. */
@@ -48,6 +49,8 @@ export interface HubDocument {
   readonly hubEnvFiles?: readonly string[]
   /** Returns the override that was applied to the entry at this path. */
   readonly overrideAt?: (path: DocPath) => Override | undefined
+  /** Returns the comment that records the shape of the entry at this path. */
+  readonly shapeCommentAt?: (path: DocPath) => string | undefined
 }
 
 const NO_FILES: ReadonlyMap<string, string> = new Map()
@@ -100,6 +103,11 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
     findings,
     locate,
     has: (path) => index.find(path.slice(above.length)) !== undefined,
+    shapeCommentAt(path) {
+      const own = path.slice(above.length)
+      const slot = index.find(own)
+      return slot && findShapeComment(text, index.parentOf(own), slot)?.comment
+    },
     projectFiles: NO_FILES,
   }
 }

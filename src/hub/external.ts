@@ -2,7 +2,11 @@
  * Hints for an entry that is declared `external: true` but is missing from Vault. `plenum apply` cannot create such an
  * entry because plenum.yaml has no value for it, so a user must supply the value.
  */
-import type { Hub } from './hub.ts'
+import { shellQuote } from '../airflow/index.ts'
+import type { DeclaredEntry, Hub, Shape } from './hub.ts'
+import { fieldList } from './shape-comment.ts'
+
+const PROMOTE = 'if another environment has the entry, copy it with `plenum promote`'
 
 const hintWith = (promote: readonly string[]): string =>
   [
@@ -16,7 +20,23 @@ const hintWith = (promote: readonly string[]): string =>
  * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
  * environments are not available.
  */
-export const EXTERNAL_HINT: string = hintWith(['if another environment has the entry, copy it with `plenum promote`'])
+export const EXTERNAL_HINT: string = hintWith([PROMOTE])
+
+/** Returns a text such as `postgres: host, login, password`. */
+export function describeShape({ type, fields }: Shape): string {
+  return [type ?? '', fieldList(fields)].filter((part) => part !== '').join(': ')
+}
+
+/** The hint for a missing entry whose shape is recorded. */
+export function addHint({ kind, id, shape }: Pick<DeclaredEntry, 'kind' | 'id' | 'shape'>): string | undefined {
+  if (shape === undefined) return undefined
+  const command = `plenum add ${kind} ${shellQuote(id)}`
+  return [
+    `run \`${command}\` to enter its values (${describeShape(shape)})`,
+    `in a script: \`${command} --yes --from-file FILE\`, with ${kind === 'secret' ? 'a JSON object' : 'a URI or JSON'} in FILE`,
+    PROMOTE,
+  ].join('\n')
+}
 
 /** Returns the environment that a hint should suggest copying from, preferring `dev`. */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {

@@ -55,6 +55,8 @@ export interface DeclaredEntry {
    * empty.
    */
   readonly external: boolean
+  /** What the declaration records about an `external` entry. Default: nothing. */
+  readonly shape?: Shape
   readonly fields: Fields
   /** How the entry's value is rotated. Default: no rotation. */
   readonly rotate?: RotationRule
@@ -63,6 +65,19 @@ export interface DeclaredEntry {
   readonly at: Position
   /** The current environment's override of this entry, if any. It is already applied to `fields`. */
   readonly override?: Override
+}
+
+/** The connection type and the fields of an `external` entry, without their values. */
+export interface Shape {
+  /** Undefined for a service secret, or if the type is unknown. */
+  readonly type: string | undefined
+  readonly fields: readonly ShapeField[]
+}
+
+export interface ShapeField {
+  /** A key of the entry, or `extra.` followed by one key of a connection's `extra`. Dots are not escaped. */
+  readonly name: string
+  readonly kind: 'text' | 'number' | 'boolean' | 'list' | 'object'
 }
 
 export interface Override {

@@ -40,6 +40,12 @@ export class NodeIndex {
     return slot
   }
 
+  /** Returns the node that contains `path`, following an alias. */
+  parentOf(path: DocPath): Node | undefined {
+    const node = this.find(path.slice(0, -1))?.value
+    return node && (this.#targets.get(node) ?? node)
+  }
+
   /** Returns the start offset of a node, or of its nearest ancestor if the node is missing. */
   offsetOf({ path, on }: Spot): number {
     for (let length = path.length; length > 0; length -= 1) {

@@ -38,6 +38,7 @@ import type {
   WrittenVaultTarget,
 } from './written.ts'
 import { locationUnder, prefixOf, translatePath } from './prefix.ts'
+import { parseShapeComment } from './shape-comment.ts'
 
 export interface DraftField {
   readonly name: string
@@ -232,9 +233,13 @@ class EntryReader {
         : readRotationRule(rule, defaultField, [...path, 'rotate'], this.#document.findings)
     const known = new Map(external ? [] : fields.map(({ name, reference }) => [name, reference] as const))
     const override = this.#document.overrideAt?.(path)
+    const comment = external ? this.#document.shapeCommentAt?.(path) : undefined
+    const shape = comment === undefined ? undefined : parseShapeComment(declared.kind, comment)
+    if (comment !== undefined && shape === undefined)
+      this.#document.findings.warning({ path, on: 'key' }, MALFORMED_SHAPE)
     const entry: DeclaredEntry = Object.assign(
       declared,
-      { ...(override && { override }), ...(rotate && { rotate }) },
+      { ...(override && { override }), ...(rotate && { rotate }), ...(shape && { shape }) },
       {
         external,
         fields: known,
@@ -326,6 +331,12 @@ class EntryReader {
     this.#document.findings.error({ path, on: 'value' }, complaint)
     return undefined
   }
+}
+
+const MALFORMED_SHAPE: Complaint = {
+  code: 'hub-external',
+  text: "the comment that lists this entry's fields is invalid, and is ignored",
+  hint: 'use a format such as  # plenum: postgres (host, password, extra.sslmode)',
 }
 
 /** Splits a variable's declaration into its value and its rotation rule. */

@@ -60,6 +60,7 @@ export function withOverrides(base: HubDocument, sources: OverrideSources): HubD
     leftOut: layer.leftOut,
     hubEnvFiles: [plain['env_files']].flat().filter((path) => typeof path === 'string'),
     overrideAt: (path) => layer.overrideAt(path),
+    shapeCommentAt: (path) => layer.shapeCommentAt(path) ?? base.shapeCommentAt?.(path),
   }
 }
 
@@ -101,6 +102,10 @@ class Layer {
 
   overrideAt(path: DocPath): Override | undefined {
     return path[0] === 'projects' ? this.#entries.get(JSON.stringify(path.slice(1, 4))) : undefined
+  }
+
+  shapeCommentAt(path: DocPath): string | undefined {
+    return this.decides(path) ? this.document.shapeCommentAt?.([...this.#above, ...path.slice(1)]) : undefined
   }
 
   decides(path: DocPath): boolean {

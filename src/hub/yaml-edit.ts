@@ -11,7 +11,9 @@ import { keyText } from './node-index.ts'
 import { isMapping, valueAt, withValue } from './value.ts'
 import { type Branch, insertKeys, NotEditable, startOf } from './yaml-insert.ts'
 import { quotedKey, quotedText } from './yaml-quote.ts'
-import { splice } from '../base/text/edit.ts'
+import { lineEndOf, splice } from '../base/text/edit.ts'
+import { parseRecord } from '../base/json/record.ts'
+import { findShapeComment } from './shape-comment.ts'
 
 type Keys = readonly string[]
 type Item = Pair<Node, Node | null>
@@ -52,6 +54,37 @@ export function renameKey(text: string, keys: Keys, name: string): string {
   const plain = plainOf(parsed)
   const expected = withValue(withValue(plain, keys, undefined), [...keys.slice(0, -1), name], valueAt(plain, keys))
   return checked(splice(text, startOf(key), endOf(text, key), quotedLike(key, name) ?? quotedKey(name)), expected)
+}
+
+/** Returns the comment that records the shape of the entry at `keys`. */
+export function shapeCommentAt(text: string, keys: Keys): string | undefined {
+  const place = find(parseText(text), keys)
+  return place && findShapeComment(text, place.map, place.item)?.comment
+}
+
+/**
+ * Adds or replaces the comment that records the shape of the entry at `keys`. Other comments are kept.
+ * @throws {NotEditable}
+ */
+export function setShapeComment(text: string, keys: Keys, comment: string): string {
+  if (parseRecord(text) !== undefined) throw new NotEditable('JSON cannot have comments')
+  const parsed = parseText(text)
+  const place = find(parsed, keys)
+  if (place === undefined) throw new NotEditable(ALIASED)
+  return checked(withShapeComment(text, place, comment), plainOf(parsed))
+}
+
+function withShapeComment(text: string, { map, item }: YamlPosition, comment: string): string {
+  const old = findShapeComment(text, map, item)
+  if (old !== undefined) return splice(text, old.start, old.start + old.comment.length, comment)
+  const { key, value } = item
+  const lineEnd = lineEndAfter(text, startOf(key))
+  if (map.flow !== true || lineEnd < endOf(text, item)) return splice(text, lineEnd, lineEnd, ` ${comment}`)
+  if (!isMap(value)) throw new NotEditable(ALIASED)
+  // Break the line inside the entry's braces, so that the comment moves and disappears with the entry.
+  const inside = startOf(value) + 1
+  const indent = /^ */.exec(text.slice(text.lastIndexOf('\n', inside) + 1))?.[0] ?? ''
+  return splice(text, inside, inside + text.slice(inside).search(/\S/), ` ${comment}${lineEndOf(text)}${indent}  `)
 }
 
 const ALIASED = 'the edit would affect other values because of a YAML anchor, an alias or the formatting'

@@ -23,6 +23,7 @@ import { desiredState, makePlan, type Plan } from '../core/plan/index.ts'
 import { fingerprintKey, type Json, type Sensitive } from '../base/sensitive/index.ts'
 import { readSecret, type VaultClient, writePolicy, writeRole, writeSecret } from '../vault/index.ts'
 import { TestServerError } from './errors.ts'
+import { externalPlaceholders } from './external-placeholders.ts'
 import { placeholder } from './hub-source.ts'
 import { CONFIG_PATH, type EntryData } from './secrets.ts'
 
@@ -139,8 +140,7 @@ function addPlaceholders(
     wanted.set(path, (wanted.get(path) ?? new Map<string, Sensitive<Json>>()).set(name, value))
   }
   for (const { entry } of declared.filter(({ entry }) => entry.external)) {
-    const { kind, path, id } = entry
-    for (const name of EXTERNAL_FIELDS[kind]) add(kind, path, name, placeholder(kind, id, name))
+    for (const [name, value] of externalPlaceholders(entry)) add(entry.kind, entry.path, name, value)
   }
   for (const { entry, fields } of declared) {
     for (const [name, field] of fields) {
@@ -152,12 +152,6 @@ function addPlaceholders(
     }
   }
   for (const [path, fields] of wanted) others.set(path, assembleData(kinds.get(path) ?? 'secret', fields))
-}
-
-const EXTERNAL_FIELDS: Readonly<Record<DeclaredEntry['kind'], readonly string[]>> = {
-  connection: ['conn_type', 'host', 'login', 'password'],
-  variable: ['value'],
-  secret: ['value'],
 }
 
 function kindAt({ vault }: Hub, path: string): DeclaredEntry['kind'] {

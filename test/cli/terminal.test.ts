@@ -343,6 +343,23 @@ describe('a terminal', () => {
     expect((await plenum('logout')).status).toBe(0)
   })
 
+  it('`up` asks for exactly the recorded fields of a missing entry', async () => {
+    await plenum('down')
+    const comment = '# plenum: postgres (host, password, extra.pin, extra.wait as number)'
+    declare(`project_trading_day: monday\n    connections:\n      cloned: { external: true } ${comment}`)
+    const terminal = new Terminal('plenum up --port 0 --detach')
+    await terminal.shows(/Enter the values now/)
+    terminal.press('Enter')
+    await terminal.answer('Host', 'db')
+    await terminal.answer('Password', 'planted')
+    await terminal.answer('extra.pin', '007')
+    await terminal.answer('extra.wait', 'planted')
+    await terminal.answer('Expected a number', '5')
+    await terminal.shows(/status 0/)
+    expect(terminal.text()).not.toContain('planted')
+    expect(JSON.parse((await plenum('show', 'cloned', '--reveal', 'extra')).stdout)).toEqual({ pin: '007', wait: 5 })
+  })
+
   it('fits the whole progress bar on one line when it is narrow', async () => {
     declare(Array.from({ length: 1500 }, (_, n) => `project_trading_v${n}: value`).join('\n      '))
     const terminal = new Terminal('plenum apply --yes --all', 60)

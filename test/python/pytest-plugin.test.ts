@@ -97,7 +97,7 @@ describe.each(AIRFLOW_LINES)('with Airflow %s', (line) => {
       AIRFLOW__CORE__DAGS_FOLDER: folder,
       POSTGRES_URI: `postgres://${user}:${encodeURIComponent(password)}@${host}:${port}/postgres`,
     })
-    expect(output).toMatch(/= 6 passed/)
+    expect(output).toMatch(/= 7 passed/)
     expect(output).toContain('Set `plenum_always = true`')
     expect(read.filter((path) => /orders|region|watermark/.test(path))).toEqual([])
   })

@@ -71,6 +71,12 @@ def test_values_for_external_entries(plenum_hub):
     assert TaskVariable.get("limits", deserialize_json=True) == {"rows": 10}
 
 
+def test_an_added_connection_has_a_hook(plenum_hub):
+    hook = BaseHook.get_connection("added").get_hook()
+    assert type(hook).__name__ == "PostgresHook"
+    assert "@placeholder-added-host:65535" in hook.get_uri()
+
+
 def test_an_outage_does_not_fall_back_to_the_database(plenum_hub):
     with plenum_hub.outage(), pytest.raises(AirflowNotFoundException):
         Connection.get_connection_from_secrets("orders")

@@ -54,8 +54,8 @@ export const HUB = {
   },
   'hub-external': {
     happened:
-      'an entry with `external: true` also declares fields, or `external` has a value other than `true`. Plenum never writes external entries, so they cannot have fields',
-    fix: 'remove the fields, or remove `external`',
+      'an entry with `external: true` also declares fields, or `external` has a value other than `true`. Plenum never writes external entries, so they cannot have fields. As a warning: the `# plenum:` comment that lists the fields is invalid',
+    fix: 'remove the fields, or remove `external`. For the warning, correct or delete the comment',
   },
   'hub-file-unreadable': {
     happened: 'the file in a `file` reference cannot be read',

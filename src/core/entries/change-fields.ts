@@ -41,6 +41,7 @@ import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose } 
 import { typeOf } from './secrecy.ts'
 import { requireAllowedReferences } from '../reconcile/new-references.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
+import { recordChanged } from './shapes.ts'
 import { twinsNotChanged } from './twins.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
@@ -94,6 +95,7 @@ export async function changeFields(
     ...(restored === undefined ? checkValues : valueWarnings)(entry, before, after),
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
+    ...recordChanged(edits, entry.declared, before, after),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)

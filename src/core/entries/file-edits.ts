@@ -15,6 +15,8 @@ export class FileEdits {
   /** The original contents by path. The value is undefined for a file that did not exist. */
   readonly #before = new Map<string, Buffer | undefined>()
   readonly #after = new Map<string, Buffer>()
+  /** The files in which more than a comment was edited. */
+  readonly #changed = new Set<string>()
   readonly #written: string[] = []
   #result: OpenHub | undefined
 
@@ -27,8 +29,13 @@ export class FileEdits {
     return [...this.#after.keys()]
   }
 
+  /** False if nothing but comments was edited. */
+  get changesContent(): boolean {
+    return this.#changed.size > 0
+  }
+
   get changesDeclarations(): boolean {
-    return this.paths.some((path) => !this.#open.hub.envFiles.includes(path))
+    return [...this.#changed].some((path) => !this.#open.hub.envFiles.includes(path))
   }
 
   bytes(path: string): Buffer {
@@ -42,19 +49,19 @@ export class FileEdits {
 
   /** @throws {CommandError} if the file is read-only. */
   replace(path: string, bytes: Buffer): void {
-    if (bytes.equals(this.bytes(path))) return
-    requireWritable(path)
-    this.#after.set(path, bytes)
+    if (!this.#stage(path, bytes)) return
+    this.#changed.add(path)
     this.#result = undefined
   }
 
   /** Edits a file's text, preserving its encoding. @throws {CommandError} */
   edit(path: string, change: (text: string) => string): void {
-    try {
-      this.replace(path, encodeLike({ bytes: this.bytes(path) }, change(this.text(path))))
-    } catch (error) {
-      throw error instanceof NotEditable ? notEditable(path, error.message) : error
-    }
+    this.replace(path, this.#edited(path, change))
+  }
+
+  /** Like `edit`, for a change to comments only. The hub is not loaded or published again. @throws {CommandError} */
+  annotate(path: string, change: (text: string) => string): void {
+    this.#stage(path, this.#edited(path, change))
   }
 
   /** Returns the hub with the edits applied. @throws {ProblemsError} if the edits make plenum.yaml invalid. */
@@ -95,6 +102,22 @@ export class FileEdits {
       if (before === undefined) rmSync(path)
       else writePublicFile(path, before)
     }
+  }
+
+  #edited(path: string, change: (text: string) => string): Buffer {
+    try {
+      return encodeLike({ bytes: this.bytes(path) }, change(this.text(path)))
+    } catch (error) {
+      throw error instanceof NotEditable ? notEditable(path, error.message) : error
+    }
+  }
+
+  /** Returns false if the file already has this content. */
+  #stage(path: string, bytes: Buffer): boolean {
+    if (bytes.equals(this.bytes(path))) return false
+    requireWritable(path)
+    this.#after.set(path, bytes)
+    return true
   }
 
   #load(): OpenHub {

@@ -17,6 +17,7 @@ import { readInventory } from './inventory.ts'
 import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
 import { entriesWithId } from '../../hub/pages.ts'
+import { addHint } from '../../hub/external.ts'
 
 export interface EntryOptions extends OperationOptions {
   /** True if nothing will be written, so a stopped embedded server does not have to be started. Default: false. */
@@ -176,7 +177,7 @@ export function entryMissingError(session: Session, entry: Entry): CommandError 
     {
       hint: isDeleted
         ? restoreHint(session.hub.entries, entry, stored.currentVersion)
-        : `run \`plenum ${writer}\` to create it`,
+        : ((declared && addHint(declared)) ?? `run \`plenum ${writer}\` to create it`),
     },
   )
 }

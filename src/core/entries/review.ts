@@ -185,7 +185,7 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
 /** Returns a note for each other environment that the edits affect. */
 export function forOtherEnvironments(session: Session, edits: FileEdits, note: (other: string) => string): string[] {
   const { hub, environment } = session
-  if (edits.paths.length === 0) return []
+  if (!edits.changesContent) return []
   if (hub.overrides === undefined) return [...hub.environments.keys()].filter((name) => name !== environment).map(note)
   const before = new FileEdits(session).elsewhere()
   const declarations = (one: Hub | undefined): string =>

@@ -25,6 +25,7 @@ import { type FingerprintKey, fingerprint, type Json, type Sensitive } from '../
 import { addressOf } from './address.ts'
 import type { Desired, DesiredEntry, DesiredField } from './plan.ts'
 import { findProject } from '../../hub/layout.ts'
+import { addHint } from '../../hub/external.ts'
 
 export function desiredState(
   hub: Hub,
@@ -72,6 +73,7 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
     copies,
     team: hub.teams === 'apart' ? vaultNameOf(hub, entry.project) : undefined,
     external,
+    ...(entry.shape && { addHint: addHint(entry) }),
     fields: external ? new Map() : desiredFields(kind, fields, key),
     metadata: entryMarks(hub, one),
   }

@@ -44,12 +44,23 @@ export function makePlan(declared: readonly Desired[], stored: readonly Actual[]
   return {
     ...plan,
     ...restoreHintsOf(plan, declared, actual),
+    ...addHintsOf(plan, declared),
     ...(handingOver.length === 0 ? {} : { handingOver }),
     changes: inExecutionOrder(plans.flatMap(({ changes }) => changes)),
     blocked: inOrder([...plans.flatMap((one) => one.blocked), ...blocked]),
     unmanaged,
     ...(fromUi.length === 0 ? {} : { fromUi }),
   }
+}
+
+function addHintsOf(plan: Plan, declared: readonly Desired[]): Pick<Plan, 'addHints'> {
+  const missing = new Set(plan.missing)
+  const hints = declared
+    .filter(isEntry)
+    .flatMap(({ address, addHint }) =>
+      addHint !== undefined && missing.has(address) ? [[address, addHint] as const] : [],
+    )
+  return hints.length === 0 ? {} : { addHints: Object.fromEntries(hints) }
 }
 
 function restoreHintsOf(

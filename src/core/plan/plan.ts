@@ -54,6 +54,8 @@ export interface DesiredEntry {
   /** With `teams: apart`, the name that the entry's project has in Vault paths. */
   readonly team?: string | undefined
   readonly external: boolean
+  /** How to supply an `external` entry whose shape is recorded. */
+  readonly addHint?: string | undefined
   readonly fields: ReadonlyMap<string, DesiredField>
   /** The custom_metadata that Plenum sets: managed-by, hub, project, owner and source. Excludes `plenum-version`. */
   readonly metadata: Readonly<Record<string, string>>
@@ -351,6 +353,8 @@ export interface Plan {
   readonly missing: readonly Address[]
   /** Hints for the entries in `missing` that `plenum restore` can recover. */
   readonly restoreHints?: Readonly<Record<Address, string>>
+  /** Hints for the entries in `missing` whose shape is recorded. */
+  readonly addHints?: Readonly<Record<Address, string>>
   readonly shadowing: readonly Shadow[]
   /** The resources that the token may not read. They are neither compared nor changed. */
   readonly hidden: readonly ActualHidden['address'][]

@@ -97,9 +97,16 @@ export function blockedRow({ address, text, hint }: Blocked): Row {
   return { ...named(address), sign: 'x', tone: 'bad', text: visible(text), note: '', hint: visible(hint) }
 }
 
-export function missingRow(address: Address, { restoreHints }: Pick<Plan, 'restoreHints'>): Row {
+export function missingRow(address: Address, { restoreHints, addHints }: Pick<Plan, 'restoreHints' | 'addHints'>): Row {
   const text = 'declared as external, but not found in Vault'
-  return { ...named(address), sign: 'x', tone: 'bad', text, note: '', hint: restoreHints?.[address] ?? EXTERNAL_HINT }
+  return {
+    ...named(address),
+    sign: 'x',
+    tone: 'bad',
+    text,
+    note: '',
+    hint: restoreHints?.[address] ?? addHints?.[address] ?? EXTERNAL_HINT,
+  }
 }
 
 export function shadowRow({ address, variable, where }: Shadow): Row {

@@ -19,6 +19,8 @@ export interface UpReport {
   readonly apply: ApplyResult
   /** The entries that were not changed because they are drifted, blocked or missing, each with a hint. */
   readonly leftAlone: readonly LeftAlone[]
+  /** The addresses of the `external` entries that have no value, and no deleted version to restore. */
+  readonly missing: readonly string[]
   readonly credentials: IssuedCredentials
   readonly verify: VerifyReport
   readonly airflow: {
@@ -56,7 +58,7 @@ export function isAllWell({ apply, leftAlone, verify }: UpReport): boolean {
 
 /** Returns the plan's findings that an apply does not fix. `driftHint` explains how to overwrite drifted entries. */
 export function leftAloneOf(
-  { drifted, blocked, missing, restoreHints }: Plan,
+  { drifted, blocked, missing, restoreHints, addHints }: Plan,
   { driftHint = DRIFT_HINT, missingHint = EXTERNAL_HINT }: Partial<Record<'driftHint' | 'missingHint', string>> = {},
 ): LeftAlone[] {
   return [
@@ -70,7 +72,7 @@ export function leftAloneOf(
     ...missing.map((address) => ({
       address,
       text: 'is declared as external but does not exist in Vault',
-      hint: restoreHints?.[address] ?? missingHint,
+      hint: restoreHints?.[address] ?? addHints?.[address] ?? missingHint,
     })),
   ]
 }

@@ -30,6 +30,7 @@ import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
 import { entriesOfProject } from '../../hub/entry-groups.ts'
+import { addHint } from '../../hub/external.ts'
 
 /**
  * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
@@ -249,7 +250,10 @@ const PROBLEMS: Readonly<Record<Check['expected'], ResponseCheck>> = {
     if (answer.kind === 'found') return undefined
     return answer.kind === 'denied'
       ? { text: `403 on ${path} as role ${role.name}`, hint: deniedHint(role.name) }
-      : { text: `404 on ${path}`, hint: missingHint(secret?.entry.external === true) }
+      : {
+          text: `404 on ${path}`,
+          hint: (secret && addHint(secret.entry)) ?? missingHint(secret?.entry.external === true),
+        }
   },
   miss: (answer, { path, role }) => {
     if (answer.kind === 'absent' || answer.kind === 'found') return undefined

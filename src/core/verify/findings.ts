@@ -52,6 +52,8 @@ export interface LookupFinding extends Lookup {
   readonly outcome: LookupOutcome
   /** Set if the entry is missing and `plenum restore` can restore it. */
   readonly restoreHint?: string
+  /** How to supply a missing entry whose shape is recorded. */
+  readonly addHint?: string | undefined
 }
 
 /** The result of one permission check for a role. */

@@ -147,7 +147,7 @@ function outcomeDocument(outcome: LookupOutcome): Json {
 }
 
 function lookupLine(
-  { kind, id, request, external = false, outcome, restoreHint }: LookupFinding,
+  { kind, id, request, external = false, outcome, restoreHint, addHint }: LookupFinding,
   role: string,
 ): Line[] {
   const line = (mark: Line['mark'], text: string, hint?: string): Line[] => [{ mark, kind, name: id, text, hint }]
@@ -164,7 +164,7 @@ function lookupLine(
           )
     case 'missing': {
       const text = `404 on ${request}${outcome.deleted ? ': its newest version is deleted' : ''}`
-      return line('x', text, restoreHint ?? missingHint(external))
+      return line('x', text, restoreHint ?? addHint ?? missingHint(external))
     }
     case 'denied':
       return line('x', `403 on ${request} as role ${role}`, deniedHint(role))

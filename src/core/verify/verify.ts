@@ -29,6 +29,7 @@ import type { IsolationFinding, LookupFinding, ValueFinding, VerifyReport } from
 import { explainRefusedLogin, type LoginFacts, refusedTokenHint } from './refused-login.ts'
 import { lookupsOf, makeLookup, type OnRead } from './lookup.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
+import { addHint } from '../../hub/external.ts'
 
 export interface VerifyOptions {
   readonly hub: Hub
@@ -157,8 +158,10 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   // A `plenum restore` hint needs the source entry's version number, but some roles see only their team's copy. So add
   // the hints last, after a role with access to the source entry has looked it up.
   const lookups = comparedWithOriginals(made, options).map((one, index) => {
-    const hint = one.outcome.kind === 'missing' ? restoreHintOf(declared[index]?.lookup.entry) : undefined
-    return hint === undefined ? one : { ...one, restoreHint: hint }
+    const entry = one.outcome.kind === 'missing' ? declared[index]?.lookup.entry : undefined
+    const hint = restoreHintOf(entry)
+    if (hint !== undefined) return { ...one, restoreHint: hint }
+    return entry?.shape === undefined ? one : { ...one, addHint: addHint(entry) }
   })
   const rest = await mapBounded(checks, concurrency, async ({ client, check }) => {
     const found = count(await tryCheck(client, check, loginPathOf(check.role), signal, checkValues, onRead))

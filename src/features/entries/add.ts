@@ -1,12 +1,13 @@
 /**
  * Adds a connection, variable or service secret, and declares it in plenum.yaml with `external: true`. The values are
- * stored only in Vault, so they can differ between environments and can be edited in the web UI. Imported entries are
- * stored in the same way.
+ * stored only in Vault, so they can differ between environments and can be edited in the web UI. A comment on the
+ * declaration records the connection type and the field names.
  */
 import {
   assembleData,
   type DeclaredEntry,
   declaredName,
+  fieldsOf,
   flattenData,
   type Hub,
   newIdsOf,
@@ -37,6 +38,9 @@ import { typeOf } from '../../core/entries/secrecy.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { copySteps, firstMarks, withFieldNames, writeSteps } from '../../core/entries/write.ts'
 import { roleFor } from '../../core/entries/refusals.ts'
+import { recordAdded } from '../../core/entries/shapes.ts'
+import { declarationIn } from '../../core/entries/sources.ts'
+import type { Shape } from '../../hub/hub.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -53,9 +57,10 @@ export interface NewEntry {
   readonly project?: string | undefined
   /**
    * The value: a string for a variable, a URI or JSON for a connection, or a JSON object for a service secret. If you
-   * pass a function, it is called only after Plenum has checked that the id is available.
+   * pass a function, it is called only after Plenum has checked that the id is available. It receives the type and
+   * field names that plenum.yaml records for the entry, if any.
    */
-  readonly value: Sensitive<string> | (() => Promise<Sensitive<string>>)
+  readonly value: Sensitive<string> | ((shape?: Shape) => Promise<Sensitive<string>>)
 }
 
 /** @throws {CommandError | ProblemsError | VaultError} */
@@ -79,10 +84,12 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     const edits = new FileEdits(session)
     if (declared === undefined) declareExternal(session, edits, { kind, id, project })
     // Validate the edited plenum.yaml before prompting for a value.
-    edits.result()
-    const text = typeof value === 'function' ? await value() : value
+    const declaration = declarationIn(edits.result(), entry)
+    const text = typeof value === 'function' ? await value(declared?.shape) : value
     const fields = withChanges(new Map(), inStoredForm(entry, FIELDS_OF[kind](id, text)))
-    const how = withFieldNames({ kind: 'put', data: assembleData(kind, fields) })
+    const data = assembleData(kind, fields)
+    const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
+    const how = withFieldNames({ kind: 'put', data })
     const { save, mark } = writeSteps(session, entry, how)
     return propose(
       session,
@@ -94,6 +101,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
         notes: [
           ...checkValues(entry, new Map(), fields),
           ...misspeltType(typeOf(entry, fields)),
+          ...shapeNotes,
           ...forOtherEnvironments(
             session,
             edits,

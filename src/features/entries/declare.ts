@@ -18,6 +18,11 @@ import { publishHub } from '../../core/reconcile/publish.ts'
 import { type OpenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
 import { isCopy, objectPath, vaultNameOf } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
+import { readNames } from '../../core/entries/content.ts'
+import { isNewShape, recordShape, shapeOfFields } from '../../core/entries/shapes.ts'
+import { readSummaryRecord } from '../../hub/connection-summary.ts'
+import type { DeclaredEntry, Shape } from '../../hub/hub.ts'
+import { warn } from '../../core/runtime/observer.ts'
 
 export interface DeclarationReview {
   readonly entries: readonly { readonly kind: Kind; readonly id: string; readonly project: string }[]
@@ -59,7 +64,8 @@ export function declareEntries(
       await requireNoDuplicateId(session, entry)
       entries.push({ ...entry, project: project ?? entry.project })
     }
-    const notes = others.map(
+    const isNew = entries.some(({ declared }) => declared === undefined)
+    const notes = (isNew ? others : []).map(
       (other) =>
         `environment ${other} will also need a value: run \`plenum promote --from ${hub.environment} --to ${other}\` to copy it`,
     )
@@ -87,8 +93,8 @@ async function requireNoDuplicateId({ hub, client, mount, signal }: Session, ent
 }
 
 /**
- * Declares the entries, skipping those that are already declared. The token needs write access to each entry that it
- * declares.
+ * Declares the entries and records their shapes. For an entry that is already declared, only the shape is updated. The
+ * token needs write access to each entry that it declares.
  */
 export async function declareIn(
   session: Session,
@@ -110,18 +116,46 @@ export async function declareIn(
       `${titleOf(misplaced)} is stored at ${visible(misplaced.path)}, which is outside the folders of project ${misplaced.project}`,
       { hint: 'choose the project that owns this path, or run `plenum apply` first' },
     )
-  const review: DeclarationReview = {
-    entries: entries.map(({ kind, id, project }) => ({ kind, id, project })),
-    files: edits.paths.map((path) => shown(path)),
-    notes: policyNotes(session, edits),
+  const notes = policyNotes(session, edits)
+  const updated: DeclaredEntry[] = []
+  for (const entry of all) {
+    const declaration = declarationIn(declared, entry)
+    if (declaration?.external !== true) continue
+    const shape = await storedShape(session, entry, declaration)
+    if (!isNewShape(declaration, shape)) continue
+    const problems = recordShape(edits, declaration, shape)
+    for (const problem of problems) warn(session.observer, problem)
+    if (problems.length > 0) continue
+    if (entry.declared !== undefined) updated.push(declaration)
+    if (entry.kind === 'connection' && shape.type === undefined)
+      notes.push(`the type of ${titleOf(entry)} is unknown: write it in place of "connection" in the entry's comment`)
   }
-  if (entries.length === 0) return { ...review, status: 'unchanged' }
+  const review: DeclarationReview = {
+    entries: [...entries, ...updated].map(({ kind, id, project }) => ({ kind, id, project })),
+    files: edits.paths.map((path) => shown(path)),
+    notes,
+  }
+  if (review.entries.length === 0) return { ...review, status: 'unchanged' }
   if (!(await approve(review))) return { ...review, status: 'declined' }
   session.signal.throwIfAborted()
   edits.write()
   for (const project of new Set(entries.map((one) => one.project)))
     await publishHub(declared.hub, { ...session, project })
   return { ...review, status: 'saved' }
+}
+
+/** Returns an entry's shape from its key names and metadata, or undefined if they do not show its fields. */
+async function storedShape(session: Session, entry: Entry, declared: DeclaredEntry): Promise<Shape | undefined> {
+  const { kind, stored } = entry
+  const newest = stored?.versions.at(-1)
+  if (kind === 'variable' || stored === undefined || newest === undefined) return undefined
+  const names = await readNames(session, entry)
+  if (names === undefined || names === 'hidden') return undefined
+  // A URI hides all field names, and an `extra` that is stored as a string hides its keys.
+  const opaque = ['conn_uri', 'uri', ...(declared.shape === undefined ? [] : ['extra'])]
+  if (kind === 'connection' && opaque.some((name) => names.fields.has(name))) return undefined
+  const summary = readSummaryRecord(stored.customMetadata, { version: newest.version, at: newest.createdAt })
+  return shapeOfFields(declared, names.fields, summary?.type ?? declared.shape?.type)
 }
 
 function withProject({ hub }: Session, entry: Entry): Entry & { readonly project: string } {

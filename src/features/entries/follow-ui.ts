@@ -36,7 +36,9 @@ export function followUi(
     if (change === 'remove') return undeclare(session, entries, isDryRun)
     const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
     if (absent !== undefined) throw entryMissingError(session, absent)
-    const wanted = entries.filter((entry) => change === 'add' || hasSavedDeclaration(session, entry))
+    const wanted = entries.filter(
+      (entry) => entry.declared === undefined && (change === 'add' || hasSavedDeclaration(session, entry)),
+    )
     const { files, notes } = await declareIn(session, wanted, async () => !isDryRun)
     return { files, notes }
   })

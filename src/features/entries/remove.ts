@@ -35,6 +35,7 @@ import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 import { oldRowNotes } from './old-row.ts'
+import { setShapeComment, shapeCommentAt } from '../../hub/yaml-edit.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
@@ -144,12 +145,18 @@ function declareAgain(session: Session, edits: FileEdits, entry: Entry): string[
     edits.edit(file, (text) =>
       here.reduce((rest, { keys }) => setValue(rest, keys, undefined), before) === text
         ? before
-        : here.reduce((grown, { keys }) => setValue(grown, keys, writtenAt(before, keys)), text),
+        : here.reduce((grown, { keys }) => copyDeclaration(before, grown, keys), text),
     )
   }
   if (kept.length > 0 || !needsDeclaration(hub, entry)) return []
   declareExternal(session, edits, { ...entry, project })
   return ["this machine has no backup of the entry's declaration, so the entry will be declared with `external: true`"]
+}
+
+function copyDeclaration(from: string, to: string, keys: readonly string[]): string {
+  const text = setValue(to, keys, writtenAt(from, keys))
+  const comment = shapeCommentAt(from, keys)
+  return comment === undefined ? text : setShapeComment(text, keys, comment)
 }
 
 /** Checks whether this machine has a saved copy of the declaration that `removeIn` removed. */

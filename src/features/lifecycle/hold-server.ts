@@ -12,7 +12,7 @@ import { containerAddress } from '../../core/runtime/container-listener.ts'
 import { type Embedded, startEmbedded } from '../../core/runtime/embedded.ts'
 import { embeddedEndpoint, type Endpoint } from '../../core/runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { addressAt, atAnyPort, settlePort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive, type RunningServer } from '../../core/runtime/server-file.ts'
@@ -79,6 +79,19 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
       throw error
     }
   })
+}
+
+/**
+ * Applies and verifies again on the running embedded server, after missing entries were entered. Other entries may copy
+ * their values. Returns one report for both passes.
+ * @throws {CommandError | VaultError}
+ */
+export async function prepareAgain(hub: OpenHub, first: UpReport, options: OperationOptions): Promise<UpReport> {
+  const held = await holdServer(reopenHub(hub, 'by-project'), options)
+  await held.release()
+  const { report } = held
+  const apply = { ...report.apply, done: [...first.apply.done, ...report.apply.done] }
+  return { ...report, vault: first.vault, credentials: first.credentials, apply }
 }
 
 /**

@@ -144,6 +144,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       ...[...kept].map((address) => ({ address, ...KEPT })),
       ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
     ],
+    missing: plan.missing.filter((address) => plan.restoreHints?.[address] === undefined),
     credentials,
     verify,
     airflow: {

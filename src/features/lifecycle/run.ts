@@ -35,6 +35,8 @@ export interface RunOptions extends OperationOptions, ProgramOptions {
    * if the user can access only one.
    */
   readonly project?: string | undefined
+  /** Lets the user supply what the embedded server lacks. Returns the updated report. */
+  readonly complete?: (report: UpReport) => Promise<UpReport>
   /** Called just before the command starts. From then on signals are passed to the command. */
   readonly onReady: (ready: Ready) => void
 }
@@ -66,6 +68,7 @@ export async function runWithAirflow(
   let release = (): void => undefined
   try {
     if (isFirstUse) recordStarter(hub, 'run')
+    const report = held && ((await options.complete?.(held.report)) ?? held.report)
     const endpoint = held?.endpoint ?? (await endpointOf(hub))
     return await withAirflowSettings(hub, { endpoint, project, installed, signal }, async (login) => {
       if (login.own !== undefined) {
@@ -85,7 +88,7 @@ export async function runWithAirflow(
       signal.throwIfAborted()
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))
-      onReady({ endpoint, login, project, report: held?.report })
+      onReady({ endpoint, login, project, report })
       program = startProgram(command, login.env, { ...options, ownSession: isStandalone(command) })
       const stopRenewing = login.own && keepRenewed(login.own, observer)
       try {

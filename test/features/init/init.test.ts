@@ -38,7 +38,12 @@ describe('plenum init', () => {
     const add = await plenum(place, ['add', 'connection', 'db', '--yes', '-q'], { input: 'postgres://u:planted@h/d' })
     expect(add).toMatchObject({ status: 0, stderr: '' })
     const after = read(place)
-    expect(after).toBe(before.replace('connections: {}', 'connections:\n      db: { external: true }'))
+    expect(after).toBe(
+      before.replace(
+        'connections: {}',
+        'connections:\n      db: { external: true } # plenum: postgres (host, schema, login, password)',
+      ),
+    )
     expect(await plenum(place, [...UP, '--detach'])).toMatchObject({ status: 0, stderr: '' })
     const whileUp = await plenum(place, ['verify'])
     await plenum(place, ['down'])

@@ -27,6 +27,7 @@ import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
+import type { Shape } from '../../../hub/hub.ts'
 
 /** State that is preserved across retries. */
 interface RetryState {
@@ -49,7 +50,7 @@ export function set(options: SetFlags, screen: Screen, name: string, field: stri
 
 export function addConnection(options: AddConnectionFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = () => memory.once(() => enterConnection(options, screen, how.signal))
+    const value = (shape?: Shape) => memory.once(() => enterConnection(options, screen, how.signal, shape))
     return addEntry(hub, { kind: 'connection', id, project: options.project, value }, how)
   })
 }
@@ -64,7 +65,7 @@ export function addVariable(options: AddVariableFlags, screen: Screen, id: strin
 
 export function addSecret(options: AddSecretFlags, screen: Screen, id: string): Promise<number> {
   return change(options, screen, (hub, how, memory) => {
-    const value = () => memory.once(() => enterSecret(options, screen, how.signal))
+    const value = (shape?: Shape) => memory.once(() => enterSecret(options, screen, how.signal, shape))
     return addEntry(hub, { kind: 'secret', id, project: options.project, value }, how)
   })
 }

@@ -1,19 +1,25 @@
 /**
- * Builds a new connection from command-line options, and prompts for any other fields that its type needs.
+ * Builds a new connection from command-line options, and prompts for any other fields that its type needs. If
+ * the declaration records the connection's fields, the prompts are for exactly those.
  *
  * Invariant: the options are validated before the first prompt, and each answer is validated before the next prompt.
  */
-import { fieldLabelled, type FormField, formOf, normalizeConnType } from '../../../airflow/index.ts'
+import { fieldLabelled, formOf, isJsonObject, normalizeConnType } from '../../../airflow/index.ts'
+import type { ConnectionForm } from '../../../airflow/connection-types.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { exactJsonText, type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
-import { askSecret, askText, askYesNo, NOT_SAVED } from '../../../terminal/question.ts'
+import { askText } from '../../../terminal/question.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { askKeyPair, type KeyPair, readKeyPair } from './key-pair.ts'
 import type { AddConnectionFlags } from './options.ts'
+import type { Shape } from '../../../hub/hub.ts'
+import { describeShape } from '../../../hub/external.ts'
+import { extraKeyOf } from '../../../hub/shape.ts'
+import { askField, type FieldQuestion } from './field-prompt.ts'
 
 const PLAIN = ['host', 'port', 'schema', 'login', 'description'] as const
 const OTHER = ['database', 'roleArn', 'privateKeyFile', 'extra', 'passwordStdin'] as const
@@ -23,19 +29,30 @@ export async function enterConnection(
   options: AddConnectionFlags,
   screen: Screen,
   signal: AbortSignal,
+  shape?: Shape,
 ): Promise<Sensitive<string>> {
   const { interactive, io } = screen
   if (options.uri === true || options.fromFile !== undefined || (!interactive && options.type === undefined)) {
     if ([...PLAIN, ...OTHER].every((name) => options[name] === undefined))
-      return enterValue('URI or JSON of the connection', true, screen, signal, options.fromFile)
-    throw usageError('missing connection type', 'pass --type with a connection type, such as postgres, http or generic')
+      return enterValue(
+        `URI or JSON of the connection${shape ? ` (${describeShape(shape)})` : ''}`,
+        true,
+        screen,
+        signal,
+        options.fromFile,
+      )
+    if (shape?.type === undefined)
+      throw usageError(
+        'missing connection type',
+        'pass --type with a connection type, such as postgres, http or generic',
+      )
   }
   const given = objectIn(options.extra ?? '{}')
   if (given === undefined)
     throw usageError('--extra is not a JSON object', `use a format such as --extra '{"sslmode": "require"}'`)
   if (options.port !== undefined && options.port !== '' && parsePort(options.port) === undefined)
     throw badValue('invalid --port', `expected ${PORT_TEXT}`)
-  const type = options.type ?? (await askType(io))
+  const type = options.type ?? shape?.type ?? (await askType(io))
   const fields = new Map<string, Json>(
     PLAIN.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
   )
@@ -67,14 +84,21 @@ export async function enterConnection(
   if (form.keyPair !== undefined && options.privateKeyFile !== undefined)
     useKey(form.keyPair, await readKeyPair(options.privateKeyFile, password, screen))
   if (interactive) {
-    for (const field of form.fields) {
-      const hasKey = extra.has(form.keyPair ?? '') || extra.has('private_key_file')
-      if (field.name === 'password' && form.keyPair !== undefined && !fields.has('password') && !hasKey)
-        useKey(form.keyPair, await askKeyPair(screen))
-      await promptForField(fields, field, (answer) => validateAnswer(type, [field.name], answer), io)
+    const isRecorded = shape !== undefined && normalizeConnType(shape.type ?? type) === normalizeConnType(type)
+    const questions = questionsOf(form, isRecorded ? shape : undefined)
+    const keyPair = questions.map(extraKeyOf).find((key) => key === form.keyPair)
+    for (const question of questions) {
+      const hasKey = extra.has(keyPair ?? '') || extra.has('private_key_file')
+      if (question.name === 'password' && keyPair !== undefined && !fields.has('password') && !hasKey)
+        useKey(keyPair, await askKeyPair(screen))
+      const key = extraKeyOf(question)
+      const [values, name] = key === undefined ? [fields, question.name] : [extra, key]
+      if (values.has(name) || (key !== undefined && key === keyPair)) continue
+      const path = key === undefined ? name : joinFieldPath(['extra', key])
+      const answer = await askField(question, (value) => validateAnswer(type, path, value), io)
+      if (path === 'extra' && isJsonObject(answer)) for (const pair of Object.entries(answer)) extra.set(...pair)
+      else if (answer !== '') values.set(name, answer)
     }
-    for (const field of form.extra.filter(({ name }) => name !== form.keyPair))
-      await promptForField(extra, field, (answer) => validateAnswer(type, ['extra', field.name], answer), io)
   }
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
 }
@@ -95,24 +119,27 @@ async function askType(io: Io): Promise<string> {
   return problemOf(type, new Map()) === undefined ? type : type.toLowerCase()
 }
 
-async function promptForField(
-  values: Map<string, Json>,
-  { name, label, kind, isSecret, isUsual }: FormField,
-  check: (answer: string) => string | undefined,
-  io: Io,
-): Promise<void> {
-  if (!isUsual || values.has(name)) return
-  let answer: Json
-  if (kind === 'boolean') answer = await askYesNo(`${label}?`, false, io)
-  else if (isSecret) answer = (await askSecret(label, io, { hint: NOT_SAVED, complaintOf: check })).reveal()
-  else answer = await askText(label, io, check)
-  if (answer !== '') values.set(name, answer)
+/** Returns the recorded fields, or else the usual ones. Input is hidden for a key that the form does not know. */
+function questionsOf(form: ConnectionForm, shape: Shape | undefined): FieldQuestion[] {
+  const known = [
+    ...[...form.fields, ...form.hidden].map((field) => ({ ...field, kind: 'text' as const })),
+    ...form.extra.map((field) => ({ ...field, name: `extra.${field.name}` })),
+  ]
+  if (shape === undefined) return known.filter(({ isUsual }) => isUsual)
+  const has = (name: string) => shape.fields.some((field) => field.name === name)
+  // The prompt for a private key is part of the prompt for the password.
+  const password = has(`extra.${form.keyPair}`) && !has('password') ? [{ name: 'password', kind: 'text' } as const] : []
+  return [...shape.fields, ...password].map(({ name, kind }) => {
+    const { label = visible(name), isSecret = true } = known.find((field) => field.name === name) ?? {}
+    return { name, kind, label, isSecret }
+  })
 }
 
-function validateAnswer(type: string, keys: readonly string[], answer: string): string | undefined {
+function validateAnswer(type: string, field: string, answer: Json): string | undefined {
   if (answer === '') return undefined
-  if (keys[0] === 'port') return parsePort(answer) === undefined ? `The port must be ${PORT_TEXT}` : undefined
-  return problemOf(type, new Map([[joinFieldPath(keys), answer]]))?.text
+  if (field === 'port' && typeof answer === 'string')
+    return parsePort(answer) === undefined ? `The port must be ${PORT_TEXT}` : undefined
+  return problemOf(type, new Map([[field, answer]]))?.text
 }
 
 /** Returns the first error that would prevent these fields from being saved. */

@@ -1,12 +1,15 @@
 /** Collects the fields of a new service secret from prompts, a file or standard input. */
 import { problemsOfFields, joinFieldPath } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { enterValue } from '../../../terminal/input.ts'
 import type { Io } from '../../../terminal/io.ts'
-import { askSecret, askText, NOT_SAVED } from '../../../terminal/question.ts'
+import { askText } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { AddSecretFlags } from './options.ts'
+import type { Shape, ShapeField } from '../../../hub/hub.ts'
+import { describeShape } from '../../../hub/external.ts'
+import { askField } from './field-prompt.ts'
 
 const FIELD_NAME = /^[\w.-]+$/
 const FIELD_RULE = 'A field name can contain only letters, digits, "_", "." and "-"'
@@ -16,12 +19,22 @@ export async function enterSecret(
   { field: names = [], fromFile }: AddSecretFlags,
   screen: Screen,
   signal: AbortSignal,
+  shape?: Shape,
 ): Promise<Sensitive<string>> {
   if (!names.every((name) => FIELD_NAME.test(name)))
     throw usageError('invalid --field: expected only a field name', FIELD_RULE)
-  if (screen.interactive && fromFile === undefined) return askFields(names, screen.io)
+  const named = [...new Set(names)].map((name) => ({ name, kind: 'text' }) as const)
+  if (screen.interactive && fromFile === undefined)
+    return askFields(named.length > 0 ? named : (shape?.fields ?? []), screen.io)
   const [name, ...more] = names
-  if (name === undefined) return enterValue('fields as a JSON object', true, screen, signal, fromFile)
+  if (name === undefined)
+    return enterValue(
+      `fields as a JSON object${shape ? ` (${describeShape(shape)})` : ''}`,
+      true,
+      screen,
+      signal,
+      fromFile,
+    )
   if (more.length > 0)
     throw usageError(
       'only one --field can be read from a file or standard input',
@@ -31,27 +44,30 @@ export async function enterSecret(
   return value.map((text) => JSON.stringify({ [name]: text }))
 }
 
-/** Prompts for the value of each field. If `names` is empty, prompts for the field names too. */
-async function askFields(names: readonly string[], io: Io): Promise<Sensitive<string>> {
-  const fields = new Map<string, string>()
-  const askValue = async (name: string): Promise<void> => {
-    const complaintOf = (answer: string) =>
+/** Prompts for the value of each field. If `known` is empty, prompts for the field names too. */
+async function askFields(known: readonly ShapeField[], io: Io): Promise<Sensitive<string>> {
+  const fields = new Map<string, Json>()
+  const askValue = async ({ name, kind }: ShapeField): Promise<void> => {
+    const complaintOf = (answer: Json) =>
       answer === ''
         ? 'A value is required'
         : problemsOfFields({ kind: 'secret', id: 'new' }, new Map([[joinFieldPath([name]), sensitive(answer)]])).find(
             ({ severity }) => severity === 'error',
           )?.text
-    fields.set(name, (await askSecret(`Value of ${name}`, io, { hint: NOT_SAVED, complaintOf })).reveal())
+    fields.set(
+      name,
+      await askField({ name, kind, label: `Value of ${visible(name)}`, isSecret: true }, complaintOf, io),
+    )
   }
-  for (const name of new Set(names)) await askValue(name)
-  if (names.length === 0)
+  for (const field of known) await askValue(field)
+  if (known.length === 0)
     for (;;) {
       const question = fields.size === 0 ? 'Field name (such as api_key)' : 'Next field name (leave empty to finish)'
       const name = await askText(question, io, (text) =>
         FIELD_NAME.test(text) || (text === '' && fields.size > 0) ? undefined : FIELD_RULE,
       )
       if (name === '') break
-      await askValue(name)
+      await askValue({ name, kind: 'text' })
     }
-  return sensitive(JSON.stringify(Object.fromEntries(fields)))
+  return sensitive(exactJsonText(Object.fromEntries(fields)))
 }

@@ -81,7 +81,7 @@ export const ADD_COMMAND = defineCommand({
   name: 'add',
   summary: 'Add a connection, variable or service secret',
   description:
-    'Writes a new entry to Vault, and declares the entry in its project with `external: true`. The values are stored only in Vault.',
+    'Writes a new entry to Vault, and declares the entry in its project with `external: true`. The values are stored only in Vault. A comment records the connection type and the field names, so that teammates are asked for the same fields.',
   examples: ['plenum add connection warehouse', 'plenum add variable region', 'plenum add secret stripe'],
   commands: [
     defineCommand({

@@ -12,6 +12,7 @@ import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { type Ready, runWithAirflow } from '../run.ts'
 import type { RunFlags } from './options.ts'
 import { reportStartupApply } from './hold.ts'
+import { enterMissing } from './enter-missing.ts'
 
 export function run(options: RunFlags, screen: Screen, command: readonly string[]): Promise<number> {
   return exitAsProgram('run', command, screen, async (given) => {
@@ -24,6 +25,7 @@ export function run(options: RunFlags, screen: Screen, command: readonly string[
         project: options.project,
         observer: screen,
         signal: interruption.signal,
+        complete: (report) => enterMissing(hub, report, options, screen),
         onReady(ready) {
           interruption.release()
           if (options.project === undefined && ready.project !== undefined && hub.hub.projects.length > 1)

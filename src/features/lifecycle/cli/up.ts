@@ -20,6 +20,7 @@ import type { UpFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { showPreparation } from './up-preview.ts'
 import { addressAt } from '../../../core/runtime/ports.ts'
+import { enterMissing } from './enter-missing.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'by-project')
@@ -80,7 +81,7 @@ async function upHere(
   const observer = options.reportToParent === true ? withWarningsToParent(screen) : screen
   try {
     started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
-    printUpReport(started.report, screen)
+    printUpReport(await enterMissing(hub, started.report, options, screen), screen)
     await ready(started.report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
@@ -92,29 +93,31 @@ async function upHere(
   }
 }
 
-async function upDetached(
-  hub: OpenHub,
-  { port, overwrite, atOnce, debug }: UpHereOptions,
-  screen: Screen,
-): Promise<number> {
-  const { pid, report } = await startDetached(hub, screen, [
+async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen): Promise<number> {
+  const { port, overwrite, atOnce, debug } = options
+  const { pid, report: first } = await startDetached(hub, screen, [
     '--port',
     String(port),
     ...(overwrite === true ? ['--overwrite'] : []),
     ...(atOnce === true ? ['--at-once'] : []),
     ...(debug === true ? ['--debug'] : []),
   ])
-  printUpReport(report, screen)
-  screen.say(
-    `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${commandLineFor('down', hub)}\`. Its data will not be deleted.`,
-  )
-  return isAllWell(report) ? 0 : 1
+  try {
+    const report = await enterMissing(hub, first, options, screen)
+    printUpReport(report, screen)
+    return isAllWell(report) ? 0 : 1
+  } finally {
+    // The server keeps running even if the user cancels a prompt.
+    screen.say(
+      `\n${DEV_WARNING}\nThe server is running in the background (process ${pid}). Stop it with \`${commandLineFor('down', hub)}\`. Its data will not be deleted.`,
+    )
+  }
 }
 
 /** Runs `up` against a Vault that is already running in another process or on another machine. */
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
-  const report = await interruptible((signal) =>
+  const first = await interruptible((signal) =>
     bringUpThere(hub, endpoint, {
       overwrite,
       atOnce,
@@ -126,10 +129,11 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
       },
     }),
   )
-  if (report === undefined) {
+  if (first === undefined) {
     screen.say('nothing was changed')
     return 1
   }
+  const report = await enterMissing(hub, first, options, screen)
   printUpReport(report, screen)
   warnOfUntried(hub, untriedRoles(report.verify), screen)
   return isAllWell({ ...report, verify: withoutUntried(report.verify) }) ? 0 : 1

@@ -1,0 +1,2 @@
+/** The entry commands that other features' commands use. */
+export { addConnection, addSecret, addVariable } from './change-entry.ts'
