@@ -198,3 +198,22 @@ it(
   },
   SLOW,
 )
+
+it(
+  "restores production's backup into another environment, which must claim it",
+  async () => {
+    const { hub, how, open, root, warnings, loseNodes } = await production('static')
+    const { name } = (await takeBackup(hub, how)).backup
+    const before = await valuesOf(root, REPORT)
+    await loseNodes()
+    writeFileSync(hub.hub.file, readFileSync(hub.hub.file, 'utf8').replace('prod:', 'drill:'))
+    const agreeing = { ...how, approve: async () => true }
+    expect(await restoreBackup(open('drill'), { ...agreeing, name })).toMatchObject({ unfinished: null })
+    expect(warnings).toContainEqual(expect.objectContaining({ code: 'environment-mismatch' }))
+    await expect(applyHub(open('drill'), agreeing)).rejects.toMatchObject({ code: 'environment-mismatch' })
+    await applyHub(open('drill'), { ...agreeing, claim: async (from) => from === 'prod' })
+    expect((await applyHub(open('drill'), agreeing)).plan.changes).toEqual([])
+    expect(await valuesOf(root, REPORT)).toEqual(before)
+  },
+  SLOW,
+)

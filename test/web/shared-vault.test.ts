@@ -1,7 +1,9 @@
 /** One web UI for two environments that share a Vault. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { openHub, silent } from '../../src/index.ts'
-import { usePlaces } from '../support/hub-place.helper.ts'
+import { newPlace, usePlaces } from '../support/hub-place.helper.ts'
 import { SharedVaultHub } from '../support/shared-vault.helper.ts'
 import { openTarget } from '../support/target.helper.ts'
 import { serve, useBrowser, visit } from './visitor.helper.ts'
@@ -39,4 +41,14 @@ it.each([
   expect(await hub.stored(`${other}/connections/ledger`, 'password')).toBe(before)
   await ada.press('Access')
   await ada.sees(`plenum-${name}-airflow`)
+})
+
+it("does not show production's entries under the name of an environment that lacks its prefix", async () => {
+  const file = join(newPlace().hub, 'plenum.yaml')
+  writeFileSync(file, readFileSync(join(hub.place.hub, 'plenum.yaml'), 'utf8').replace(/(?:, )?prefix: staging/, ''))
+  const processEnv = { HOME: hub.place.home, XDG_CONFIG_HOME: `${hub.place.home}/config` }
+  const ui = await serve(openHub({ hub: file, environment: 'staging', processEnv }, silent, 'unchecked'))
+  const visitor = await visit(`${ui.address}/ui/?env=staging`, { token: hub.vault.token })
+  await visitor.sees('This Vault belongs to prod, not staging')
+  expect(visitor.requests.filter((one) => one.includes('/connections/'))).toEqual([])
 })
