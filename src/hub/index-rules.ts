@@ -11,7 +11,7 @@ import type { PolicyRule } from './policy-text.ts'
 
 /**
  * The first comment line of every optional rule. Released versions ignore rules with exactly this line when they
- * compare policies, so a pipeline that is pinned to one keeps working after a newer version adds such rules.
+ * compare policies, so a whole hub's pipeline that is pinned to one keeps working after a newer version adds such rules.
  */
 export const OPTIONAL_RULE = "keep the web UI's index current"
 const why = OPTIONAL_RULE

@@ -159,7 +159,7 @@ export async function leaveToAdministrator(
   if (upgrades.length > 0 && needed.length === 0)
     warn(
       options.observer,
-      "Vault's policies are missing rules that this version of Plenum adds. The rules are for the `read` role, users' access to shared entries, or the web UI's index",
+      "Vault's policies are missing rules that this version of Plenum adds. The rules are for the `read` role, users' access to shared entries, the web UI's index, or Plenum's own records",
       ASK_ADMINISTRATOR,
       'apply-left-to-operator',
     )

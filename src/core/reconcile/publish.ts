@@ -15,7 +15,7 @@ import {
   withoutReadRole,
   withoutSharedSources,
 } from '../../hub/index.ts'
-import { withoutIndexRules } from '../../hub/index-rules.ts'
+import { OPTIONAL_RULE, withoutIndexRules } from '../../hub/index-rules.ts'
 import { type Actual, idOf, type Plan } from '../plan/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import type { ApplyResult } from '../apply/result.ts'
@@ -142,12 +142,23 @@ export async function withoutOperatorsPart(
       .flatMap((text) => [text, withoutReadRole(hub, text)])
       .some((text) => text.startsWith(rules.trimEnd()))
   })
-  const pathOf = ({ address }: Plan['changes'][number]): string => `sys/policies/acl/${idOf(address)}`
+  // A team's pipeline on an earlier release fails once its policy has optional rules, so the operator chooses when.
+  const upgraded = new Set<string>(
+    access.roles.flatMap(({ name, purpose }) => {
+      const there = purpose.kind === 'team-ci' ? actual.find(({ address }) => address === `policy:${name}`) : undefined
+      const stored = there?.kind === 'policy' ? there.settings['rules'] : undefined
+      return typeof stored === 'string' && !stored.includes(OPTIONAL_RULE) ? `policy:${name}` : []
+    }),
+  )
+  const pathOf = ({ address }: Plan['changes'][number]): string =>
+    `sys/policies/acl/${upgraded.has(address) ? `${namePrefix(hub)}operator` : idOf(address)}`
   const may = await capabilitiesOn(client, grown.map(pathOf), signal)
   const left = grown.filter((one) => may(pathOf(one), 'update') === false)
-  if (left.length === 0) return plan
-  leaveToOperator(`new rules in ${left.map(({ address }) => `policy ${idOf(address)}`).join(' and ')}`, observer)
-  return { ...plan, changes: plan.changes.filter((one) => !left.includes(one)) }
+  if (left.length > 0)
+    leaveToOperator(`new rules in ${left.map(({ address }) => `policy ${idOf(address)}`).join(' and ')}`, observer)
+  const caution = "upgrade Plenum in this team's pipeline first: earlier releases refuse the new policy"
+  const changes = plan.changes.filter((one) => !left.includes(one))
+  return { ...plan, changes: changes.map((one) => (upgraded.has(one.address) ? { ...one, caution } : one)) }
 }
 
 function leaveToOperator(what: string, observer: Observer): void {

@@ -16,6 +16,7 @@ import { interruptionOf, type Plan, sameSettings } from '../plan/index.ts'
 import { readPolicy, type VaultClient } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
+import { withoutIndexRules } from '../../hub/index-rules.ts'
 
 const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --project"
 
@@ -45,8 +46,8 @@ export async function requireSameIsolation(
   for (const name of access.policies.keys()) {
     const read = await unlessDenied(() => readPolicy(client, name, signal))
     if (read === 'hidden') continue
-    const stored = withoutDenials(read ?? '')
-    const rules = withoutCopiesAt(hub, access, excludedCopies(stored)).policies.get(name) ?? ''
+    const stored = withoutIndexRules(withoutDenials(read ?? ''))
+    const rules = withoutIndexRules(withoutCopiesAt(hub, access, excludedCopies(stored)).policies.get(name) ?? '')
     const { rest, hasOriginals } = withoutSharedSources(hub, stored)
     const [wanted, there] = hasOriginals ? [withoutSharedSources(hub, rules).rest, rest] : [rules, stored]
     if (![wanted, withoutRevokedRules(wanted)].some((text) => sameSettings({ rules: text }, { rules: there })))
