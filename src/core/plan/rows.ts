@@ -34,7 +34,7 @@ export function changeRow(change: Change, all: boolean): Row {
 function sourcesText(change: Change): string {
   const back = visible(revertsText(change.returns ?? []))
   const recovered = change.recovery?.fields.map(visible).join(', ')
-  const recovers = recovered === undefined ? '' : `recovers the last value of ${recovered}, unless it was revoked`
+  const recovers = recovered === undefined ? '' : `recovers ${recovered} from an earlier version, unless it was revoked`
   return [originsText(change), recovers, back, change.caution ?? ''].filter((line) => line !== '').join('\n')
 }
 

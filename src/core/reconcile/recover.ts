@@ -188,6 +188,9 @@ async function readDeleted(kv: KvMount, { path, newest }: Recovery, version: num
     return await read()
   } finally {
     await remove(kv, seen)
-    await writeMarks(kv, await requireUnchanged(kv, seen), ({ [RECOVERING]: _, ...marks }) => marks)
+    await writeMarks(kv, await requireUnchanged(kv, seen), (marks) => {
+      const { [RECOVERING]: _, ...rest } = marks
+      return rest
+    })
   }
 }
