@@ -75,6 +75,7 @@ export {
   type ObjectKind,
   objectPath,
   optionKey,
+  OWN_ROOT,
   ownFolder,
   pathsOfObject,
   pendingRevocationsPath,

@@ -1,7 +1,8 @@
 /** Staging and prod on one HashiCorp Vault, separated by `vault.prefix`. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { parse, stringify } from 'yaml'
 import { listPolicies, readPolicy } from '../../src/vault/index.ts'
 import { usePlaces } from '../support/hub-place.helper.ts'
 import { BOTH, SharedVaultHub } from '../support/shared-vault.helper.ts'
@@ -110,6 +111,21 @@ describe('by default', () => {
       (await vault.request('POST', 'auth/github/login', { body: { role, jwt } })).status
     expect(await logIn('plenum-orchard.staging-pipeline-apply')).toBe(200)
     expect(await logIn('plenum-orchard-pipeline-apply')).toBe(400)
+  })
+
+  it.each([
+    ['an added prefix', 'orchard', 'prod', 'live', 'environment-moved'],
+    ['a changed prefix', 'orchard', 'staging', 'test', 'environment-moved'],
+    ['a hub with the same name in Vault', 'orchard.staging', 'staging', undefined, 'environment-mismatch'],
+  ])('refuses %s, even on a new machine', async (_, name, environment, prefix, code) => {
+    const clone = new SharedVaultHub(vault, 'orchard').declareBoth()
+    const file = join(clone.place.hub, 'plenum.yaml')
+    const environments = { [environment]: { vault: { address: vault.address, prefix } } }
+    writeFileSync(file, stringify({ ...parse(readFileSync(file, 'utf8')), hub: name, environments }))
+    const before = await pathsBelow('')
+    const ran = await clone.run(`apply -e ${environment} --trust --yes`)
+    expect(ran).toMatchObject({ status: 1, stderr: expect.stringContaining(code) })
+    expect(await pathsBelow('')).toEqual(before)
   })
 
   it('promote copies an entry in either direction', async () => {

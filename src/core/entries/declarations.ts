@@ -57,7 +57,7 @@ export function allCopiers(open: OpenHub, entry: Entry): { hub: Hub; entry: Decl
   const isShared = entry.declared !== undefined && entry.declared.override?.isOnlyHere !== true
   const hubs = [open.hub, ...(isShared ? new FileEdits(open).elsewhere().values() : [])]
   return hubs.flatMap((hub) =>
-    copiersOf(hub, { ...entry, path: translatePath(entry.path, open.hub, hub) }).map((one) => ({ hub, ...one })),
+    copiersOf(hub, { path: translatePath(entry.path, open.hub, hub) }).map((one) => ({ hub, ...one })),
   )
 }
 

@@ -6,9 +6,9 @@
  */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { declaredName, locationUnder } from '../../hub/index.ts'
+import { declaredName, locationUnder, OWN_ROOT } from '../../hub/index.ts'
 import { environmentPath } from '../../hub/record-rules.ts'
-import { lookupSelf, type VaultClient, VaultError } from '../../vault/index.ts'
+import { listSecrets, lookupSelf, type VaultClient, VaultError } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/unreadable.ts'
 import {
   changeRecord,
@@ -61,6 +61,7 @@ export async function checkEnvironment(session: Connected, intent: Intent): Prom
   const rivals = rivalsOf(session, endpoint, hub.prefix)
   const owner = await readOwner(session, intent === 'claim' ? REPLACEABLE : ENVIRONMENT_RECORD)
   const recorded = owner === 'hidden' ? undefined : owner.environment
+  if (owner !== 'hidden') requireSameHub(session, owner)
   if (intent === 'claim') {
     // Compare only addresses, because a restored copy has the cluster ID of the original.
     const user = rivals.find(
@@ -77,7 +78,7 @@ export async function checkEnvironment(session: Connected, intent: Intent): Prom
   const isUnclaimed = owner !== 'hidden' && recorded === undefined
   const elsewhere =
     (await knownElsewhere(session, endpoint, { hasHub, isUnclaimed })) ??
-    (hasHub === false ? await withoutPrefix(session) : undefined)
+    (hasHub === false ? ((await withoutPrefix(session)) ?? (await underOtherPrefix(session))) : undefined)
   if (elsewhere !== undefined) throw moved(session, elsewhere)
   if (owner === 'hidden') await warnOfHiddenRecord(session)
   if (isUnclaimed && hasHub === true) {
@@ -160,6 +161,32 @@ async function withoutPrefix(session: Connected): Promise<string | undefined> {
         (await firstOnServer(rivalsOf(session, endpoint, undefined), endpoint)) === undefined
       : owner.environment === environment
   return isOwn ? 'this Vault without a prefix' : undefined
+}
+
+/** Detects a prefix that was changed or removed. Runs only before a first setup. */
+async function underOtherPrefix({ hub, client, environment, signal }: Connected): Promise<string | undefined> {
+  const folders = await listSecrets(client, hub.vault.mount, OWN_ROOT, signal).catch((error: unknown) => {
+    if (error instanceof VaultError && (isWithoutMount(error) || error.code === 'vault-denied')) return []
+    throw error
+  })
+  const name = declaredName(hub)
+  for (const folder of folders.filter((one) => one.startsWith(`${name}.`))) {
+    const prefix = folder.slice(name.length + 1, -1)
+    const owner = await readOwner({ client, hub: locationUnder(hub, prefix), signal }, REPLACEABLE)
+    if (owner !== 'hidden' && owner.hub === name && owner.environment === environment)
+      return `this Vault under the prefix ${prefix}`
+  }
+  return undefined
+}
+
+/** The hub `a.b` has the same names in Vault as the hub `a` with the prefix `b`. */
+function requireSameHub(session: Connected, { hub: other }: Owner): void {
+  if (other === undefined || other === declaredName(session.hub)) return
+  throw new CommandError(
+    'environment-mismatch',
+    `hub ${visible(other)} already uses the name ${session.hub.name} in ${describeVault(session)}`,
+    { hint: 'choose another prefix or hub name in plenum.yaml' },
+  )
 }
 
 async function warnOfHiddenRecord({ client, observer, signal }: Connected): Promise<void> {
