@@ -4,9 +4,10 @@ import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { inStoredForm } from '../../core/entries/change-fields.ts'
 import type { Changes, Value } from '../../core/entries/content.ts'
-import { type Entry, type Kind, titleOf } from '../../core/entries/entry.ts'
+import { type Kind, titleOf } from '../../core/entries/entry.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { fieldsOf } from '../../hub/index.ts'
 import type { PlannedEntry } from './plan-entry.ts'
 import type { Side } from './side.ts'
 import type { ReusedField } from './target-values.ts'
@@ -31,27 +32,34 @@ export async function askTargetValues(
 ): Promise<Map<string, Changes>> {
   const offers = planned
     .toSorted((a, b) => (a.target.path < b.target.path ? -1 : 1))
-    .flatMap(({ target, reused = [] }) =>
+    .flatMap(({ target, due, reused = [] }) =>
       reused.flatMap(({ isOffered, ...one }) =>
-        isOffered ? { target, offered: { kind: target.kind, id: target.id, ...one } } : [],
+        isOffered ? { target, due, offered: { kind: target.kind, id: target.id, ...one } } : [],
       ),
     )
   const answers = new Map<string, Changes>()
   if (offers.length === 0 || !(await offer(offers.map(({ offered }) => offered)))) return answers
-  for (const { target, offered } of offers) {
+  for (const { target, due, offered } of offers) {
     let answer: Changes | undefined
-    while (answer === undefined) answer = checkedAnswer(target, offered.field, await ask(offered), observer)
+    while (answer === undefined) answer = checkedAnswer({ target, due }, offered.field, await ask(offered), observer)
     answers.set(target.path, new Map([...(answers.get(target.path) ?? []), ...answer]))
   }
   return answers
 }
 
 /** Checks an answer as `plenum set` does. Reports an invalid value and returns undefined. */
-function checkedAnswer(target: Entry, field: string, value: Value, observer: Observer): Changes | undefined {
+function checkedAnswer(
+  { target, due }: Pick<PlannedEntry, 'target' | 'due'>,
+  field: string,
+  value: Value,
+  observer: Observer,
+): Changes | undefined {
   if (value.reveal() === '') return new Map()
   const values = new Map([[field, value]])
+  // Some checks depend on other fields, such as the connection's type.
+  const planned = new Map(due.slice(-1).flatMap(({ data }) => [...fieldsOf(target, data)]))
   try {
-    for (const note of checkValues(target, new Map(), values)) warn(observer, note)
+    for (const note of checkValues(target, planned, new Map([...planned, ...values]))) warn(observer, note)
     return inStoredForm(target, values)
   } catch (error) {
     if (!(error instanceof CommandError)) throw error

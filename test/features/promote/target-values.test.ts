@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import * as plenum from '../../../src/index.ts'
+import { leasePath } from '../../../src/hub/record-rules.ts'
+import { readSecretVersions } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
-import { HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
+import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
 
 useTwoVaults()
 
@@ -81,6 +83,16 @@ projects:
     expect(await hub.versions('prod', 'variables/a_token')).toEqual([{ value: OWN.password }])
   })
 
+  it('are asked for again if they are invalid', async () => {
+    const hub = await hubWith({ conn_type: 'ssh', extra: `{"private_key":"${CANARY}"}` })
+    const answers = ['-----BEGIN PRIVATE KEY-----', '']
+    await hub.promote({
+      prompts: { offer: async () => true, ask: async () => plenum.sensitive(answers.shift() ?? '') },
+    })
+    expect(answers).toEqual([])
+    expect(JSON.stringify(await inProd(hub))).not.toContain('BEGIN')
+  })
+
   it.each([
     [1, 'blocked'],
     [2, 'mark'],
@@ -121,6 +133,15 @@ it("copies another branch's entries only by name, and a UI's entries always", as
   await plenum.restoreEntry(hub.open('dev'), 'ui', 1, HOW)
   expect((await hub.promote({ overwrite: true })).verified).toEqual(['variable:ui', 'variable:unmarked'])
   expect((await hub.promote({ ids: ['added', 'applied'] })).verified).toEqual(['variable:added', 'variable:applied'])
+})
+
+it("takes only its project's lease for a named entry, and only after confirmation", async () => {
+  const hub = await hubWith()
+  const lease = () => readSecretVersions(clientOf('prod'), hub.name, leasePath(hub, 'shop'))
+  await hub.set('dev', 'one', 'value', 'y')
+  const { status } = await hub.promote({ ids: ['one'], approve: async () => (await lease()) === undefined })
+  expect(status).toBe('done')
+  expect(await lease()).toBeDefined()
 })
 
 it('blocks a source entry whose history is half copied', async () => {
