@@ -85,6 +85,8 @@ export interface PromotionContext {
   readonly isNamed: boolean
   /** The values that the user entered, by path in the target. */
   readonly answers: ReadonlyMap<string, Changes>
+  /** The result of `pendingRenames`. */
+  readonly renames: ReadonlyMap<string, string>
   readonly newest: boolean
   readonly overwrite: boolean
   readonly revoked: readonly RevokedValues[]
@@ -112,6 +114,8 @@ export async function planEntry(entry: Entry, promoting: PromotionContext): Prom
   // Create it, so that a new environment gets all of its entries.
   const isToMake = isDecided && (versionOf(target) === 0 || isUnfinished(target, from.environment))
   if (stays !== undefined && !isToMake) return idle(target, 'skip', stays)
+  const rename = promoting.renames.get(addressOfEntry(target))
+  if (rename !== undefined) return idle(target, 'blocked', `its rename is unfinished: run \`${rename}\` first`)
   const carried = stays === undefined ? source : undefined
   const interrupted = carried && interruptedHistory(carried.stored?.customMetadata ?? {}, versionOf(carried))
   if (interrupted !== undefined)

@@ -28,6 +28,7 @@ import { withLease } from '../../core/lease/lease.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
+import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
@@ -131,18 +132,15 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   // The set-up has its own lease, because a new Vault cannot store one until the mount exists.
   if (plan.setUp.length > 0) await withLease(to, { project }, () => setUp(to, plan.setUp))
   const [first, ...others] = new Set(work.map(({ target }) => target.project))
-  return withLease(
-    to,
-    { project: project ?? (ids.length > 0 && others.length === 0 ? first : undefined) },
-    async () => {
-      // Publish the hub's declarations to the target Vault before copying the entries. In the reverse order, an interrupted
-      // run could leave them unpublished: a retry would find nothing to copy and return early.
-      if (ids.length === 0) await publishHub(to.hub, { ...to, project })
-      const result = await copyAll(work, from.environment, to)
-      if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
-      return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
-    },
-  )
+  const leased = project ?? (ids.length > 0 && others.length === 0 ? first : undefined)
+  return withLease(to, { project: leased }, async () => {
+    // Publish the hub's declarations to the target Vault before copying the entries. In the reverse order, an
+    // interrupted run could leave them unpublished: a retry would find nothing to copy and return early.
+    if (ids.length === 0) await publishHub(to.hub, { ...to, project })
+    const result = await copyAll(work, from.environment, to)
+    if (ids.length === 0 && result.left === 0) await publishIndexes(to, project)
+    return { plan, status: result.verified.length === work.length ? 'done' : 'unfinished', ...result }
+  })
 }
 
 /** Returns the entries to promote, each with its path in the target. */
@@ -215,7 +213,8 @@ async function planEntries(
 ): Promise<PlannedEntry[]> {
   const planned = new Map<string, PlannedEntry>()
   const revoked = [new RevokedValues(to), new RevokedValues(from)]
-  const context = { from, to, isNamed: ids.length > 0, newest, overwrite, revoked, planned, answers }
+  const renames = pendingRenames(from, to)
+  const context = { from, to, isNamed: ids.length > 0, newest, overwrite, revoked, planned, answers, renames }
   const waiting = new Map(entries.map((entry) => [entry.path, entry]))
   const waits = ({ path }: Entry): boolean =>
     [...(to.entries.get(path)?.declared?.fields.values() ?? [])].some(

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import * as plenum from '../../../src/index.ts'
-import { leasePath } from '../../../src/hub/record-rules.ts'
+import { environmentPath, leasePath } from '../../../src/hub/record-rules.ts'
 import { readSecretVersions } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
@@ -48,7 +48,9 @@ describe('values entered for the target', () => {
     await hub.set('prod', 'db', 'password', password)
     await hub.promote()
     await hub.set('dev', 'db', 'schema', 'sales')
-    for (const name of ['dev', 'prod'] as const) await plenum.renameEntry(hub.open(name), 'db', 'dwh', HOW)
+    await plenum.renameEntry(hub.open('dev'), 'db', 'dwh', HOW)
+    expect(actions(await hub.promote())).toMatchObject({ dwh: 'blocked' })
+    await plenum.renameEntry(hub.open('prod'), 'connection:db', 'dwh', HOW)
     await hub.promote()
     expect(await inProd(hub, 'dwh')).toEqual([PROD, { ...PROD, password }, { ...PROD, password, schema: 'sales' }])
 
@@ -150,6 +152,15 @@ it('blocks a source entry whose history is half copied', async () => {
   expect(actions(await hub.promote())).toMatchObject({ db: 'blocked' })
 })
 
+it('does not take the new id of a rename that was interrupted in the target', async () => {
+  const hub = await hubWith(DEV)
+  await hub.post('prod', 'data', 'connections/old', { data: PROD })
+  await hub.post('prod', 'metadata', 'connections/old', { custom_metadata: { 'plenum-renaming-to': 'db' } })
+  expect(actions(await hub.promote())).toMatchObject({ db: 'blocked' })
+  await plenum.renameEntry(hub.open('prod'), 'old', 'db', HOW)
+  expect(actions(await hub.promote())).toMatchObject({ db: 'conflict' })
+})
+
 describe('after a rename of a history with a gap', () => {
   async function renamed(own: string): Promise<TwoVaults> {
     const hub = await hubWith()
@@ -178,4 +189,9 @@ describe('after a rename of a history with a gap', () => {
     await hub.post('prod', 'metadata', 'variables/w', { custom_metadata: { ...marks, 'plenum-promoted': '1 dev 3 3' } })
     expect(actions(await hub.promote())).toMatchObject({ w: 'conflict' })
   })
+})
+
+it('records the environment in a Vault that it sets up', async () => {
+  const hub = await hubWith()
+  expect(await readSecretVersions(clientOf('prod'), hub.name, environmentPath(hub))).toBeDefined()
 })
