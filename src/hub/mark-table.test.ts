@@ -23,6 +23,7 @@ const SAMPLES = [
   ['plenum-history-open', 'restore # #', 'move'],
   ['plenum-recovering', '7', ''],
   ['plenum-timer-due', '1', 'move'],
+  ['plenum-renaming-to', 'db7', ''],
   ['plenum-copy-of', 'airflow/variables/7', 'move restore'],
   ['plenum-moved', '1', 'move restore'],
   ['sync-version', '#', 'move restore'],
