@@ -66,6 +66,7 @@ const ALSO_ON_VAULT = [
   'publish',
   'replaced',
   'revoke',
+  'revoke-races',
   'key-rotation',
   'rotation',
   'stages',

@@ -66,7 +66,7 @@ const TABLE = parseTable({
   'sources/read/vault': 'airflow hub sources/read vault',
   'core/access': 'hub server/policy',
   'core/admin': 'airflow core/apply core/credentials core/plan core/runtime hub vault',
-  'core/apply': 'core/plan core/store hub vault node:path zod',
+  'core/apply': 'core/plan core/records core/store hub vault node:path zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
     'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
@@ -79,7 +79,7 @@ const TABLE = parseTable({
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
-  'core/people': 'core/admin core/apply core/backups core/credentials core/runtime hub vault',
+  'core/people': 'core/admin core/apply core/backups core/credentials core/records core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/reconcile':
     'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',

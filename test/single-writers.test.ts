@@ -114,3 +114,14 @@ describe('writes to the KV engine', () => {
     expect(writesIn(text)).toBe(writes)
   })
 })
+
+it("writes a hub's policies only through the function that restores revocations", () => {
+  const imported = /\b(?:write|delete)Policy\b[^}]*\} from '[./]*(?:src\/)?vault\//
+  expect([...TEXTS].flatMap(([file, text]) => (imported.test(text) ? file : [])).sort()).toEqual([
+    'src/core/apply/write-policy.ts',
+    // These write policies to which `revoke` never adds a block.
+    'src/features/cluster/keys/administrator.ts',
+    'src/features/test/backend-token.ts',
+    'src/testing/seed.ts',
+  ])
+})

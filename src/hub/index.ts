@@ -190,7 +190,6 @@ export {
 export { isPlainName, pipelineKeys } from './rules/pipelines.ts'
 export type { RotationRule } from './hub.ts'
 export { DEFAULT_RECIPE } from './alphabets.ts'
-export { type Denial, denialsIn, withDenial, withoutDenials } from './denials.ts'
-export { hasDenial, REVOCATION_HEAD } from './denial-mark.ts'
+export { denialsIn, hasDenial, REVOCATION_HEAD, withDenial, withoutDenials } from './denials.ts'
 export { problemsOfData, problemsOfFields, problemsOfResolved, type ValueProblem } from './value-problems.ts'
 export { isConfined, namesIn, operatorName, withLeftovers, withoutLeftovers } from './confinement.ts'

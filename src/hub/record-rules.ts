@@ -26,6 +26,10 @@ export function appliedCommitsPath(hub: Pick<Hub, 'name'>, team?: string): strin
   return `${ownFolder(hub)}/commits/${team ?? '_hub'}`
 }
 
+export function activeRevocationsPath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/active-revocations`
+}
+
 const WRITE = ['create', 'read', 'update'] as const
 
 function optional(path: PolicyRule['path'], capabilities: PolicyRule['capabilities'], why: string): PolicyRule {
@@ -33,6 +37,11 @@ function optional(path: PolicyRule['path'], capabilities: PolicyRule['capabiliti
 }
 
 const dataAt = ({ vault }: Hub, path: string): string => `${vault.mount}/data/${path}`
+
+/** Only for logins that cover the whole hub, because the record names every team's revoked entries. */
+export function activeRevocationsRule(hub: Hub): PolicyRule {
+  return optional({ exact: dataAt(hub, activeRevocationsPath(hub)) }, ['read'], 'which revocations are active')
+}
 
 export function readerRecordRules(hub: Hub): PolicyRule[] {
   return [optional({ exact: dataAt(hub, environmentPath(hub)) }, ['read'], 'which environment this is')]
@@ -76,7 +85,10 @@ export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
     ...commits,
     ...writerRecordRules(hub, project),
     ...(project === undefined
-      ? [optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')]
+      ? [
+          optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once'),
+          activeRevocationsRule(hub),
+        ]
       : []),
   ]
 }

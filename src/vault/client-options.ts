@@ -121,4 +121,6 @@ export interface VaultRequestOptions {
    * serialized as the original text. Default false.
    */
   readonly exactNumbers?: boolean | undefined
+  /** Sends the request without awaiting the client's `beforeWrite`. Default false. */
+  readonly skipsBeforeWrite?: boolean | undefined
 }

@@ -148,7 +148,8 @@ export class VaultClient implements LoginTransport {
    */
   async request(method: VaultMethod, path: string, options: VaultRequestOptions = {}): Promise<VaultAnswer> {
     const prepared = prepare(this.#sender, method, path, options)
-    if (this.beforeWrite !== undefined && !isReadOnly(prepared)) await this.beforeWrite(path)
+    if (this.beforeWrite !== undefined && !isReadOnly(prepared) && options.skipsBeforeWrite !== true)
+      await this.beforeWrite(path)
     const deadline = new Deadline(this.#timeFor(prepared), options.signal, this.#now())
     try {
       const token = await this.#currentToken(prepared, deadline)

@@ -336,6 +336,22 @@ describe('revoking access', () => {
     await hub.ok('up --yes')
   })
 
+  it('reports a revocation that a concurrent script erased, until another script restores it', async () => {
+    const bin = join(import.meta.dirname, '../../bin/plenum.js')
+    const meanwhile = `"${process.execPath}" "${bin}" revoke broker --yes --trust --hub "${hub.place.hub}" </dev/null`
+    const script = (await hub.run('revoke signing --yes')).stdout.replace(/^vault policy write/m, `${meanwhile}\n$&`)
+    expect(hub.administer('sh', [], script)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('may have undone a revocation'),
+    })
+    expect((await hub.run('verify')).stderr).toContain('[revocation-not-enforced]')
+    hub.execute((await hub.run('revoke broker --yes')).stdout)
+    await hub.ok('revoke broker --yes')
+    expect(await statusOf(await hub.loginAs('airflow'), 'GET hubs/data/quay/c/broker')).toBe(403)
+    for (const id of ['broker', 'signing']) hub.execute((await hub.run(`revoke ${id} --lift --yes`)).stdout)
+    await hub.ok('verify')
+  })
+
   it('keeps denying a role with batch tokens until the tokens have expired', async () => {
     const script = (await hub.run('revoke role:airflow --yes')).stdout
     hub.execute(script)

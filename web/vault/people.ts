@@ -37,6 +37,7 @@ async function peopleVault(env: string, warnings: Warning[] = []): Promise<Peopl
   return {
     hub: {
       name: hubIn(env).hub,
+      vault: { mount: site.mount },
       teams: teams === 'together' ? undefined : teams,
       projects: catalogs.map(({ project, vaultName }) => ({ name: project, vaultName })),
       entries: catalogs.flatMap(({ project, entries }) => entries.map((entry) => ({ ...entry, project }))),

@@ -24,6 +24,11 @@ export const REVOKING = {
       "`plenum revoke NAME` has blocked NAME's access. Until the revocation is lifted, Plenum does not update policies or issue credentials for NAME",
     fix: 'when the emergency is over, run `plenum revoke NAME --lift`',
   },
+  'revocation-not-enforced': {
+    happened:
+      'a policy lacks the deny rules of an active revocation. The policy was overwritten by an interrupted command, an older version of Plenum or another tool',
+    hint: 'run `plenum revoke NAME` again, or pass `--lift` if the revocation should end',
+  },
   'revocation-pending': {
     happened:
       'a revocation is unfinished, or your token is not allowed to check for unfinished revocations. If `plenum.yaml` sets `confined: true`, Plenum cannot change policies, so the Vault administrator must complete each revocation',

@@ -9,6 +9,7 @@ import type { Json } from '../../base/sensitive/index.ts'
 import { printableJson } from '../../base/text/printable.ts'
 import { REVOCATION_HEAD, type RoleLocation } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { activeRevocationsPath } from '../../hub/record-rules.ts'
 
 /**
  * Returns a shell comment that identifies the target Vault. The hub and environment names need no escaping, because
@@ -37,6 +38,26 @@ export function script(open: Pick<OpenHub, 'hub' | 'environment' | 'target'>, bl
     'fi',
   ]
   return [start.join('\n'), ...blocks].join('\n\n')
+}
+
+/**
+ * Assembles a script that writes policies. It cannot restore a deny block that it overwrites, so it fails at the end if
+ * a revocation was recorded while it ran.
+ */
+export function policyScript(open: Pick<OpenHub, 'hub' | 'environment' | 'target'>, blocks: readonly string[]): string {
+  const path = `${open.hub.vault.mount}/data/${activeRevocationsPath(open.hub)}`
+  return script(open, [
+    [
+      '# Note the version of the record of revocations. It does not exist before the first revocation.',
+      `revocations() { ${command('read', '-field=metadata', path)} 2>/dev/null || true; }`,
+      'revocations_before=$(revocations)',
+    ].join('\n'),
+    ...blocks,
+    [
+      '[ "$(revocations)" = "$revocations_before" ] ||',
+      "  stop 'This script may have undone a revocation that was made while it ran. Ask the operator to run plenum revoke now.'",
+    ].join('\n'),
+  ])
 }
 
 export function command(...words: readonly string[]): string {

@@ -9,18 +9,12 @@
  */
 import { hasDenial, type Hub, namePrefix, parseRoleLocation } from '../../hub/index.ts'
 import { type Change, idOf, type ResourceKind } from '../plan/index.ts'
-import {
-  againAfterLostAnswer,
-  deletePolicy,
-  deleteRole,
-  readPolicy,
-  readRole,
-  type VaultClient,
-} from '../../vault/index.ts'
+import { againAfterLostAnswer, deleteRole, readRole, type VaultClient } from '../../vault/index.ts'
 import { type KvMount, remove } from '../store/index.ts'
 import { entryFoldersOf } from './locate.ts'
 import { isMarkedPolicy, policiesOfRole } from './read-access.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
+import { changePolicies } from './write-policy.ts'
 
 interface Deleter {
   readonly client: VaultClient
@@ -38,12 +32,10 @@ export async function deleteObject(change: Change, deleter: Deleter): Promise<Ou
 }
 
 async function deleteMarkedPolicy({ address }: Change, { client, hub }: Deleter): Promise<Outcome> {
-  const name = idOf(address)
-  const text = await readPolicy(client, name)
-  if (text === undefined) return { status: 'applied' }
-  if (!isMarkedPolicy(hub, text) || hasDenial(text)) return DRIFTED_MEANWHILE
-  await deletePolicy(client, name)
-  return { status: 'applied' }
+  const left = await changePolicies({ client, hub }, (edit) =>
+    edit(idOf(address), (text) => (isMarkedPolicy(hub, text ?? '') && !hasDenial(text) ? undefined : text)),
+  )
+  return left === undefined ? { status: 'applied' } : DRIFTED_MEANWHILE
 }
 
 async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Promise<Outcome> {
@@ -71,7 +63,7 @@ async function keepMount(): Promise<Outcome> {
 const DELETE: Readonly<Record<ResourceKind, (change: Change, deleter: Deleter) => Promise<Outcome>>> = {
   mount: keepMount,
   auth: keepMount,
-  policy: (...call) => againAfterLostAnswer(() => deleteMarkedPolicy(...call)),
+  policy: deleteMarkedPolicy,
   role: (...call) => againAfterLostAnswer(() => deleteOwnRole(...call)),
   connection: deleteEntry,
   variable: deleteEntry,

@@ -24,20 +24,18 @@ import { isIndexName, WHOLE_HUB } from '../../hub/entry-index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import {
   againAfterLostAnswer,
-  deletePolicy,
   deleteSecret,
   listAllSecrets,
   listPolicies,
-  readPolicy,
   readSecret,
   type VaultClient,
   VaultError,
-  writePolicy,
   writeSecret,
 } from '../../vault/index.ts'
 import { readOccupied } from './occupied.ts'
 import { isMarkedPolicy } from './read-access.ts'
 import { unlessDenied } from './unreadable.ts'
+import { changePolicies } from './write-policy.ts'
 
 interface CatalogOptions {
   /** If set, only this project's catalog is written. */
@@ -123,17 +121,18 @@ export async function publishPolicies(
     project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
   )
   const names = [...new Set([...wanted.keys(), ...listed])]
-  const taken = await mapBounded(names, client.pace, async (name, index) => {
-    onProgress?.(index, names.length)
-    const grant = wanted.get(name)
-    // Build each text only when it is needed. Together, they can take hundreds of megabytes.
-    const text = grant && grantPolicyText(granting, grant)
-    const there = listed.includes(name) ? await readPolicy(client, name, signal) : undefined
-    if (there !== undefined && !isMarkedPolicy(hub, there)) return text === undefined ? [] : [name]
-    if (there?.trimEnd() === text?.trimEnd()) return []
-    const write = () =>
-      text === undefined ? deletePolicy(client, name, signal) : writePolicy(client, name, text, signal)
-    return (await unlessDenied(() => againAfterLostAnswer(write))) === 'hidden' ? 'hidden' : []
-  })
+  const taken = await changePolicies({ client, hub, signal }, (edit) =>
+    mapBounded(names, client.pace, async (name, index) => {
+      onProgress?.(index, names.length)
+      const grant = wanted.get(name)
+      // Build each text only when it is needed. Together, they can take hundreds of megabytes.
+      const text = grant && grantPolicyText(granting, grant)
+      const now = await unlessDenied(() =>
+        edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? text : there)),
+      )
+      if (now === 'hidden') return now
+      return text === undefined || now === text ? [] : [name]
+    }),
+  )
   return taken.includes('hidden') ? 'hidden' : taken.flat()
 }

@@ -15,17 +15,16 @@ import {
   listSecrets,
   readAuthMounts,
   readMounts,
-  readPolicy,
   readRole,
   serverStatus,
   type VaultClient,
   VaultError,
-  writePolicy,
   writeRole,
 } from '../../vault/index.ts'
 import { ApplyError } from './errors.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 import { roleAt } from './find-role.ts'
+import { changePolicies } from './write-policy.ts'
 
 export interface SettingsWriter {
   readonly client: VaultClient
@@ -33,7 +32,7 @@ export interface SettingsWriter {
   readonly access: HubAccess
 }
 
-/** A mount, auth method, policy or role: its declared settings, and how to read and write it. */
+/** A mount, auth method or role: its declared settings, and how to read and write it. */
 interface Target {
   readonly declared: Settings
   /** Returns the current settings, or undefined if the object does not exist. */
@@ -56,13 +55,11 @@ export function enableKvMount(client: VaultClient, path: string, signal?: AbortS
 /** Creates or updates a mount, auth method, policy or role. Never rejects: errors are returned in the outcome. */
 export async function writeSettings(kind: SettingsKind, change: Change, writer: SettingsWriter): Promise<Outcome> {
   try {
+    if (kind === 'policy') return await applyPolicy(writer, change)
     const target = TARGETS[kind](writer, change)
     if (change.action === 'create') {
       const there = await target.read()
       if (there !== undefined) return sameSettings(target.declared, there) ? { status: 'applied' } : DRIFTED_MEANWHILE
-    } else if (kind === 'policy' && hasDenial(await readPolicy(writer.client, idOf(change.address)))) {
-      // A revocation added deny rules to this policy after the plan was made. Do not overwrite them.
-      return DRIFTED_MEANWHILE
     }
     const outcome = await write(target)
     return kind === 'auth' && change.action === 'create' ? await turnLockoutOff(writer) : outcome
@@ -169,18 +166,15 @@ async function isPlenumServer(client: VaultClient): Promise<boolean> {
   }
 }
 
-function policyTarget({ client, access }: SettingsWriter, { address }: Change): Target {
+async function applyPolicy({ client, hub, access }: SettingsWriter, { action, address }: Change): Promise<Outcome> {
   const name = idOf(address)
   const rules = access.policies.get(name)
   if (rules === undefined) throw notDeclared(address)
-  return {
-    declared: { rules },
-    read: async () => {
-      const text = await readPolicy(client, name)
-      return text === undefined ? undefined : { rules: text }
-    },
-    write: () => writePolicy(client, name, rules),
-  }
+  // Keep a policy that was created or revoked after the plan was made.
+  const text = await changePolicies({ client, hub }, (edit) =>
+    edit(name, (there) => (action === 'create' || hasDenial(there) ? (there ?? rules) : rules)),
+  )
+  return sameSettings({ rules }, { rules: text ?? '' }) ? { status: 'applied' } : DRIFTED_MEANWHILE
 }
 
 function roleTarget({ client, access }: SettingsWriter, { address }: Change): Target {
@@ -194,10 +188,9 @@ function roleTarget({ client, access }: SettingsWriter, { address }: Change): Ta
   }
 }
 
-const TARGETS: Readonly<Record<SettingsKind, (writer: SettingsWriter, change: Change) => Target>> = {
+const TARGETS: Readonly<Record<Exclude<SettingsKind, 'policy'>, (writer: SettingsWriter, change: Change) => Target>> = {
   mount: mountTarget,
   auth: authTarget,
-  policy: policyTarget,
   role: roleTarget,
 }
 

@@ -2,12 +2,12 @@
  * Writes the Vault role of a timer (a scheduled job, such as `backup`). Also keeps the rotation timer's policy in sync
  * with the hub's rotation rules.
  */
-import { AUTH_MOUNT, hasDenial, isConfined, type PlatformLogin } from '../../hub/index.ts'
+import { AUTH_MOUNT, hasDenial, type Hub, isConfined, type PlatformLogin } from '../../hub/index.ts'
 import { admissionSettings } from '../../hub/platform-login.ts'
 import { tokenSettings } from '../../hub/role-settings.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
-import { readPolicy, readRole, readRoleId, type VaultClient, writePolicy, writeRole } from '../../vault/index.ts'
+import { readPolicy, readRole, readRoleId, type VaultClient, writeRole } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { sameSettings } from '../plan/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
@@ -18,6 +18,7 @@ import type { PreviewOptions } from '../runtime/preview.ts'
 import { issueChange, issueOne, issuerId } from './credentials.ts'
 import type { TimerRole } from './timer-roles.ts'
 import { pendingOfRole, pendingProblem } from './pending-revocations.ts'
+import { writeUnlessRevoked } from '../apply/write-policy.ts'
 
 interface Access extends PreviewOptions {
   readonly client: VaultClient
@@ -107,10 +108,23 @@ function describeBinding(settings: Readonly<Record<string, Json>>): string {
   return audience === '' ? who : `${who} with the audience ${audience}`
 }
 
-async function putPolicy({ name, policy }: TimerRole, stored: string | undefined, access: Access): Promise<void> {
+/** Returns false, and writes nothing, if the policy has deny rules. */
+async function putPolicy(
+  hub: Hub,
+  { name, policy }: TimerRole,
+  stored: string | undefined,
+  access: Access,
+): Promise<boolean> {
   const { client, signal, preview } = access
-  if (preview === undefined) await writePolicy(client, name, policy, signal)
-  else if (stored?.trim() !== policy.trim()) preview(`${stored === undefined ? 'create' : 'update'} policy ${name}`)
+  if (preview === undefined) return writeUnlessRevoked({ client, hub, signal }, name, policy)
+  if (stored?.trim() !== policy.trim()) preview(`${stored === undefined ? 'create' : 'update'} policy ${name}`)
+  return true
+}
+
+function revokedError({ name }: TimerRole): CommandError {
+  return new CommandError('revocation-in-force', `policy ${name} contains deny rules from an active revocation`, {
+    hint: 'lift the revocation first (see `plenum revoke --help`)',
+  })
 }
 
 async function putRole(mount: string, name: string, settings: TimerRole['settings'], access: Access): Promise<void> {
@@ -124,14 +138,11 @@ async function putRole(mount: string, name: string, settings: TimerRole['setting
 async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): Promise<void> {
   const { client, signal } = access
   const stored = await readPolicy(client, role.name, signal)
-  if (hasDenial(stored))
-    throw new CommandError('revocation-in-force', `policy ${role.name} contains deny rules from an active revocation`, {
-      hint: 'lift the revocation first (see `plenum revoke --help`)',
-    })
+  if (hasDenial(stored)) throw revokedError(role)
   const pending = await pendingOfRole({ hub: open.hub, target: open.target, client, signal }, role.name)
   if (pending !== undefined) throw new ProblemsError([pendingProblem(pending)])
   if (!isConfined(open.target)) {
-    await putPolicy(role, stored, access)
+    if (!(await putPolicy(open.hub, role, stored, access))) throw revokedError(role)
     await putRole(AUTH_MOUNT, role.name, role.settings, access)
   } else if (
     withoutIndexRules(stored ?? '') !== withoutIndexRules(role.policy) ||
@@ -150,9 +161,9 @@ async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): P
  * Updates a scheduled job's policy. Skips a policy that is missing or that contains deny rules from `plenum revoke`.
  * Returns false if an update is needed but this token may not write the policy.
  */
-export async function refreshTimerPolicy(role: TimerRole, access: Access): Promise<boolean> {
+export async function refreshTimerPolicy(hub: Hub, role: TimerRole, access: Access): Promise<boolean> {
   const present = await unlessDenied(() => readPolicy(access.client, role.name, access.signal))
   if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === role.policy.trim())
     return true
-  return (await unlessDenied(() => putPolicy(role, present, access))) !== 'hidden'
+  return (await unlessDenied(() => putPolicy(hub, role, present, access))) !== 'hidden'
 }

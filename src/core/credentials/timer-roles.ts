@@ -37,6 +37,7 @@ import {
   ROLES,
 } from '../../hub/access-policies.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { activeRevocationsRule } from '../../hub/record-rules.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
   /** The name of the role's credential folder. */
@@ -107,6 +108,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     ),
     mayRead(`${mount}/data/${statePath(hub)}`, 'the record of backups'),
     ...(access.confinedTo === undefined ? [] : [pendingRevocationsRule(hub)]),
+    activeRevocationsRule(hub),
     mayRead(`${own}/access-review`, 'the date of the last review'),
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
     {

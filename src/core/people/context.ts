@@ -5,11 +5,12 @@
 import type { PeopleHub } from '../../hub/index.ts'
 import type { VaultRequester } from '../../vault/index.ts'
 import type { Revocation } from '../backups/revocation-events.ts'
+import type { RecordTarget } from '../records/vault-record.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
 import type { AccessStep } from '../runtime/steps.ts'
 
 export interface PeopleVault extends OperationOptions {
-  readonly hub: PeopleHub
+  readonly hub: PeopleHub & RecordTarget['hub']
   readonly client: VaultRequester
 }
 

@@ -11,7 +11,6 @@ import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { hasDenial, peopleMount, personPolicy, SESSION } from '../../hub/index.ts'
 import {
-  deletePolicy,
   deleteUser,
   enableAuth,
   type JsonRecord,
@@ -23,10 +22,11 @@ import {
   type UserPlace,
   wrapData,
   type Wrapped,
-  writePolicy,
   writeUser,
 } from '../../vault/index.ts'
 import { isMarkedPolicy, unlessDenied } from '../apply/index.ts'
+import { changePolicies, writeUnlessRevoked } from '../apply/write-policy.ts'
+import { forgetBlocks, readActive } from '../records/active-revocations.ts'
 import { liftHint } from '../credentials/revocation-guards.ts'
 import { warn } from '../runtime/observer.ts'
 import type { AccessStep } from '../runtime/steps.ts'
@@ -163,6 +163,12 @@ export function passwordSignInStep({ hub, client, signal }: PeopleVault): Access
   }
 }
 
+function revokedError(name: string): CommandError {
+  return new CommandError('revocation-in-force', `the access of ${name} is revoked`, {
+    hint: liftHint(`person:${name}`),
+  })
+}
+
 /** Plans the steps for one person, and records their results when they run. */
 class PersonSteps {
   invites = false
@@ -204,13 +210,10 @@ class PersonSteps {
       return [
         ...(isAdministrator ? await administratorSteps(administrators, name) : []),
         await this.#endingSessions(says, () => deleteUser(client, this.#user, signal)),
-        { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => deletePolicy(client, own.name, signal) },
+        { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => this.#removePolicy(own.name) },
       ]
     }
-    if (hasDenial(ownText))
-      throw new CommandError('revocation-in-force', `the access of ${name} is revoked`, {
-        hint: liftHint(`person:${name}`),
-      })
+    if (hasDenial(ownText)) throw revokedError(name)
     if (present === undefined && change.kind !== 'add')
       throw isAdministrator
         ? usageError(
@@ -225,10 +228,20 @@ class PersonSteps {
       ...(method === undefined ? [passwordSignInStep(this.#at)] : []),
       {
         says: ownText?.trim() === own.text.trim() ? [] : [`let ${name} set their own password (policy ${own.name})`],
-        take: () => writePolicy(client, own.name, own.text, signal),
+        take: async () => {
+          if (!(await writeUnlessRevoked(this.#at, own.name, own.text))) throw revokedError(name)
+        },
       },
       await this.#userStep(change, present, own.name),
     ]
+  }
+
+  /** Also ends the person's revocation. If the token cannot update the record, it stays listed until it is lifted. */
+  async #removePolicy(name: string): Promise<void> {
+    const active = await readActive(this.#at)
+    const blocks = active instanceof Error ? [] : active.blocks.filter(({ policy }) => policy === name)
+    if (blocks.length > 0) await unlessDenied(() => forgetBlocks(this.#at, blocks, 'unrecorded'))
+    await changePolicies(this.#at, (edit) => edit(name, () => undefined))
   }
 
   async #userStep(change: PersonChange, present: readonly string[] | undefined, own: string): Promise<AccessStep> {

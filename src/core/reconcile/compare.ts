@@ -25,7 +25,7 @@ import {
 } from '../plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
-import { withStep } from '../runtime/observer.ts'
+import { warn, withStep } from '../runtime/observer.ts'
 import { withArrivals } from './arrivals.ts'
 import { requireCatalogsFit } from './catalog-size.ts'
 import { readMountExpiry } from '../../vault/kv2-expiry.ts'
@@ -42,6 +42,7 @@ import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } fro
 import { warnOfMalformedValues } from './value-warnings.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 import { warnOfPending } from '../credentials/pending-revocations.ts'
+import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/lost-revocations.ts'
 
 export interface ComparisonOptions
   extends ExecuteOptions,
@@ -140,12 +141,22 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     plan = { ...withRemovalsHeld(plan, held), ...checkout }
     if (!partial) plan = withArrivals(plan, related, resolved)
     plan = withoutRevoked(plan, actual, observer)
+    await warnOfLostRevocations(hub, plan, options)
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
     return withCaution(hub, await withoutOperatorsPart(hub.hub, plan, actual, options))
   })
+}
+
+async function warnOfLostRevocations({ hub }: OpenHub, plan: Plan, options: ComparisonOptions): Promise<void> {
+  const { client, observer, signal, partial, project } = options
+  if ([...plan.changes, ...plan.blocked].some(({ kind }) => kind === 'mount')) return
+  const { problems, isChecked } = await checkEnforcement({ client, hub, signal })
+  for (const { message, hint, code } of problems) warn(observer, message, hint, code)
+  // A team's logins are not meant to read the record, and write no policies.
+  if (!isChecked && partial !== true && project === undefined) warnOfUncheckedRevocations(observer)
 }
 
 /**

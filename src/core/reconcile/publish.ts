@@ -25,6 +25,7 @@ import { settleArrivals } from './arrivals.ts'
 import { refreshTimerPolicy } from '../credentials/timer-login.ts'
 import { rotateRole } from '../credentials/timer-roles.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
+import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
 
 export interface PublishOptions extends OperationOptions {
   readonly client: VaultClient
@@ -50,7 +51,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
           unlessDenied(() => publishPolicies(client, hub, project, signal, onProgress)),
         )
   const isTimerLeft =
-    writesPolicies && project === undefined && !(await refreshTimerPolicy(rotateRole(hub), { client, signal }))
+    writesPolicies && project === undefined && !(await refreshTimerPolicy(hub, rotateRole(hub), { client, signal }))
   const left = [
     ...(catalogs === 'hidden' ? ['the catalog for the web UI'] : []),
     ...(taken === 'hidden' ? ['the user policies'] : []),
@@ -73,14 +74,15 @@ export function isComplete(plan: Plan, applied: ApplyResult, signal: AbortSignal
 }
 
 /**
- * Records the commit and updates the catalogs and user policies after an apply. Silently does nothing if the apply
- * failed or was interrupted, because the apply reports its own failure.
+ * Records the commit, restores lost revocations and updates the catalogs and user policies after an apply. Silently
+ * does nothing if the apply failed or was interrupted, because the apply reports its own failure.
  * @throws {VaultError}
  */
 export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, options: PublishOptions): Promise<void> {
   if (!isComplete(plan, applied, options.signal)) return
   if ((await unlessDenied(() => recordCommits({ ...options, hub }, plan.commits ?? []))) === 'hidden')
     leaveToOperator('the record of the applied commit', options.observer)
+  await restoreLostRevocations({ ...options, hub }, options.observer)
   await settleArrivals(hub, plan, applied, options)
   if (plan.outdated !== undefined) return publishOutdated(hub, plan.outdated, options)
   // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the

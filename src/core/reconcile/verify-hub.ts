@@ -42,7 +42,7 @@ import { warnOfExpiringCredentials } from '../credentials/expiry-warnings.ts'
 import { findOutdatedSettings } from '../credentials/outdated-settings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
 import { checkServing, withVault } from '../runtime/with-vault.ts'
-import { requireNonePending } from './verify-revocations.ts'
+import { requireRevocationsEnforced } from './verify-revocations.ts'
 
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions {
   /** If given, roles log in with tokens from the cluster, and the release's workloads are checked. */
@@ -95,7 +95,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
     async work(endpoint) {
-      await requireNonePending(hub, endpoint, options)
+      await requireRevocationsEnforced(hub, endpoint, options)
       await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
       const roles = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub.hub, project))]
       const release =

@@ -1,6 +1,6 @@
 /** Renders the administrator's changes as a script of `vault` commands. Pure. */
 import { shellQuote } from '../../airflow/index.ts'
-import { command, requireUnchanged, rolePath, script, writeJson, writePolicy } from '../../core/admin/shell.ts'
+import { command, policyScript, requireUnchanged, rolePath, writeJson, writePolicy } from '../../core/admin/shell.ts'
 import { AUTH_DESCRIPTION, maxLeaseTtlOf, MOUNT_DESCRIPTION } from '../../core/apply/index.ts'
 import { backupRole } from '../../core/backups/policy.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
@@ -37,7 +37,7 @@ export function vaultCommands(open: OpenHub, { wanted, stored, changes }: AdminS
     actionOf.has(`policy:${operator}`) && !actionOf.has(`policy:${name}`) ? [[name, policy] as const] : [],
   )
   const methods = ofKind(written, 'auth')
-  return script(open, [
+  return policyScript(open, [
     [
       requireUnchanged([...policies, ...gone, ...timers].map(([name, text]) => [name, seen.get(name) ?? text])),
       ...(actionOf.get(`policy:${operator}`) === 'create' ? [`! exists ${operator} || stop ${shellQuote(again)}`] : []),

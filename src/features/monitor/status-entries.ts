@@ -114,7 +114,8 @@ export async function driftSection(
     tell(event) {
       if (event.kind !== 'warning') return
       if (event.code === 'apply-left-to-operator') warnings.push(note(event.text, event.hint))
-      if (event.code === 'revocation-in-force') warnings.push(problem(event.text, event.hint))
+      if (['revocation-in-force', 'revocation-not-enforced', 'record-damaged'].includes(event.code ?? ''))
+        warnings.push(problem(event.text, event.hint))
     },
   }
   const open = skipsValues ? 'values' : withValues(session)

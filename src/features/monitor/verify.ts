@@ -17,6 +17,7 @@ import { connect } from '../../core/runtime/connect.ts'
 import type { Checked } from './model/metrics.ts'
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
+import { checkEnforcement, warnOfUncheckedRevocations } from '../../core/credentials/lost-revocations.ts'
 
 export async function checkVerify(session: Session): Promise<Checked> {
   const { hub, target, endpoint, client, signal } = session
@@ -62,9 +63,12 @@ export async function checkVerify(session: Session): Promise<Checked> {
       : { isUntried, project: 'project' in subject ? subject.project : undefined, note: `${role}: ${problem.text}` },
   )
   const pending = await unlessDenied(() => readPending(session))
-  const ofRevocations = (pending === 'hidden' ? [] : pending)
-    .map(pendingProblem)
-    .map(({ message, hint }) => ({ note: `${message}; ${hint}` }))
+  const { problems, isChecked } = await checkEnforcement(session)
+  // Not a gap, which would fire an alert for every monitor that an earlier release set up.
+  if (!isChecked) warnOfUncheckedRevocations(session.observer, 'run `plenum monitor setup` again')
+  const ofRevocations = [...(pending === 'hidden' ? [] : pending).map(pendingProblem), ...problems].map(
+    ({ message, hint }) => ({ note: `${message}; ${hint}` }),
+  )
   return {
     samples: byProject('plenum_verify_failures', hub, [
       ...ofRevocations,

@@ -6,10 +6,10 @@ import { shellQuote } from '../../airflow/index.ts'
 import {
   command,
   hereDocument,
+  policyScript,
   requireUnchanged,
   revokeTokens,
   rolePath,
-  script,
   writePolicy,
 } from '../../core/admin/shell.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -81,7 +81,7 @@ export function revocationScript(
   }
   const whole = denials.filter(({ loses }) => loses === 'everything')
   const safeAt = lingersMs === 0 ? '0' : `$(($(date +%s) * 1000 + ${lingersMs}))`
-  return script(open, [
+  return policyScript(open, [
     requirePending(open, pendingId),
     requireUnchanged(denials.map(({ policy }) => [policy, textOf(policy)])),
     HALFWAY,
@@ -127,7 +127,7 @@ function endAppRole(role: string): string {
  * the script revokes their tokens first.
  */
 export function liftScript(open: OpenHub, of: string, denying: Policies, signingIn: readonly string[]): string {
-  return script(open, [
+  return policyScript(open, [
     requireUnchanged([...denying]),
     ...(signingIn.length === 0
       ? []

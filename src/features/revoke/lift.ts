@@ -16,12 +16,16 @@ import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../.
 import { monitorRole, rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { readAdministrators } from '../../core/people/administrators.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies } from './revoke-logins.ts'
-import { denialsOf, editPolicy, type Policies, readHubPolicies } from './policies.ts'
+import { type Blocks, readBlocks } from './policies.ts'
 import { liftScript } from './for-administrator.ts'
 import { needsAdministrator } from './scope.ts'
 import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
 import { fieldsWithRevokedValues } from './values.ts'
 import { readPending, removePending } from '../../core/credentials/pending-revocations.ts'
+import { changePolicies } from '../../core/apply/write-policy.ts'
+import { blocksIn, type DenyBlock, forgetBlocks, isSameBlock } from '../../core/records/active-revocations.ts'
+import { liftHint } from '../../core/credentials/revocation-guards.ts'
+import { withLease } from '../../core/lease/lease.ts'
 
 /** An active revocation. Times are in Unix ms, by Vault's clock. */
 export interface Revocation {
@@ -38,6 +42,8 @@ export interface Revocation {
    * operator repeats `plenum revoke`. Applies only with `confined: true`, where the operator cannot write policies.
    */
   readonly isPending?: true
+  /** The policies that have lost the revocation's deny rules. `plenum apply` or `plenum revoke` restores them. */
+  readonly missingFrom?: readonly string[]
 }
 
 export interface LiftOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
@@ -69,11 +75,18 @@ export function listRevocations(hub: OpenHub, options: EntryOptions): Promise<Re
         'this token is not allowed to see which people are revoked',
         "use an administrator's token to list revoked people",
       )
-    return withPending(session, revocationsIn(await readHubPolicies(session)))
+    return revocationsOf(session, await readBlocks(session))
   })
 }
 
-async function withPending(session: Session, inForce: readonly Revocation[]): Promise<Revocation[]> {
+async function revocationsOf(session: Session, read: Blocks): Promise<Revocation[]> {
+  if (read.unread !== undefined)
+    warn(
+      session.observer,
+      `cannot read the record of active revocations, so only the policies are used: ${read.unread.message}`,
+      'a revocation that stays in the record is restored by a later `plenum apply`',
+    )
+  const inForce = revocationsIn(read)
   const pending = await readPending(session)
   return [
     ...inForce.filter(({ of }) => pending.every((one) => one.of !== of)),
@@ -84,22 +97,24 @@ async function withPending(session: Session, inForce: readonly Revocation[]): Pr
   ]
 }
 
-function revocationsIn(policies: Policies): Revocation[] {
-  const all = denialsOf(policies)
+function revocationsIn({ blocks: all, lost }: Blocks): Revocation[] {
   return [...new Set(all.map(({ of }) => of))].map((of) => {
     const denials = all.filter((one) => one.of === of)
     const at = Math.min(...denials.map((one) => one.at))
     const ends = denials.flatMap(({ safeAt }) => safeAt ?? [])
     const safeAt = ends.length < denials.length ? undefined : Math.max(at, ...ends)
-    return { of, at, safeAt, policies: denials.map(({ policy }) => policy) }
+    const policies = [...new Set(denials.map(({ policy }) => policy))]
+    const missingFrom = lost.flatMap((one) => (one.of === of ? one.policy : []))
+    return { of, at, safeAt, policies, ...(missingFrom.length > 0 && { missingFrom }) }
   })
 }
 
 /** @throws {CommandError | VaultError} */
 export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions): Promise<Lifted> {
   return inChangeSession(hub, options, async (session) => {
-    const policies = await readHubPolicies(session)
-    const found = (await withPending(session, revocationsIn(policies))).filter(({ of }) => isCalled(session, of, name))
+    const read = await readBlocks(session)
+    const { policies } = read
+    const found = (await revocationsOf(session, read)).filter(({ of }) => isCalled(session, of, name))
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
     if (revocation === undefined)
@@ -120,7 +135,8 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
         isWithdrawn: true,
       }
     }
-    const cut = denialsOf(policies).flatMap((one) => (one.of === of && one.isWhole ? one.policy : []))
+    const blocks = read.blocks.filter((one) => one.of === of)
+    const cut = blocks.flatMap((one) => (one.isWhole ? one.policy : []))
     const logins = loginsOf(session, policies, await readAdministrators(session)).filter(({ policy }) =>
       cut.includes(policy),
     )
@@ -144,34 +160,54 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       options.preview?.(
         `print a script that your Vault administrator must run to remove the deny rules for ${of} from ${revocation.policies.join(', ')}`,
       )
-      return { ...(await executeAccessSteps(session, [withdraw], options)), next, commands }
+      const changed = await executeAccessSteps(session, [withdraw], options)
+      // The script cannot update the record. The policies keep denying access until it runs.
+      if (options.preview === undefined && changed.outcome !== 'declined' && read.unread === undefined)
+        await forgetBlocks(session, blocks, 'unrecorded')
+      return { ...changed, next, commands }
     }
     const danger = risk === undefined ? [] : [`DANGER: ${risk.text}`]
     if (options.preview !== undefined) for (const text of danger) warn(session.observer, text)
-    const steps = [
-      {
-        says: platforms.map(
-          ({ name, mount }) =>
-            `give role ${name} access through auth/${mount} again (if the role's external credential was stolen, first revoke it on the issuing platform)`,
-        ),
-        // A revoked role can still get new tokens if it logs in with a platform identity, such as a Kubernetes service
-        // account. Revoke those tokens before access is restored.
-        take: async () =>
-          void (await revokeTokensWithPolicies(
-            session,
-            platforms.map(({ policy }) => policy),
-            false,
-          )),
-      },
-      { says: options.preview === undefined ? danger : [], take: async () => undefined },
-      ...revocation.policies.map((policy) => ({
-        says: [`remove the deny rules for ${of} from policy ${policy}`],
-        take: () => editPolicy(session, policy, (text) => withoutDenials(text, of)),
-      })),
-      withdraw,
+    const says = [
+      ...platforms.map(
+        ({ name, mount }) =>
+          `give role ${name} access through auth/${mount} again (if the role's external credential was stolen, first revoke it on the issuing platform)`,
+      ),
+      ...(options.preview === undefined ? danger : []),
+      ...revocation.policies.map((policy) => `remove the deny rules for ${of} from policy ${policy}`),
     ]
+    const lift = async (): Promise<void> => {
+      // A revoked role can still get new tokens if it logs in with a platform identity, such as a Kubernetes service
+      // account. Revoke those tokens before access is restored.
+      const signingIn = platforms.map(({ policy }) => policy)
+      if (signingIn.length > 0) await revokeTokensWithPolicies(session, signingIn, false)
+      await removeBlocks(session, of, { ...read, blocks })
+    }
+    const steps = [{ says, take: () => withLease(session, {}, lift) }, withdraw]
     return { ...(await executeAccessSteps(session, steps, options)), next }
   })
+}
+
+/** Removes only the blocks that the user saw, so a revocation that was repeated in the meantime stays in force. */
+async function removeBlocks(session: Session, of: string, { blocks, policies, unread }: Blocks): Promise<void> {
+  const isSeen = (one: DenyBlock): boolean => blocks.some((other) => isSameBlock(one, other))
+  // The record goes first, or a concurrent writer would restore the blocks from it.
+  if (unread === undefined) await forgetBlocks(session, blocks, 'ended')
+  await changePolicies(session, async (edit) => {
+    for (const name of policies.keys())
+      if (blocks.some(({ policy }) => policy === name))
+        await edit(name, (text) =>
+          text !== undefined && blocksIn(name, text).some(isSeen) ? withoutDenials(text, of) : text,
+        )
+  })
+  if ((await readBlocks(session)).blocks.some((one) => one.of === of))
+    throw new CommandError(
+      'revocation-in-force',
+      `${of} is still revoked: another command wrote its deny rules again`,
+      {
+        hint: liftHint(of),
+      },
+    )
 }
 
 /**

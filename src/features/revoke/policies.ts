@@ -4,13 +4,14 @@
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { type Denial, denialsIn, isConfined, namePrefix, withoutDenials } from '../../hub/index.ts'
+import { isConfined, namePrefix, withoutDenials } from '../../hub/index.ts'
 import { compileAcl } from '../../server/policy/acl.ts'
 import { parsePolicy } from '../../server/policy/parse.ts'
 import { formatPattern } from '../../server/policy/pattern.ts'
-import { againAfterLostAnswer, listPolicies, readPolicy, writePolicy } from '../../vault/index.ts'
+import { listPolicies, readPolicy } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
+import { blocksIn, type DenyBlock, isEnforced, isSameBlock, readActive } from '../../core/records/active-revocations.ts'
 
 /** Policy texts by policy name. */
 export type Policies = ReadonlyMap<string, string>
@@ -29,24 +30,31 @@ export async function readHubPolicies(session: Session): Promise<Policies> {
   return new Map(read.flat())
 }
 
-export function denialsOf(policies: Policies): (Denial & { readonly policy: string })[] {
-  return [...policies].flatMap(([policy, text]) => denialsIn(text).map((denial) => ({ ...denial, policy })))
+export function blocksOf(policies: Policies): DenyBlock[] {
+  return [...policies].flatMap(([policy, text]) => blocksIn(policy, text))
 }
 
-/**
- * Edits a policy. Policies have no check-and-set, and the policy may have changed while a confirmation prompt was open.
- * The text is therefore read immediately before the write. A missing policy is created only if `initial` is set.
- */
-export function editPolicy(
-  { client, signal }: Session,
-  name: string,
-  edit: (text: string) => string,
-  initial?: string,
-): Promise<void> {
-  return againAfterLostAnswer(async () => {
-    const text = (await readPolicy(client, name, signal)) ?? initial
-    if (text !== undefined) await writePolicy(client, name, edit(text), signal)
-  })
+export interface Blocks {
+  readonly policies: Policies
+  /** The union of the blocks in the policies and in the record. */
+  readonly blocks: readonly DenyBlock[]
+  /** The recorded blocks that their policy does not enforce. */
+  readonly lost: readonly DenyBlock[]
+  /** Why the record could not be read. */
+  readonly unread: Error | undefined
+}
+
+export async function readBlocks(session: Session): Promise<Blocks> {
+  const active = await readActive(session)
+  const policies = await readHubPolicies(session)
+  const stored = blocksOf(policies)
+  if (active instanceof Error) return { policies, blocks: stored, lost: [], unread: active }
+  return {
+    policies,
+    blocks: [...stored, ...active.blocks.filter((one) => !stored.some((other) => isSameBlock(one, other)))],
+    lost: active.blocks.filter((one) => policies.has(one.policy) && !isEnforced(one, policies.get(one.policy) ?? '')),
+    unread: undefined,
+  }
 }
 
 export interface PolicyPermissions {
@@ -69,10 +77,10 @@ export function permissionsIn(texts: readonly string[]): PolicyPermissions {
 
 /**
  * Returns the names of the active revocations. If `which` is `finished`, omits the revocations that stopped before all
- * credentials were revoked.
+ * credentials were revoked, and those that a policy has lost.
  */
 export async function revokedNames(session: Session, which: 'all' | 'finished'): Promise<string[]> {
-  const denials = denialsOf(await readHubPolicies(session))
-  const unfinished = denials.flatMap(({ of, safeAt }) => (which === 'finished' && safeAt === undefined ? of : []))
-  return [...new Set(denials.map(({ of }) => of))].filter((of) => !unfinished.includes(of))
+  const { blocks, lost } = await readBlocks(session)
+  const omitted = which === 'finished' ? [...lost, ...blocks.filter(({ safeAt }) => safeAt === undefined)] : []
+  return [...new Set(blocks.map(({ of }) => of))].filter((of) => omitted.every((one) => one.of !== of))
 }

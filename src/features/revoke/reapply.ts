@@ -32,7 +32,8 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
     )
   if (scope.denials.length + scope.reach.length === 0) return []
   const take = async (): Promise<void> => {
-    const { notEnded, commands } = await blockAccess(session, scope, false)
+    const { notEnded, commands, recordGap } = await blockAccess(session, scope, false)
+    if (recordGap !== undefined) warn(observer, recordGap)
     if (commands !== undefined)
       throw new CommandError(
         'administrator-needed',

@@ -7,7 +7,7 @@
  */
 import { abridged } from '../../base/text/plural.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
-import { type Denial, denialsIn, isConfined, namePrefix, personPolicy, withDenial } from '../../hub/index.ts'
+import { isConfined, namePrefix } from '../../hub/index.ts'
 import { serverTime } from '../../vault/index.ts'
 import { findAuditLogs } from '../../core/audit-log/find.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
@@ -20,14 +20,16 @@ import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
 import { type RevocationStart, isInPlace, revocationScript } from './for-administrator.ts'
-import { editPolicy, revokedNames } from './policies.ts'
+import { deny, recordRevocation } from './deny.ts'
+import { blocksOf, readHubPolicies } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
 import { type Replacement, replaceValues, rotatesAutomatically } from './replace.ts'
-import { notWritable, type PolicyDenial, readScope, type Scope } from './scope.ts'
+import { notWritable, readScope, type Scope } from './scope.ts'
 import { secretIdsOf, type SuspectSecretId } from './secret-ids.ts'
 import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
+import { withLease } from '../../core/lease/lease.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
@@ -52,6 +54,11 @@ interface BlockResult {
    * tokens keep their access until the script runs.
    */
   readonly commands?: string
+}
+
+interface Blocked extends BlockResult {
+  /** A warning, if the record of active revocations could not be used. */
+  readonly recordGap?: string | undefined
 }
 
 export interface Revoked extends BlockResult, ReadsFound {
@@ -106,17 +113,24 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     }
     for (const gap of scope.gaps) warn(observer, gap)
     if (!isDrill && !(await options.approve(steps, session.client.address))) return undefined
-    const began = performance.now()
-    const roles = scope.logins.flatMap((login) => (isUser(login) ? [] : login.name))
-    const pendingId = scope.needsAdministrator && !isDrill ? await addPending(session, { of: scope.of, roles }) : ''
-    const closed = await blockAccess(session, scope, isDrill, pendingId)
-    const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
-    if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
-    const { issued, gaps: unlisted } = await secretIdsOf(session, scope)
-    const further = [...unlisted, ...(isDrill ? [] : await gapsOfValues(session, scope))]
-    for (const gap of further) warn(observer, gap)
-    const gaps = [...scope.gaps, ...further]
-    return { session, scope, result: { of: scope.of, steps, gaps, issued, ...closed, milliseconds, since } }
+    const block = async () => {
+      const began = performance.now()
+      const roles = scope.logins.flatMap((login) => (isUser(login) ? [] : login.name))
+      const pendingId = scope.needsAdministrator && !isDrill ? await addPending(session, { of: scope.of, roles }) : ''
+      const { recordGap, ...closed } = await blockAccess(session, scope, isDrill, pendingId)
+      const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
+      if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
+      const { issued, gaps: unlisted } = await secretIdsOf(session, scope)
+      const further = [
+        ...(recordGap === undefined ? [] : [recordGap]),
+        ...unlisted,
+        ...(isDrill ? [] : await gapsOfValues(session, scope)),
+      ]
+      for (const gap of further) warn(observer, gap)
+      const gaps = [...scope.gaps, ...further]
+      return { session, scope, result: { of: scope.of, steps, gaps, issued, ...closed, milliseconds, since } }
+    }
+    return isDrill ? block() : withLease(session, { neverWaits: true }, block)
   })
   if (done === undefined) return undefined
   const { session, scope, result } = done
@@ -134,7 +148,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
   if (scope.owned.length + scope.deleted.length === 0) return []
   if (!(await rememberValues(session, scope))) return [VALUES_NOT_RECORDED]
-  const inForce = await revokedNames(session, 'all')
+  const inForce = blocksOf(scope.policies).map(({ of }) => of)
   const others = await fieldsWithRevokedValues(session, [scope.of, ...inForce])
   return others.length === 0
     ? []
@@ -146,25 +160,11 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
  * script for a Vault administrator in `commands`. The script is usable only if you pass a `pendingId` from
  * `addPending`. Without that id, treat `commands` only as a sign that an administrator is needed.
  */
-export async function blockAccess(
-  session: Session,
-  scope: Scope,
-  isDrill: boolean,
-  pendingId = '',
-): Promise<BlockResult> {
-  const { of, denials, logins, administrator, links } = scope
+export async function blockAccess(session: Session, scope: Scope, isDrill: boolean, pendingId = ''): Promise<Blocked> {
+  const { denials, logins, administrator, links } = scope
   const at = await serverTime(session.client, session.signal)
   if (scope.needsAdministrator) return blockAccessConfined(session, scope, { at, pendingId }, isDrill)
-  const deny = async ({ policy, patterns, loses }: PolicyDenial, safeAt: Denial['safeAt']): Promise<void> => {
-    if (isDrill) return
-    const admin = logins.find((one) => one.kind === 'administrator' && one.policy === policy)
-    const edit = (text: string): string => {
-      const earlier = denialsIn(text).find((one) => one.of === of)
-      return withDenial(text, { of, isWhole: loses === 'everything', at: earlier?.at ?? at, safeAt }, patterns)
-    }
-    await editPolicy(session, policy, edit, admin && personPolicy(session.hub, admin.name).text)
-  }
-  for (const one of denials) await deny(one, one.loses === 'everything' ? undefined : 0)
+  let recordGap = isDrill ? undefined : await deny(session, scope, { at })
   if (!isDrill) await administrator?.take()
 
   const notEnded = []
@@ -186,9 +186,10 @@ export async function blockAccess(
   if (tokens === 'hidden') notEnded.push('service tokens')
   if (!isDrill && links !== undefined && (await unlessDenied(() => links.take())) === 'hidden')
     notEnded.push('invite links')
-  if (notEnded.length === 0)
-    for (const one of denials) if (one.loses === 'everything') await deny(one, batchTokensEndAt ?? 0)
-  return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded }
+  const whole = { ...scope, denials: denials.filter(({ loses }) => loses === 'everything') }
+  if (!isDrill && notEnded.length === 0)
+    recordGap = (await deny(session, whole, { at, safeAt: batchTokensEndAt ?? 0 })) ?? recordGap
+  return { secretIds, tokens: tokens === 'hidden' ? 0 : tokens, batchTokensEndAt, notEnded, recordGap }
 }
 
 /**
@@ -200,7 +201,7 @@ async function blockAccessConfined(
   scope: Scope,
   begun: RevocationStart,
   isDrill: boolean,
-): Promise<BlockResult> {
+): Promise<Blocked> {
   let secretIds = 0
   let lingersMs = 0
   for (const login of scope.logins) {
@@ -209,8 +210,14 @@ async function blockAccessConfined(
     lingersMs = Math.max(lingersMs, ended.lingersMs === 0 ? 0 : ended.lingersMs + MARGIN_MS)
   }
   const closed = { secretIds, tokens: 0, batchTokensEndAt: undefined, notEnded: [] }
-  if (isDrill || (secretIds === 0 && scope.denials.every((one) => isInPlace(scope, one)))) return closed
-  return { ...closed, commands: revocationScript(session, scope, begun, lingersMs) }
+  if (isDrill) return closed
+  if (secretIds > 0 || !scope.denials.every((one) => isInPlace(scope, one)))
+    return { ...closed, commands: revocationScript(session, scope, begun, lingersMs) }
+  const recordGap = await recordRevocation(session, scope.of, scope.policies)
+  // Another script may have overwritten the deny rules before they were recorded.
+  const now = { ...scope, policies: await readHubPolicies(session) }
+  if (now.denials.every((one) => isInPlace(now, one))) return { ...closed, recordGap }
+  return { ...closed, recordGap, commands: revocationScript(session, now, begun, lingersMs) }
 }
 
 export function blockingStepsOf({ hub }: Session, { denials, logins, administrator, links }: Scope): string[] {

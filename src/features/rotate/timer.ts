@@ -63,7 +63,8 @@ export function setUpRotationAccount(
  * role's secret IDs.
  */
 async function refreshOtherTimers(session: Session & PreviewOptions): Promise<void> {
-  if (!isConfined(session.target)) for (const other of timerRoles(session)) await refreshTimerPolicy(other, session)
+  if (!isConfined(session.target))
+    for (const other of timerRoles(session)) await refreshTimerPolicy(session.hub, other, session)
 }
 
 /**

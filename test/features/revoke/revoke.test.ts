@@ -176,7 +176,7 @@ it('is not undone by an apply that was planned earlier', async () => {
     ...agreeing(),
     approve: async () => (await revoking('team-trading')) !== undefined,
   })
-  expect([applied?.notDone.map(({ status }) => status), await readable(hub, batch)]).toEqual([['drifted'], []])
+  expect([applied?.done, await readable(hub, batch)]).toEqual([[], []])
 })
 
 it('denies access even if it may not revoke tokens, and lifts nothing while credentials remain', async () => {

@@ -18,7 +18,6 @@ import {
   readRole,
   type VaultClient,
   writeAuthConfig,
-  writePolicy,
   writeRateLimit,
   writeRole,
 } from '../../../vault/index.ts'
@@ -32,6 +31,7 @@ import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { auditProblems } from './health.ts'
 import { type FoundCluster, throwIfProblems } from './nodes.ts'
+import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
 
 export interface Hardening extends FoundCluster {
   readonly client: VaultClient
@@ -115,8 +115,8 @@ export function timerSteps(at: Hardening): Promise<AccessStep[]> {
         !isRight && !hasDenial(text),
         `${text === undefined ? 'create' : 'replace'} policy and role ${name}, for a scheduled job`,
         async () => {
-          await writePolicy(client, name, policy, signal)
-          await writeRole(client, AUTH_MOUNT, name, settings, signal)
+          if (await writeUnlessRevoked({ client, hub: hub.hub, signal }, name, policy))
+            await writeRole(client, AUTH_MOUNT, name, settings, signal)
         },
       )
     }),

@@ -64,11 +64,14 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
 function printRevocations(revocations: readonly Revocation[], screen: Screen): number {
   screen.document({ revocations })
   if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
-  for (const { of, at, safeAt, isPending } of revocations)
-    screen.print(
-      `${visible(of)}  since ${isoSecond(at)}  ${safeAt === undefined || isPending ? 'not finished: run `plenum revoke` again with this name' : `can be lifted after ${isoSecond(safeAt)}`}`,
-    )
-  return 0
+  for (const one of revocations) screen.print(`${visible(one.of)}  since ${isoSecond(one.at)}  ${stateOf(one)}`)
+  return revocations.some(({ missingFrom }) => missingFrom !== undefined) ? 1 : 0
+}
+
+function stateOf({ safeAt, isPending, missingFrom }: Revocation): string {
+  const again = 'run `plenum revoke` again with this name'
+  if (missingFrom !== undefined) return `NOT enforced: ${again}`
+  return safeAt === undefined || isPending ? `not finished: ${again}` : `can be lifted after ${isoSecond(safeAt)}`
 }
 
 function printLifted(lifted: Lifted, screen: Screen): number {
