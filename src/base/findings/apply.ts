@@ -10,7 +10,7 @@ export const APPLY = {
       'warning: a value that will be written to Vault comes from a sample file such as `.env.example`. Plenum does not show this warning for its embedded server',
     fix: 'set the real value as an environment variable. Alternatively, put it in another file, and list that file before the sample file in `env_files`',
   },
-  'checkout-outdated': {
+  'apply-older-checkout': {
     happened:
       'warning: this checkout lacks the newest applied commit, and does not declare everything that was applied',
     fix: 'pull or merge that commit. To apply this checkout anyway, run `plenum apply --overwrite`',

@@ -69,7 +69,7 @@ export async function checkCheckout(
         continue
       }
       if (lost.length > 0)
-        warn(observer, `${text}; --overwrite applies its removals anyway`, undefined, 'checkout-outdated')
+        warn(observer, `${text}; --overwrite applies its removals anyway`, undefined, 'apply-older-checkout')
       const isRecorded = lost.length > 0 ? (own ?? team) === team : team === own && relation !== 'earlier'
       if (isRecorded) commits.push({ team, commit: { ...head, root: rootOf(checkout) }, replaces: applied?.id })
     }

@@ -105,7 +105,7 @@ async function publishOutdated(
       left.push(name)
   }
   const catalogs = left.length === 0 ? '' : ` and the web UI's catalog of ${abridged(left, 5)}`
-  warn(observer, `the user policies${catalogs} were not updated: ${text}`, hint, 'checkout-outdated')
+  warn(observer, `the user policies${catalogs} were not updated: ${text}`, hint, 'apply-older-checkout')
 }
 
 /**
