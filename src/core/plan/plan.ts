@@ -375,6 +375,8 @@ export interface Plan {
    * sharing team's policies must not grant access to these paths. Not displayed.
    */
   readonly occupied?: readonly string[]
+  /** The revocations whose deny rules are missing from a policy. An apply restores them. */
+  readonly lostRevocations?: readonly string[]
   /** The commits to record after the apply. Not displayed. */
   readonly commits?: readonly CommitUpdate[]
   /** Set if the checkout lacks applied declarations. `teams` has the names in Vault of their projects. Not displayed. */

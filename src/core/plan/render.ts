@@ -108,6 +108,7 @@ function summaryText(plan: Plan): string {
   const parts: readonly (readonly [number, string])[] = [
     [summary.create, 'to add'],
     [summary.update, 'to change'],
+    [plan.lostRevocations?.length ?? 0, 'to revoke again'],
     [summary.mark, 'to mark'],
     [summary.delete, 'to delete'],
     [summary.drifted, 'drifted'],

@@ -141,7 +141,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     plan = { ...withRemovalsHeld(plan, held), ...checkout }
     if (!partial) plan = withArrivals(plan, related, resolved)
     plan = withoutRevoked(plan, actual, observer)
-    await warnOfLostRevocations(hub, plan, options)
+    plan = await withLostRevocations(hub, plan, options)
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))
@@ -150,13 +150,15 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
   })
 }
 
-async function warnOfLostRevocations({ hub }: OpenHub, plan: Plan, options: ComparisonOptions): Promise<void> {
+async function withLostRevocations({ hub }: OpenHub, plan: Plan, options: ComparisonOptions): Promise<Plan> {
   const { client, observer, signal, partial, project } = options
-  if ([...plan.changes, ...plan.blocked].some(({ kind }) => kind === 'mount')) return
+  if ([...plan.changes, ...plan.blocked].some(({ kind }) => kind === 'mount')) return plan
   const { problems, isChecked } = await checkEnforcement({ client, hub, signal })
   for (const { message, hint, code } of problems) warn(observer, message, hint, code)
   // A team's logins are not meant to read the record, and write no policies.
   if (!isChecked && partial !== true && project === undefined) warnOfUncheckedRevocations(observer)
+  const lostRevocations = problems.flatMap(({ of }) => of ?? [])
+  return lostRevocations.length === 0 ? plan : { ...plan, lostRevocations }
 }
 
 /**

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { changePolicies } from '../../../src/core/apply/write-policy.ts'
+import { isApplied } from '../../../src/core/reconcile/plan-and-apply.ts'
 import { withDenial, withoutDenials } from '../../../src/hub/index.ts'
 import { applyHub, changePerson, liftRevocation, listRevocations, revoke } from '../../../src/index.ts'
 import { readPolicy, VaultClient, VaultError, writePolicy } from '../../../src/vault/index.ts'
@@ -50,8 +51,8 @@ const refusal = (code: 'vault-denied' | 'vault-server') =>
 const revoking = (name: string) => revoke(hub.open(), name, agreeing())
 const lifting = (name: string) => liftRevocation(hub.open(), name, agreeing())
 const listed = () => listRevocations(hub.open(), agreeing())
-const plenum = (command: string) =>
-  runPlenum([command, '--trust', '--hub', hub.folder], { env: { VAULT_TOKEN: hub.target.token } })
+const plenum = (...words: string[]) =>
+  runPlenum([...words, '--trust', '--hub', hub.folder], { env: { VAULT_TOKEN: hub.target.token } })
 const storeRecord = (data: unknown) =>
   hub.target.request('POST', `${hub.name}/data/plenum/${hub.name}/active-revocations`, { body: { data } })
 const sample = (): string =>
@@ -187,11 +188,12 @@ it('is reported, and restored by the next apply, if a writer stops before its re
     const { status, stdout, stderr } = await plenum(command)
     expect([status, stdout + stderr], command).toEqual([1, expect.stringContaining('NOT enforced')])
   }
+  expect(await plenum('plan', '--exit-code')).toMatchObject({ status: 3 })
   refuse(POLICY_WRITE, 'vault-denied')
   await expect(hub.apply()).rejects.toMatchObject({ problems: [{ code: 'revocation-not-enforced' }] })
   beforeRequest = undefined
-  await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
-  expect(await served()).toEqual(['shop'])
+  const repaired = await hub.withToken(await hub.tokenOf('ci'), () => hub.apply())
+  expect([isApplied(repaired), await served()]).toEqual([true, ['shop']])
 })
 
 it('keeps and lifts a block that an earlier release wrote, and finishes a lift by that release', async () => {
