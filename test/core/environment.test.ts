@@ -107,7 +107,7 @@ describe.each(['with its record', 'set up by an earlier release'])('a production
 
 it('lets a renamed environment claim its Vault, and then refuses the old name', async () => {
   const old = await production()
-  await old.store(JSON.parse(readFileSync(join(SAMPLES, 'environment.json'), 'utf8')))
+  await old.store({ ...JSON.parse(readFileSync(join(SAMPLES, 'environment.json'), 'utf8')), hub: old.name })
   const before = await old.served()
   const hub = checkout(`live: ${at(vault.address)}`, old.name)
   expect(await hub.result('apply -e live --claim')).toBe('apply-unconfirmed')
