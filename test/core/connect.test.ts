@@ -399,7 +399,9 @@ describe('the server identity check', () => {
     onTestFinished(() => other.close())
     onTestFinished(() => port.close())
     const before = storedSecrets()
-    await up(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }))
+    const moved = open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() })
+    await plenum.applyHub(moved, { ...HOW, claim: async () => true })
+    await up(moved)
     // `up` has replaced the clients' credentials, but not the timers' credentials.
     await expect(
       plenum.listCredentials(open({ VAULT_ADDR: port.address, VAULT_TOKEN: other.rootToken.reveal() }), HOW),

@@ -1,6 +1,5 @@
 /** A lease that this process holds: renews it, notices when it was taken over, and releases it. */
-import { CommandError } from '../../base/findings/failure.ts'
-import { VaultError } from '../../vault/index.ts'
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isLostRace } from '../records/vault-record.ts'
 import { warn } from '../runtime/observer.ts'
 import { type Holder, type Lease, type LeaseSession, readLease, writeLease } from './stored.ts'
@@ -47,8 +46,13 @@ export class HeldLease {
       await Promise.allSettled([this.#renewal])
       await this.#write(null)
     } catch (error) {
-      if (!(error instanceof VaultError || this.#stop.signal.aborted)) throw error
-      warn(this.#session.observer, `could not release the lease, so the next command may wait ${EXPIRY_MS / 1000} s`)
+      // Only a warning, so that it does not hide the outcome of the work.
+      const why = this.#stop.signal.aborted ? 'no response' : describeFailure(error).problems[0]?.message
+      warn(
+        this.#session.observer,
+        `could not release the lease: ${why}`,
+        `the next command may wait ${EXPIRY_MS / 1000} s`,
+      )
     } finally {
       clearTimeout(timeout)
     }

@@ -51,7 +51,10 @@ export interface PlanHubOptions extends OperationOptions, Pick<ComparisonOptions
 }
 
 /** Returns the plan for a hub without changing anything. @throws {HubReferenceError | CommandError | VaultError} */
-export async function planHub(open: OpenHub, options: PlanHubOptions & Pick<VaultWork<Plan>, 'claims'>): Promise<Plan> {
+export async function planHub(
+  open: OpenHub,
+  options: PlanHubOptions & { readonly claims?: boolean | undefined },
+): Promise<Plan> {
   const { overwrite = false, atOnce, handOver, isNewestCommit, project, observer, signal } = options
   const resolved = resolvedOf(open, project)
   return withVault({
@@ -60,7 +63,7 @@ export async function planHub(open: OpenHub, options: PlanHubOptions & Pick<Vaul
     signal,
     needsStore: 'unless-new',
     readOnly: true,
-    claims: options.claims,
+    intent: options.claims === true ? 'claim' : 'read',
     enter: options.enter,
     async work({ storeId }, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })

@@ -94,6 +94,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     readOnly: python === undefined,
     // No token here, because each role logs in with its own credentials.
     enter: (endpoint) => openClient(endpoint, noToken),
+    intent: 'none',
     async work(endpoint) {
       await requireRevocationsEnforced(hub, endpoint, options)
       await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)

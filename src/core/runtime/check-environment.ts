@@ -31,8 +31,8 @@ export interface Connected extends OpenHub {
   readonly signal?: AbortSignal | undefined
 }
 
-/** `claim` is a write after the user has said that this Vault is the environment's. */
-export type Intent = 'read' | 'write' | 'claim'
+/** `claim` is a write after the user has said that this Vault is the environment's. `none` has no token. */
+export type Intent = 'none' | 'read' | 'write' | 'claim'
 
 interface Owner {
   readonly hub?: string
@@ -57,7 +57,7 @@ const found = new WeakMap<VaultClient, 'recorded' | 'hidden' | 'set-up' | 'empty
 /** @throws {CommandError | VaultError} */
 export async function checkEnvironment(session: Connected, intent: Intent): Promise<void> {
   const { hub, environment, endpoint, client } = session
-  if (endpoint.kind === 'embedded') return
+  if (endpoint.kind === 'embedded' || intent === 'none') return
   const rivals = rivalsOf(session, endpoint, hub.prefix)
   const owner = await readOwner(session, intent === 'claim' ? REPLACEABLE : ENVIRONMENT_RECORD)
   const recorded = owner === 'hidden' ? undefined : owner.environment

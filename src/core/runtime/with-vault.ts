@@ -35,8 +35,8 @@ export interface VaultWork<T> {
   readonly needsStore?: 'always' | 'unless-new' | undefined
   /** Set if the work does not write to Vault. Default false. */
   readonly readOnly?: boolean | undefined
-  /** Accepts a Vault that is not this environment's yet. The caller must then claim it. */
-  readonly claims?: boolean | undefined
+  /** How strictly the environment is checked. Default: `read` with `readOnly`, otherwise `write`. */
+  readonly intent?: Intent | undefined
   /** A running Vault that the caller has already located. */
   readonly endpoint?: Endpoint | undefined
   /** Runs before `work`, but only if this command had to start the embedded server. */
@@ -87,11 +87,11 @@ async function onStarted<T>(options: VaultWork<T>): Promise<T> {
 }
 
 async function onRunning<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, as, enter, env, observer, signal, readOnly = false, claims = false } = options
+  const { hub, as, enter, env, observer, signal, readOnly = false, intent = readOnly ? 'read' : 'write' } = options
   const endpoint = options.endpoint ?? (await endpointOf(hub, env))
   const client = enter?.(endpoint) ?? connect(hub, { as: as ?? 'operator', endpoint, env })
   return withClient(client, async () => {
-    await checkVault({ ...hub, endpoint, client, observer, signal }, claims ? 'claim' : readOnly ? 'read' : 'write', as)
+    await checkVault({ ...hub, endpoint, client, observer, signal }, intent, as)
     return doWork(options, endpoint, client)
   })
 }

@@ -90,7 +90,7 @@ export async function finishRestore(
       await withVault({
         hub,
         observer,
-        claims,
+        intent: claims ? 'claim' : 'write',
         // This step may start a temporary embedded server. Use a random port, so that Airflow cannot reach that server.
         port: 0,
         work: (endpoint, client) => work({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }),

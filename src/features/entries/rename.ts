@@ -120,7 +120,7 @@ export function renameEntry(
             session,
             edits,
             (other) =>
-              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply\`; applying alone does not move values to the new id`,
+              `in environment ${other}, run \`plenum rename ${nameOf(hub, entry)} ${target.id} -e ${other}\` before the next \`plenum apply -e ${other}\`; applying alone does not move values to the new id`,
           ),
         ],
         undo: `plenum rename ${nameOf(hub, target)} ${nameOf(hub, entry)}`,

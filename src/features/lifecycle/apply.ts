@@ -40,7 +40,7 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
     observer,
     signal,
     needsStore: 'unless-new',
-    claims: claim !== undefined,
+    intent: claim && 'claim',
     enter: options.enter,
     async work(endpoint, client) {
       const session = { ...open, endpoint, client, observer, signal }

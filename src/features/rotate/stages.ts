@@ -170,9 +170,8 @@ export class Stages {
 
   /** Runs a step under the project's lease and the rotation's lock. Like Ctrl-C, a lost lease must not stop it. */
   #exclusively(work: () => Promise<void>): Promise<void> {
-    this.#journal.requireUnlocked()
     const how = { project: this.#subject.entry.project, neverWaits: this.#options.begin === 'anew', neverStops: true }
-    return withLease(this.#session, how, () => this.#journal.holding(work))
+    return this.#journal.holding(() => withLease(this.#session, how, work))
   }
 
   /**

@@ -294,7 +294,7 @@ it.each(['false', 'true'])("reads the server's own log with log_raw=%s, and leak
     'wide: read data/x/*',
     'wide: update data/x/*',
   ])
-  expect(done.reads).toMatchObject([
+  expect(done.reads.filter(({ path }) => !path.endsWith('/environment'))).toMatchObject([
     { who: 'person busy', reads: 1 },
     { reads: 0, denied: 1 },
   ])

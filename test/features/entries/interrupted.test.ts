@@ -25,15 +25,19 @@ function start(): Promise<EntriesHub> {
 async function killAt(pattern: RegExp, command: () => Promise<unknown>, skip = 0): Promise<void> {
   const request = Reflect.get(VaultClient.prototype, 'request')
   let matches = 0
+  // The command's lease names a process that does not exist, and its client stays silent afterwards.
+  const { pid } = process
+  Object.defineProperty(process, 'pid', { value: 2 ** 22 + 1 })
   await new Promise<void>((resolve, reject) => {
     vi.spyOn(VaultClient.prototype, 'request').mockImplementation(function (this: VaultClient, method, path, options) {
       if (method !== 'GET' && pattern.test(path)) matches += 1
       if (matches <= skip) return request.call(this, method, path, options)
       resolve()
-      return new Promise(() => undefined)
+      this.request = () => new Promise(() => undefined)
+      return this.request(method, path)
     })
     command().then(() => reject(new Error('the command finished')), reject)
-  })
+  }).finally(() => Object.defineProperty(process, 'pid', { value: pid }))
   vi.restoreAllMocks()
 }
 

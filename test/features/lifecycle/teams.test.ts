@@ -182,6 +182,6 @@ describe("a team's pipeline", () => {
       })
       if (status !== 403) allowed.push(`${method} ${path}: ${status}`)
     }
-    expect(allowed).toEqual([])
+    expect(allowed).toEqual([`GET ${name}/data/plenum/${name}/environment: 200`])
   })
 })

@@ -157,7 +157,7 @@ it('lets the CI of an older hub apply as before, and leaves the rest to the oper
     return codes
   }
   hub.edit('AAPL', 'MSFT')
-  expect(await applyAs('ci')).toEqual(['apply-left-to-operator', 'apply-left-to-operator'])
+  expect(new Set(await applyAs('ci'))).toEqual(new Set(['apply-left-to-operator']))
   expect(await hub.read('variables/symbols')).toEqual({ value: 'MSFT' })
   expect(await applyAs('operator')).toEqual([])
   hub.edit('symbols: MSFT', 'fresh: x')

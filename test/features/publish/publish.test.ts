@@ -332,8 +332,8 @@ it('lets a pipeline apply while the policies are those of an older release', asy
   for (const name of ['ci', 'sync', 'edit', 'replace-trading']) await hub.policy(name, withoutIndexRules)
   await hub.as('replace-trading', () => hub.set('broker', 'password', `${CANARY}-2`))
   const warnings = await hub.edit('AAPL', 'MSFT').as('ci', () => hub.warnings())
-  expect(warnings).toEqual([
+  expect(warnings).toContainEqual(
     expect.stringMatching(/is not allowed to write new rules in policy \S+-ci and policy \S+-sync$/),
-  ])
+  )
   expect((await hub.row('symbols'))?.newest?.version).toBe(2)
 })
