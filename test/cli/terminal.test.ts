@@ -358,6 +358,7 @@ describe('a terminal', () => {
     await terminal.shows(/status 0/)
     expect(terminal.text()).not.toContain('planted')
     expect(JSON.parse((await plenum('show', 'cloned', '--reveal', 'extra')).stdout)).toEqual({ pin: '007', wait: 5 })
+    await plenum('remove', 'cloned', '--yes')
   })
 
   it('fits the whole progress bar on one line when it is narrow', async () => {

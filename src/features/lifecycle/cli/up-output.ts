@@ -23,7 +23,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
   ].join('\n')
 }
 
-export function upDocument({ verify, ...rest }: UpReport): object {
+export function upDocument({ verify, missing: _missing, ...rest }: UpReport): object {
   return { ...withAliases(rest, { apply: { notDone: MESSAGE }, leftAlone: MESSAGE }), verify: verifyDocument(verify) }
 }
 
