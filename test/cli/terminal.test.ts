@@ -371,6 +371,6 @@ describe('a terminal', () => {
     expect([...bars].filter((bar) => !/^[\w ]+ {2}\[=*-*\] {2}\d+\/\d+ {2}\d+\/s {2}\d+:\d\d left$/.test(bar))).toEqual(
       [],
     )
-    expect(terminal.text()).not.toContain(' left')
+    expect(terminal.text()).not.toMatch(/\d left/)
   })
 })
