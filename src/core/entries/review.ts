@@ -6,7 +6,7 @@
  * response is lost, the files keep the change, so that the next apply completes it.
  */
 import { capabilitiesOn } from '../apply/index.ts'
-import { accessOf, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
+import { accessOf, type CustomMetadata, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -113,6 +113,8 @@ export async function propose(
   const unfinished: string[] = []
   const write = async (): Promise<number> => {
     const now = await withStore(session, entry, requireUnchanged)
+    // An apply can turn the entry into a copy without writing a version.
+    if (now.isLive) requireOriginal(entry, now.marks)
     if (summary.action !== 'rename' && now.isLive) await requireNoRename(session, entry, now.marks)
     await announce?.()
     const version = await saveWithFiles(edits, save)
@@ -127,7 +129,8 @@ export async function propose(
     }
     return version
   }
-  const hasSeveralPaths = summary.action === 'rename' || (entry.copies ?? []).length > 0
+  // With team folders, an entry has copies or an apply may be moving it.
+  const hasSeveralPaths = summary.action === 'rename' || hub.teams !== undefined
   const version = await (hasSeveralPaths ? withLease(session, { project: entry.project }, write) : write())
   if (summary.action !== 'remove') await warnOfWrittenExpiry(hub, [newPath ?? entry.path], session)
   return { ...review, status: 'saved', version, unfinished }
@@ -160,15 +163,7 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
       hint: 'change the entry from the hub that manages it',
     })
   if (!isMarked(marks)) requireApplied(session)
-  // A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value.
-  if (isCopy(marks) && isLive(entry.stored))
-    throw new CommandError(
-      'entry-decided-elsewhere',
-      `${titleOf(entry)} at ${visible(entry.path)} is a copy of an entry at another path, so it cannot be changed directly`,
-      {
-        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
-      },
-    )
+  if (isLive(entry.stored)) requireOriginal(entry, marks)
   const path = `${mount}/data/${entry.path}`
   const may = await capabilitiesOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
@@ -180,6 +175,18 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
   const misplaced = notMoved(hub, entry, sameId)
   if (misplaced !== undefined)
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)}: ${misplaced}`, { hint: NOT_MOVED_HINT })
+}
+
+/** A copy of a shared entry cannot be changed, because the next apply would overwrite it with the owner's value. */
+function requireOriginal(entry: Entry, marks: CustomMetadata): void {
+  if (isCopy(marks))
+    throw new CommandError(
+      'entry-decided-elsewhere',
+      `${titleOf(entry)} at ${visible(entry.path)} is a copy of an entry at another path, so it cannot be changed directly`,
+      {
+        hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
+      },
+    )
 }
 
 /** Returns a note for each other environment that the edits affect. */
