@@ -6,7 +6,7 @@
  * apply would then delete the old entry before its newest value is copied.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { interruptedHistory, isCopy, isRenameTarget, RENAMED_FROM, RENAMING_TO, wasApplied } from '../../hub/marks.ts'
+import { interruptedHistory, isCopy, isRenameTarget, RENAMED_FROM, RENAMING_TO } from '../../hub/marks.ts'
 import { addressOf, idOf, isEntry } from './address.ts'
 import type { Actual, Address, Blocked, Desired } from './plan.ts'
 import { shellQuote } from '../../airflow/index.ts'
@@ -35,24 +35,16 @@ export function renamesIn(desired: readonly Desired[], actual: readonly Actual[]
     const hint = `finish it with \`plenum rename ${visible([address, newId].map(shellQuote).join(' '))}\``
     blocked.push({ kind, address, text: `the rename to ${visible(newId)} is unfinished`, hint })
   }
-  for (const { kind, address: renamed, managed, metadata, version, team, changedAt } of live) {
+  for (const { kind, address: renamed, managed, metadata, version, team } of live) {
     const oldId = metadata[RENAMED_FROM]
     if (oldId === undefined || leftAlone.has(renamed)) continue
     const address = addressOf(kind, oldId)
     if (!declared.has(address)) {
-      if (!declared.has(renamed)) continue
+      if (!declared.has(renamed) || interruptedHistory(metadata, version) === undefined) continue
       // Honour the rename only if the old and new entries belong to the same team. Otherwise a team could forge rename
       // metadata to block the deletion of another team's entry.
-      const old = live.find((one) => one.address === address && one.team === team && !isCopy(one.metadata))
-      if (old === undefined) continue
-      if (interruptedHistory(metadata, version) !== undefined) leftAlone.add(address)
-      else if (!overwrite && (old.liveSince ?? 0) > changedAt && wasApplied(old.metadata)) {
-        leftAlone.add(address).add(renamed)
-        const [from, to] = [visible(oldId), visible(idOf(renamed))]
-        const text = `the entry was renamed from ${from}, but ${from} still exists and has a newer value`
-        const hint = `run \`plenum rename ${from} ${to}\` again to move that value, or \`plenum remove ${from}\` to discard it`
-        blocked.push({ kind, address: renamed, text, hint })
-      }
+      if (live.some((one) => one.address === address && one.team === team && !isCopy(one.metadata)))
+        leftAlone.add(address)
     } else if (managed && !overwrite && !declared.has(renamed) && !stored.has(address)) {
       leftAlone.add(address).add(renamed)
       const text = `the entry was renamed to ${visible(idOf(renamed))}, but this plenum.yaml still has the old ID`
