@@ -1,8 +1,8 @@
 /** Simulation steps that grant and revoke access: credentials, revocations and users. */
 import { type Reads, ROLES } from './access.helper.ts'
-import { SECRET_FIELDS, TEAMS } from './hub.helper.ts'
+import { ROTATED, SECRET_FIELDS, TEAMS } from './hub.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
-import { applying, ENTRIES, lacking, mustSucceed } from './value-steps.helper.ts'
+import { applying, ENTRIES, lacking, mustSucceed, only, rotationOf } from './value-steps.helper.ts'
 
 function chooseRole({ oracle, step }: Context): string {
   const working = ROLES.filter((role) => oracle.access.token(role) !== undefined)
@@ -21,6 +21,8 @@ function revoke({ at, oracle }: Context, name: string, onDone: () => void, reads
   return {
     at,
     line: `revoke ${name} -e prod --yes`,
+    // A revocation rotates the exposed entries that have a rule (docs/operate/incidents.md).
+    orders: rotationOf(ROTATED.filter((entry) => entry === name || name.includes(':'))),
     after(_, isDone) {
       oracle.access.revoke(name, isDone ? reads : [])
       if (isDone) onDone()
@@ -156,7 +158,8 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
         as: [`plenum-${world.hub}-edit-${entry.project}`],
         line: `set ${entry.id} ${SECRET_FIELDS[entry.name]} -e prod --yes`,
         input,
-        orders: [entry.name],
+        orders: only(entry, input),
+        reverts: [entry.name],
         unfinished: ({ status }) => (status === 0 ? lacking(oracle, 'prod', entry, input) : []),
       }
       const hasPeople = [...oracle.access.people.values()].some(({ team }) => team === entry.project)

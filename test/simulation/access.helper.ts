@@ -102,6 +102,10 @@ export class Access {
     this.revoked.set(name, [...reads, ...(this.revoked.get(name) ?? [])])
   }
 
+  wasRevoked(entry: string): boolean {
+    return [...this.#everRevoked].some((id) => nameAt(id) === entry)
+  }
+
   /** Expects every past revocation to be active again, because a restore repeats all revocations, even lifted ones. */
   expectRevokedAgain(): void {
     for (const name of this.#everRevoked) this.revoke(name, [])

@@ -3,9 +3,9 @@
  * each command.
  */
 import { Checkout } from './checkout.helper.ts'
-import { CANARY } from './hub.helper.ts'
+import { CANARY, ROTATED } from './hub.helper.ts'
 import { type Action, type Context, drawSteps, type Kind, type Step } from './step.helper.ts'
-import { mustSucceed } from './value-steps.helper.ts'
+import { mustSucceed, rotationOf } from './value-steps.helper.ts'
 
 const MOUNT = 'userpass'
 const AS_CHIEF = ['cluster-admin']
@@ -73,6 +73,7 @@ export const ADMINISTRATOR_STEPS: Readonly<Record<string, Kind>> = {
           at,
           as: AS_CHIEF,
           line: `${command} ${NAME} -e prod --yes`,
+          orders: rotationOf(command === 'revoke' ? ROTATED : []),
           after: ({ output }, isDone) => void ((isDone || isGone(output)) && access.endAdministrator()),
           unfinished: (ran) => (isGone(ran.output) || command === 'revoke' ? [] : mustSucceed(ran)),
         },

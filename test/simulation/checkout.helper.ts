@@ -41,6 +41,12 @@ export class Checkout {
     return existsSync(path) ? readFileSync(path, 'utf8') : ''
   }
 
+  /** Returns the variables of an env file. */
+  variables(file = '.env'): Record<string, string> {
+    const lines = [...this.read(file).matchAll(/^(\w+)=['"]?([^'"\n]*)/gm)]
+    return Object.fromEntries(lines.map(([, name, value]) => [name, value]))
+  }
+
   write(file: string, text: string): void {
     writeFileSync(join(this.folder, file), text, { mode: 0o600 })
   }

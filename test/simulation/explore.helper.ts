@@ -12,14 +12,19 @@ const STEPS_PER_SEED = 80
 export interface Exploration {
   readonly tally: Tally
   readonly real?: RealServers | undefined
+  /** Stops after this many of the seed's steps. */
+  readonly limit?: number
   /** The longest time that shrinking may take. */
   readonly shrinkMs: number
 }
 
 /** Returns a report if the seed's sequence violates an invariant. */
-export async function explore(seed: number, { tally, real, shrinkMs }: Exploration): Promise<string | undefined> {
+export async function explore(
+  seed: number,
+  { tally, real, limit, shrinkMs }: Exploration,
+): Promise<string | undefined> {
   const kinds = Object.entries(KINDS).filter(([, kind]) => real === undefined || kind.simulatedOnly === undefined)
-  const drawn = drawSteps(Object.fromEntries(kinds), seed, STEPS_PER_SEED)
+  const drawn = drawSteps(Object.fromEntries(kinds), seed, STEPS_PER_SEED).slice(0, limit)
   const failure = await simulate(real === undefined ? withAdministrator(drawn, seed) : drawn, tally, real)
   if (failure === undefined) return undefined
   const deadline = performance.now() + shrinkMs

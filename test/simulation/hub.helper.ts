@@ -38,6 +38,7 @@ export type Fields = { shared?: boolean; share_with?: string[]; [field: string]:
 
 export interface Declaration {
   teams: 'apart' | 'moving' | 'together'
+  environments: Record<string, { vault: 'embedded' | Record<string, unknown> }>
   projects: Record<string, Partial<Record<Section, Record<string, Fields>>>>
   [key: string]: unknown
 }
@@ -129,6 +130,14 @@ export function entryOf(
     paths: { apart: inFolders, together: [at('')], moving: [at(''), ...inFolders] }[mode],
     lookups: { apart, together, moving: [...apart, ...together] }[mode],
   }
+}
+
+/** Returns a copy of the declaration without the named entries. */
+export function without(declaration: Declaration, names: readonly string[]): Declaration {
+  const rest = structuredClone(declaration)
+  for (const { name, project, section, id } of entriesOf(rest))
+    if (names.includes(name)) Reflect.deleteProperty(rest.projects[project]?.[section] ?? {}, idAt(id))
+  return rest
 }
 
 export function idAt(path: string): string {

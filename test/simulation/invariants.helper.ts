@@ -2,15 +2,18 @@
 import { Access } from './access.helper.ts'
 import { CANARY, entriesOf, type Entry, ROTATED, secretAt } from './hub.helper.ts'
 import { type Change, textOf, Values } from './model.helper.ts'
-import type { Environment, Ran, World } from './world.helper.ts'
+import { type Environment, ENVIRONMENTS, type Ran, type World } from './world.helper.ts'
 
 export const INVARIANTS = {
   back: 'no replaced value is back',
+  ordered: 'a served secret changes only when a step ordered it',
+  separate: 'no command or login reaches another environment',
   revoked: 'no revoked credential works',
   green: 'if verify and monitor are green, every lookup and every rotated login works',
   isolated: "no team reads another's unshared entry",
   lost: 'no acknowledged version is lost',
   done: 'a command that succeeds has done its work',
+  serial: 'two commands at once leave every team with the same secret',
   finished: 'a second run finishes what was cut off',
   output: 'no command crashes or prints a secret',
 } as const
@@ -46,22 +49,27 @@ export class Oracle {
   }
 
   static async watch(world: World): Promise<Oracle> {
-    const read = async (environment: Environment) => new Values(await world.vaults[environment].contents(world.hub))
-    const oracle = new Oracle(world, { dev: await read('dev'), prod: await read('prod') })
+    const read = async (environment: Environment) => new Values(await world.contents(environment))
+    const oracle = new Oracle(world, {
+      dev: await read('dev'),
+      prod: await read('prod'),
+      staging: await read('staging'),
+    })
     await oracle.access.refresh()
     return oracle
   }
 
-  async checkValues({ written }: Ran, change: Change): Promise<void> {
-    for (const environment of ['dev', 'prod'] as const) {
-      const vault = this.world.vaults[environment]
-      if (!written.has(vault)) continue
-      const contents = await vault.contents(this.world.hub)
+  async checkValues({ written }: Ran, changeIn: (environment: Environment) => Change): Promise<void> {
+    for (const environment of ENVIRONMENTS) {
+      if (!written.has(this.world.vaults[environment])) continue
+      const contents = await this.world.contents(environment)
+      const change = changeIn(environment)
       if (environment === 'prod' && change.isApply) this.access.noteDeletions(this.values.prod.contents, contents)
-      const { back, lost } = this.values[environment].update(contents, change)
+      const { back, lost, ordered } = this.values[environment].update(contents, change)
       const named = (finding: string): string => `${environment}: ${finding}`
       requireNone('back', back.map(named))
       requireNone('lost', lost.map(named))
+      requireNone('ordered', ordered.map(named))
     }
   }
 

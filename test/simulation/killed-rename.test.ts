@@ -1,4 +1,4 @@
-/** A sequence that the simulation found, at every point where a killed rename leaves both IDs in Vault. */
+/** A sequence that the simulation found, at every point where a killed rename leaves the old ID in Vault. */
 import { expect, it, onTestFinished } from 'vitest'
 import { CANARY } from './hub.helper.ts'
 import { World } from './world.helper.ts'
@@ -23,21 +23,19 @@ it('keeps a password that an outdated checkout sets after a killed rename', asyn
     expect((await world.run(apply)).status).toBe(0)
 
     const rename = { at: bob, line: `rename ${old} ${renamed} -e prod --yes` }
-    const { cutAt } = await world.run(rename, { write, arrives: true })
+    const { cutAt } = await world.run(rename, { cut: { write, arrives: true } })
     if ((await served(old)) === undefined) return expect(write).toBeGreaterThan(4)
-    if ((await served(renamed)) === undefined) continue
     const set = await world.run({ at: alice, line: `set ${old} password -e prod --yes`, input })
     const password = set.status === 0 ? input : await served(old)
 
-    if ((await world.run(apply)).status !== 0) {
-      expect(await served(old), cutAt).toBe(password)
-      await world.run(rename)
-      // A copy that was written without its marks counts as the other team's own entry once the values differ.
-      const isUnmarked = cutAt?.endsWith(`/data/airflow/connections/analytics/${renamed}`) === true
-      const line = isUnmarked ? `${apply.line} --hand-over ${renamed} --overwrite` : apply.line
-      const { status, output } = await world.run({ ...apply, line })
-      expect(status, output).toBe(0)
-    }
+    await world.run(apply)
+    expect(await served(old), cutAt).toBe(password)
+    await world.run(rename)
+    // A copy that was written without its marks counts as the other team's own entry, and `apply` asks for these flags.
+    const isUnmarked = cutAt?.endsWith(`/data/airflow/connections/analytics/${renamed}`) === true
+    const line = isUnmarked ? `${apply.line} --hand-over ${renamed} --overwrite` : apply.line
+    const { status, output } = await world.run({ ...apply, line })
+    expect(status, `${cutAt}\n${output}`).toBe(0)
     const now = [await served(old), await served(renamed), await served(renamed, 'analytics')]
     expect(now, cutAt).toEqual([undefined, password, password])
   }

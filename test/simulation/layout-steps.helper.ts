@@ -1,7 +1,7 @@
 /** The steps that change where entries are stored: renames and team moves. */
 import { entriesOf, type Declaration, RENAMED } from './hub.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
-import { applying, lacking } from './value-steps.helper.ts'
+import { applying, applyingToDev, lacking } from './value-steps.helper.ts'
 
 /** Edits plenum.yaml, and applies it to dev and then to prod. */
 function move(context: Context, edit: (declaration: Declaration) => string): Action[] {
@@ -10,7 +10,7 @@ function move(context: Context, edit: (declaration: Declaration) => string): Act
   note(`${at.name} edits plenum.yaml: ${edit(declaration)}`)
   at.declaration = declaration
   return [
-    { at, line: 'apply -e dev --yes --at-once', isPreparation: true },
+    { ...applyingToDev(at), isPreparation: true },
     applying(context, at, `${at === world.alice ? 'up' : 'apply'} -e prod --yes`),
   ]
 }

@@ -1,6 +1,6 @@
 /**
  * Tracks the values in one Vault for the simulation. The model does not predict results. It compares the contents
- * before and after each command, knowing only whether the command was allowed to restore an earlier value.
+ * before and after each command, knowing only which changes the command was asked to make.
  */
 import { idAt, nameAt, secretAt } from './hub.helper.ts'
 import type { Contents, Data } from './vault.helper.ts'
@@ -8,9 +8,14 @@ import type { Contents, Data } from './vault.helper.ts'
 /** KV keeps this many versions of an entry by default. */
 const KEPT_VERSIONS = 10
 
+/** Returns whether an entry was ordered to have this secret. `undefined` stands for removing the secret. */
+export type Orders = (name: string, secret: string | undefined) => boolean
+
 export interface Change {
+  readonly orders: Orders
+  readonly wasRevoked: (name: string) => boolean
   /** Whether the command was explicitly asked to restore an earlier value of this entry. */
-  readonly isOrdered: (name: string) => boolean
+  readonly mayRevert: (name: string) => boolean
   readonly isCut: boolean
   readonly isRename: boolean
   readonly isApply: boolean
@@ -24,6 +29,7 @@ export interface Change {
 export interface Findings {
   readonly back: string[]
   readonly lost: string[]
+  readonly ordered: string[]
 }
 
 export class Values {
@@ -34,6 +40,8 @@ export class Values {
   readonly halfway: Map<string, string>
   /** The IDs that entries had before a rename. */
   readonly #formerIds: Set<string>
+  /** For each ID that no longer has a secret, the secrets that it had last. */
+  readonly #removed: Map<string, readonly string[]>
   /** For each entry, every acknowledged content and the number of changes since it was written. */
   readonly #acknowledged: Map<string, Map<string, number>>
 
@@ -43,6 +51,7 @@ export class Values {
     this.revoked = new Set(from?.revoked)
     this.halfway = new Map(from?.halfway)
     this.#formerIds = new Set(from === undefined ? [] : from.#formerIds)
+    this.#removed = new Map(from === undefined ? [] : from.#removed)
     this.#acknowledged = from === undefined ? new Map() : structuredClone(from.#acknowledged)
     if (from === undefined) this.#acknowledge(new Map(), contents)
   }
@@ -54,12 +63,42 @@ export class Values {
   update(after: Contents, change: Change): Findings {
     const before = this.contents
     this.contents = after
-    const findings = { back: this.#comeBack(before, change), lost: this.#lose(before) }
+    const findings = {
+      back: this.#comeBack(before, change),
+      lost: this.#lose(before),
+      ordered: this.#unordered(before, change),
+    }
     if (!change.isCut) this.#acknowledge(before, after)
     return findings
   }
 
-  #comeBack(before: Contents, { isOrdered, isCut, isRename, passing }: Change): string[] {
+  /** Returns the changes that nobody ordered. Copying, moving or undeleting a secret does not change it. */
+  #unordered(before: Contents, { orders, wasRevoked, isRename }: Change): string[] {
+    const [old, now] = [servedIn(before), servedIn(this.contents)]
+    const found: string[] = []
+    for (const { path, id, name, secret } of now) {
+      const isServed = old.some((one) => one.name === name && one.secret === secret)
+      if (isServed || this.halfway.has(path) || orders(name, secret)) continue
+      // A new ID gets a generated secret, and so does a removed entry that was revoked (docs/reference/entries.md).
+      const isFirst = !old.some((one) => one.id === id)
+      if (isFirst && (this.#removed.get(id)?.includes(secret) !== false || wasRevoked(name))) continue
+      found.push(`${path} now has ${secret}`)
+    }
+    for (const { path, id, name } of old) {
+      if (now.some((one) => one.id === id)) continue
+      if (!now.some((one) => one.name === name) && !orders(name, undefined))
+        found.push(`${path} has no secret any more`)
+      if (!isRename)
+        this.#removed.set(
+          id,
+          old.flatMap((one) => (one.id === id ? one.secret : [])),
+        )
+    }
+    for (const { id } of now) this.#removed.delete(id)
+    return found
+  }
+
+  #comeBack(before: Contents, { mayRevert, isCut, isRename, passing }: Change): string[] {
     const [idsBefore, idsNow] = [liveIds(before), liveIds(this.contents)]
     for (const id of idsBefore) if (isRename && !idsNow.has(id)) this.#formerIds.add(id)
     const back: string[] = []
@@ -82,7 +121,7 @@ export class Values {
       const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
       // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/reference/entries.md#protection-against-old-values).
       const isKnown = this.revoked.has(now) || secretsIn(before, nameAt(path)).includes(now)
-      if (this.replaced.has(now) && isKnown && !isNewEntry && !isOrdered(nameAt(path)))
+      if (this.replaced.has(now) && isKnown && !isNewEntry && !mayRevert(nameAt(path)))
         back.push(`${path} has the replaced value ${now} again`)
       if (old !== undefined && !wasHalfway) displaced.push(old)
       arrived.push(now)
@@ -129,10 +168,18 @@ export function isHalfMoved(marks: object = {}): boolean {
 }
 
 /** Returns the secrets in all versions of an entry, including soft-deleted versions. */
-function secretsIn(contents: Contents, name: string): string[] {
+export function secretsIn(contents: Contents, name: string): string[] {
   return [...contents].flatMap(([path, { versions }]) =>
     nameAt(path) === name ? versions.flatMap(({ data }) => secretAt(path, data) ?? []) : [],
   )
+}
+
+/** Returns the secret that each path serves. */
+export function servedIn(contents: Contents): Record<'path' | 'id' | 'name' | 'secret', string>[] {
+  return [...contents].flatMap(([path, { live }]) => {
+    const secret = secretAt(path, live)
+    return secret === undefined ? [] : { path, id: idAt(path), name: nameAt(path), secret }
+  })
 }
 
 function liveIds(contents: Contents): Set<string> {

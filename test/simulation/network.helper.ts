@@ -1,8 +1,9 @@
 /**
  * The simulated network between commands and their Vaults. It replaces undici's dispatcher, delivers requests one at a
- * time in the order they were sent, and can cut a command off. Requests to an embedded server use no socket, so a run
- * is repeatable.
+ * time in the order they were sent, and can hold a request or cut a command off. Requests to an embedded server use no
+ * socket, so a run is repeatable.
  */
+import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Dispatcher } from 'undici'
 import Agent from 'undici/lib/dispatcher/agent.js'
 import { vi } from 'vitest'
@@ -27,51 +28,92 @@ export interface Traffic {
   cutAt?: string
 }
 
+/** What happens to one command's requests. While a hook is pending, none of them is delivered. */
+export interface Interference {
+  readonly cut?: Cut | undefined
+  /** Called with the number of each write, starting at 1. */
+  readonly beforeWrite?: (write: number) => Promise<void>
+  /** Called when the command polls a lease that it has found taken. */
+  readonly onWait?: () => Promise<void>
+}
+
 const CHANGES_NOTHING = /\/(?:login|lookup|lookup-accessor|capabilities-self|revoke-self|renew-self)$/
+/** Leases are renewed in real time, so their requests neither count as writes nor move the clock. */
+const LEASE = /\/plenum\/[^/]+\/leases?\b/
 
-/** Runs one command. `onCut` is called at the moment of the cut; no later request is delivered. */
-export async function overNetwork(
-  vaults: readonly Vault[],
-  { cut, onCut, onRequest }: { cut: Cut | undefined; onCut(): void; onRequest(isCutOff: boolean): void },
-  command: () => Promise<void>,
-): Promise<Traffic> {
-  const traffic: Traffic = { writes: [], written: new Set() }
+type Send = (vault: Vault, request: RawRequest, handler: Dispatcher.DispatchHandler) => void
 
-  async function deliver(vault: Vault, request: RawRequest): Promise<RawResponse> {
-    onRequest(traffic.cutAt !== undefined)
-    if (traffic.cutAt !== undefined) throw lost()
-    const { method, path } = request
-    if (['GET', 'LIST'].includes(method) || CHANGES_NOTHING.test(path)) return vault.send(request)
-    const isLast = traffic.writes.length + 1 === cut?.write
-    if (isLast) {
-      traffic.cutAt = `${cut.arrives ? 'after' : 'before'} ${method} ${path}`
-      onCut()
-      if (!cut.arrives) throw lost()
+export class Network {
+  readonly #sender = new AsyncLocalStorage<Send>()
+  readonly #spy: { mockRestore(): void }
+
+  constructor(vaults: readonly Vault[]) {
+    const sender = this.#sender
+    // oxlint-disable-next-line typescript/unbound-method -- called with its object below
+    const { dispatch } = Agent.prototype
+    this.#spy = vi.spyOn(Agent.prototype, 'dispatch').mockImplementation(function (this: Agent, options, handler) {
+      const vault = vaults.find(({ spellings }) => spellings.includes(String(options.origin)))
+      const send = sender.getStore()
+      // Pass through requests to the servers that `run` and a backup of a real Vault start.
+      if (vault === undefined || send === undefined) return dispatch.call(this, options, handler)
+      send(vault, options as RawRequest, handler)
+      return true
+    })
+  }
+
+  /** Runs one command. `onCut` is called at the moment of the cut; no later request is delivered. */
+  async carry(
+    {
+      cut,
+      beforeWrite,
+      onWait,
+      onCut,
+      onRequest,
+    }: Interference & { onCut(): void; onRequest(isCutOff: boolean): void },
+    command: () => Promise<void>,
+  ): Promise<Traffic> {
+    const traffic: Traffic = { writes: [], written: new Set() }
+    const taken = new Set<string>()
+
+    async function deliverToLease(vault: Vault, request: RawRequest): Promise<RawResponse> {
+      if (taken.has(request.path)) await onWait?.()
+      const response = await vault.send(request)
+      if (response.bytes.includes('"holder":{')) taken.add(request.path)
+      return response
     }
-    traffic.written.add(vault)
-    traffic.writes.push(`${method} ${path}`)
-    const response = await vault.send(request)
-    if (isLast) throw lost()
-    return response
+
+    async function deliver(vault: Vault, request: RawRequest): Promise<RawResponse> {
+      const { method, path } = request
+      if (traffic.cutAt === undefined && LEASE.test(path)) return deliverToLease(vault, request)
+      onRequest(traffic.cutAt !== undefined)
+      if (traffic.cutAt !== undefined) throw lost()
+      if (['GET', 'LIST'].includes(method) || CHANGES_NOTHING.test(path)) return vault.send(request)
+      await beforeWrite?.(traffic.writes.length + 1)
+      const isLast = traffic.writes.length + 1 === cut?.write
+      if (isLast) {
+        traffic.cutAt = `${cut.arrives ? 'after' : 'before'} ${method} ${path}`
+        onCut()
+        if (!cut.arrives) throw lost()
+      }
+      traffic.written.add(vault)
+      traffic.writes.push(`${method} ${path}`)
+      const response = await vault.send(request)
+      if (isLast) throw lost()
+      return response
+    }
+
+    let queue = Promise.resolve()
+    await this.#sender.run((vault, request, handler) => {
+      queue = queue.then(() => respond(handler, () => deliver(vault, request)))
+    }, command)
+    await queue
+    return traffic
   }
 
-  let queue = Promise.resolve()
-  // oxlint-disable-next-line typescript/unbound-method -- called with its object below
-  const { dispatch } = Agent.prototype
-  const spy = vi.spyOn(Agent.prototype, 'dispatch').mockImplementation(function (this: Agent, options, handler) {
-    const vault = vaults.find(({ address }) => address === options.origin)
-    // Pass through requests to the scratch server that a backup of a real Vault starts.
-    if (vault === undefined) return dispatch.call(this, options, handler)
-    queue = queue.then(() => respond(handler, () => deliver(vault, options as RawRequest)))
-    return true
-  })
-  try {
-    await command()
-    await queue
-  } finally {
-    spy.mockRestore()
+  close(): void {
+    this.#spy.mockRestore()
+    this.#sender.disable()
   }
-  return traffic
 }
 
 async function respond(handler: Dispatcher.DispatchHandler, deliver: () => Promise<RawResponse>): Promise<void> {

@@ -4,7 +4,7 @@ import type { Failure } from './simulate.helper.ts'
 
 interface Counts {
   ran: number
-  /** The number of steps that wrote to Vault or, for steps without a command, had their intended effect. */
+  /** The number of steps that wrote to Vault or, for steps that must not, had their intended effect. */
   worked: number
   succeeded: number
   cut: number
@@ -34,7 +34,7 @@ export class Tally {
       .map(([kind, { ran, worked, succeeded, cut }]) => `| ${kind} | ${ran} | ${worked} | ${succeeded} | ${cut} |`)
     const { broken, green, alerting } = this.health
     return [
-      '| step | ran | changed something | exit status 0 | cut off |',
+      '| step | ran | had its effect | exit status 0 | cut off |',
       '|---|---|---|---|---|',
       ...rows,
       '',

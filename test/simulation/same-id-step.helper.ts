@@ -40,6 +40,7 @@ export const SAME_ID_STEP: Kind = {
     return [
       {
         ...run,
+        orders: (name, secret) => name === SAME_ID || run.orders?.(name, secret) === true,
         async after(ran, isDone) {
           await run.after?.(ran, isDone)
           if (!isMerged) return

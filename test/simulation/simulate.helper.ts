@@ -1,9 +1,13 @@
 /** Runs a sequence of steps in a new world, and checks the invariants after each command. */
 import { ACCESS_STEPS } from './access-steps.helper.ts'
 import { ADMINISTRATOR_STEPS } from './administrator-steps.helper.ts'
+import { AT_ONCE_STEP } from './at-once-step.helper.ts'
+import { BRANCH_STEPS } from './branch-steps.helper.ts'
+import { ENVIRONMENT_STEPS } from './environment-steps.helper.ts'
 import { CANARY, entriesOf, entryOf } from './hub.helper.ts'
 import { Oracle, requireNone, Violation } from './invariants.helper.ts'
 import { LAYOUT_STEPS } from './layout-steps.helper.ts'
+import type { Change } from './model.helper.ts'
 import type { Cut } from './network.helper.ts'
 import { REPAIR } from './repair.helper.ts'
 import type { Tally } from './report.helper.ts'
@@ -11,13 +15,16 @@ import { SAME_ID_STEP } from './same-id-step.helper.ts'
 import type { Action, Backup, Context, Kind, Step } from './step.helper.ts'
 import { TIME_STEPS } from './time-steps.helper.ts'
 import { VALUE_STEPS } from './value-steps.helper.ts'
-import { type Ran, type RealServers, World } from './world.helper.ts'
+import { type Environment, type Ran, type RealServers, World } from './world.helper.ts'
 
 export const KINDS: Readonly<Record<string, Kind>> = {
   ...VALUE_STEPS,
   ...LAYOUT_STEPS,
   ...ACCESS_STEPS,
   ...TIME_STEPS,
+  ...BRANCH_STEPS,
+  ...ENVIRONMENT_STEPS,
+  'at once': AT_ONCE_STEP,
   'same id': SAME_ID_STEP,
   repair: REPAIR,
   /** Resumes the oldest step that was cut off and has not been rerun. */
@@ -97,7 +104,7 @@ class Run {
       let ran = await this.#execute(action, action === own ? step.cut : undefined)
       const isCut = ran.cutAt !== undefined
       if (isCut) counts.cut += 1
-      if (isCut && step.rerun === 'later') {
+      if (isCut && step.rerun === 'later' && kind.isUnbroken !== true) {
         this.#interrupted.push({ actions: actions.slice(index), declared: action.at.read('plenum.yaml') })
         break
       }
@@ -107,7 +114,7 @@ class Run {
       if (isCut || isSuccess) requireNone(isCut ? 'finished' : 'done', (await action.unfinished?.(ran)) ?? [])
       if (action !== own) continue
       if (isSuccess) counts.succeeded += 1
-      if (writes + ran.writes.length > 0) counts.worked += 1
+      if (writes + ran.writes.length > 0 || kind.changesNothing === true) counts.worked += 1
     }
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
@@ -136,14 +143,17 @@ class Run {
 
   async #execute(action: Action, cut: Cut | undefined): Promise<Ran> {
     const oracle = this.#oracle
-    const { at, line, input, orders = [], copiesHistoryOf, restores } = action
-    const ran = await this.#world.run(action, cut)
+    const runs = await this.#start(action, cut)
+    const results = runs.map(([, result]) => result)
+    const ran: Ran = {
+      ...runs[0][1],
+      writes: results.flatMap(({ writes }) => writes),
+      written: new Set(results.flatMap(({ written }) => [...written])),
+      output: results.map(({ output }) => output).join(''),
+    }
     const isCut = ran.cutAt !== undefined
-    const code = /^plenum: .*( \[[\w-]+\])$/m.exec(ran.output)?.[1] ?? ''
-    const outcome = isCut ? `killed ${ran.cutAt}` : `exit ${ran.status}${code}`
-    this.#world.log.push(`${at.name}$ ${input === undefined ? '' : `echo ${input} | `}plenum ${line}  # ${outcome}`)
+    for (const run of runs) this.#log(...run)
     this.output = ran.output
-    if (process.env['PLENUM_SIMULATION_TRACE'] !== undefined) this.#world.log.push(ran.output.replace(/^/gm, '      '))
 
     if (ran.writes.some((write) => write.includes('/snapshot'))) {
       action.replacesVault?.()
@@ -151,20 +161,51 @@ class Run {
       this.#isRestoring = true
     }
     if (action.replacesVault !== undefined && !isCut && ran.status === 0) this.#isRestoring = false
-    const history = copiesHistoryOf === undefined ? [] : oracle.values[copiesHistoryOf].replaced
-    await oracle.checkValues(ran, {
-      isOrdered: (name) => orders === 'all' || orders.includes(name),
-      isCut,
-      isApply: /^(?:apply|up) /.test(line),
-      isRename: line.startsWith('rename'),
-      passing: new Set([...history].filter((value) => value !== restores)),
-    })
+    const actions = runs.map(([one]) => one)
+    await oracle.checkValues(ran, (environment) => this.#change(actions, environment, isCut))
     await oracle.access.refresh()
     if (action.replacesVault !== undefined) await oracle.access.forgetMissing(oracle.values.prod.contents)
     oracle.checkOutput(ran)
-    await action.after?.(ran, !isCut && ran.status === 0)
+    for (const [one, result] of runs) await one.after?.(result, !isCut && result.status === 0)
     if (!this.#isRestoring && ran.written.has(this.#world.vaults.prod)) await oracle.checkAccess(ran.writes)
     return ran
+  }
+
+  async #start(action: Action, cut: Cut | undefined): Promise<[[Action, Ran], ...[Action, Ran][]]> {
+    const { before, meanwhile } = action
+    before?.()
+    if (meanwhile === undefined) return [[action, await this.#world.run(action, { cut })]]
+    this.#world.log.push(`# the next command is held before write ${meanwhile.write}, and the one after it starts`)
+    const [first, second] = await this.#world.runAtOnce(action, meanwhile.action, meanwhile.write)
+    return [
+      [action, first],
+      [meanwhile.action, second],
+    ]
+  }
+
+  #log({ at, line, input }: Action, { output, status, cutAt }: Ran): void {
+    const code = /^plenum: .*( \[[\w-]+\])$/m.exec(output)?.[1] ?? ''
+    const outcome = cutAt === undefined ? `exit ${status}${code}` : `killed ${cutAt}`
+    this.#world.log.push(`${at.name}$ ${input === undefined ? '' : `echo ${input} | `}plenum ${line}  # ${outcome}`)
+    if (process.env['PLENUM_SIMULATION_TRACE'] !== undefined) this.#world.log.push(output.replace(/^/gm, '      '))
+  }
+
+  /** Returns what the actions were asked to do in an environment, which is nothing unless their line names it. */
+  #change(actions: readonly Action[], environment: Environment, isCut: boolean): Change {
+    const { values, access } = this.#oracle
+    const own = actions.filter(({ line }) => new RegExp(` (?:-e|--to) ${environment}\\b`).test(line))
+    const passing = own.flatMap(({ copiesHistoryOf, restores }) =>
+      copiesHistoryOf === undefined ? [] : [...values[copiesHistoryOf].replaced].filter((value) => value !== restores),
+    )
+    return {
+      orders: (name, secret) => own.some(({ orders }) => orders?.(name, secret) === true),
+      mayRevert: (name) => own.some(({ reverts = [] }) => reverts === 'all' || reverts.includes(name)),
+      wasRevoked: (name) => environment === 'prod' && access.wasRevoked(name),
+      isCut,
+      isApply: own.some(({ line }) => /^(?:apply|up|ci apply) /.test(line)),
+      isRename: own.some(({ line }) => line.startsWith('rename')),
+      passing: new Set(passing),
+    }
   }
 
   #context(step: Step, at: Context['at']): Context {
@@ -187,6 +228,7 @@ class Run {
         return declared ?? entryOf(declaration.teams, 'analytics', 'connections', name)
       },
       newSecret: (name) => `${CANARY}${name}-${step.serial}`,
+      beside: (other) => this.#context({ ...step, ...other }, this.#world[at.name === 'alice' ? 'bob' : 'alice']),
       note: (text) => void this.#world.log.push(`# ${text}`),
     }
   }

@@ -5,13 +5,14 @@ import { Violation } from './invariants.helper.ts'
 import { describeFailure, Tally } from './report.helper.ts'
 import { shrink } from './shrink.helper.ts'
 import { type Failure, KINDS, simulate } from './simulate.helper.ts'
-import { drawSteps, type Step } from './step.helper.ts'
+import { SLIPS } from './slips.helper.ts'
+import { drawSteps, fixedSteps, type Step } from './step.helper.ts'
 
 /**
  * Together with a short sequence of user management steps, these seeds cover every kind of step. Changing the steps may
  * require different seeds.
  */
-const SEEDS = [10, 11, 16]
+const SEEDS = [10, 12, 20]
 
 it('maintains the invariants through a simulated year in a hub', { timeout: 900_000 }, async () => {
   const tally = new Tally()
@@ -27,13 +28,19 @@ it('maintains the invariants through a simulated year in a hub', { timeout: 900_
   expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(10)
 })
 
+it('keeps prod intact through slips with environments, branches and simultaneous commands', async () => {
+  const tally = new Tally()
+  const failure = await simulate(fixedSteps(SLIPS), tally)
+  if (failure !== undefined) expect.fail(describeFailure(failure, 'run this test'))
+  expect(tally.steps).toBe(SLIPS.length)
+})
+
 it('keeps a revoked administrator locked out through harden, applies and restores', { timeout: 900_000 }, async () => {
   const tally = new Tally()
   const checks = ['cluster harden', 'apply', 'backup restore', 'cluster harden']
   // The variants make `revoke administrator` use `revoke` the first time and `people remove` the second time.
   const kinds = ['cluster harden', 'backup', 'revoke administrator', ...checks, 'revoke administrator', ...checks]
-  const plain = { operator: 'alice', usesGit: true, entry: 0, cut: undefined, rerun: 'at once' } as const
-  const steps = kinds.map((kind, index) => ({ ...plain, kind, serial: index + 1, variant: Number(index === 7) }))
+  const steps = fixedSteps(kinds.map((kind, index) => [kind, Number(index === 7)]))
   const failure = await simulate(steps, tally)
   if (failure !== undefined) expect.fail(describeFailure(failure, 'run this test'))
   for (const [kind, { ran, succeeded }] of tally.kinds) expect(succeeded, kind).toBe(ran)

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import type { Checkout } from './checkout.helper.ts'
 import type { Entry } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
+import type { Orders } from './model.helper.ts'
 import type { Cut } from './network.helper.ts'
 import type { Command, Environment, Ran, World } from './world.helper.ts'
 
@@ -38,6 +39,8 @@ export interface Context {
   readonly entry: (names: readonly string[]) => Entry
   /** Returns a secret that has never been used. */
   readonly newSecret: (name: string) => string
+  /** Returns the context of another operator's simultaneous step. */
+  readonly beside: (step: Partial<Step>) => Context
   /** Logs an event other than a command. */
   readonly note: (text: string) => void
 }
@@ -45,14 +48,21 @@ export interface Context {
 export interface Backup {
   readonly name: string
   readonly values: Oracle['values']['prod']
+  readonly staging: Oracle['values']['staging']
   readonly restoreSharing: () => void
 }
 
 export interface Action extends Command {
   /** Whether this action only prepares for the step's main command. Preparations are never cut off. */
   readonly isPreparation?: boolean
+  /** Runs before each attempt, for example to switch branches. */
+  readonly before?: () => void
+  /** Another command, which starts while this one is held before the given write. */
+  readonly meanwhile?: { readonly action: Action; readonly write: number }
+  /** The secrets that the command is asked to change, in the environment that its line names. Default: none. */
+  readonly orders?: Orders
   /** The entries whose earlier values the command is explicitly asked to restore. */
-  readonly orders?: readonly string[] | 'all'
+  readonly reverts?: readonly string[] | 'all'
   /** The environment whose history the command copies, oldest version first. */
   readonly copiesHistoryOf?: Environment
   /** The earlier value that is expected to be current once the history is copied. */
@@ -70,14 +80,24 @@ export interface Action extends Command {
 
 export interface Kind {
   readonly weight: number
-  /** Roughly how many writes the step's command makes, so that cuts fall inside it. 0 if the step runs no command. */
+  /** Roughly how many writes the step's command makes, so that cuts fall inside it. 0 if it is never cut off. */
   readonly writes: number
   /** Whether the step always runs on Alice's machine. */
   readonly onHost?: true
+  /** Whether a command that was cut off is always rerun at once, because the next commands depend on it. */
+  readonly isUnbroken?: true
+  /** Whether the step's intended effect is that the simulated Vaults stay as they are. */
+  readonly changesNothing?: true
   /** The reason why the step cannot run against a real server. */
   readonly simulatedOnly?: string
   /** Performs any setup and returns the commands to run, in order. */
   readonly plan: (context: Context) => Action[] | Promise<Action[]>
+}
+
+/** Returns a fixed sequence that Alice runs without kills, on `prices`. Each step is a kind and its variant. */
+export function fixedSteps(steps: readonly (readonly [kind: string, variant: number])[]): Step[] {
+  const plain = { operator: 'alice', usesGit: true, entry: 1, cut: undefined, rerun: 'at once' } as const
+  return steps.map(([kind, variant], index) => ({ ...plain, kind, variant, serial: index + 1 }))
 }
 
 /**

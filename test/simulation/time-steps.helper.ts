@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Values } from './model.helper.ts'
 import type { Kind } from './step.helper.ts'
-import { ENTRIES, lacking, mustSucceed } from './value-steps.helper.ts'
+import { ENTRIES, lacking, mustSucceed, only } from './value-steps.helper.ts'
 
 const FROM = '-e prod --from ~/backups --identity ~/backup.key --shares ~/shares --yes'
 
@@ -32,9 +32,14 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
         after({ output }, isDone) {
           const names = readdirSync(join(world.folder, 'backups')).map((file) => file.replace('.snap.age', ''))
           const name = names.toSorted().findLast((one) => output.includes(one))
-          const { prod } = oracle.values
+          const { prod, staging } = oracle.values
           if (isDone && name !== undefined)
-            backups.push({ name, values: new Values(prod.contents, prod), restoreSharing: oracle.access.saveSharing() })
+            backups.push({
+              name,
+              values: new Values(prod.contents, prod),
+              staging: new Values(staging.contents, staging),
+              restoreSharing: oracle.access.saveSharing(),
+            })
         },
         unfinished: mustSucceed,
       },
@@ -53,7 +58,8 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
         {
           at,
           line: `backup restore ${name} --entry ${entry.id} ${FROM}`,
-          orders: [entry.name],
+          orders: only(entry, value),
+          reverts: [entry.name],
           copiesHistoryOf: 'prod',
           restores: value,
           after: () => oracle.access.expectRevokedAgain(),
@@ -69,7 +75,7 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
     onHost: true,
     plan({ at, oracle, backups, choose }) {
       if (backups.length === 0) return []
-      const { name, values, restoreSharing } = choose(backups)
+      const { name, values, staging, restoreSharing } = choose(backups)
       return [
         {
           at,
@@ -77,6 +83,7 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
           line: `backup restore ${name} --replace --recipient ~/backup.pub ${FROM}`,
           replacesVault() {
             oracle.values.prod = new Values(values.contents, values)
+            oracle.values.staging = new Values(staging.contents, staging)
             restoreSharing()
           },
           after: () => oracle.access.expectRevokedAgain(),

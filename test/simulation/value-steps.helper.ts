@@ -2,7 +2,7 @@
 import type { Checkout } from './checkout.helper.ts'
 import { entriesOf, type Entry, ROTATED, SECRET_FIELDS, secretAt, VARIABLES } from './hub.helper.ts'
 import type { Oracle } from './invariants.helper.ts'
-import { isHalfMoved, textOf } from './model.helper.ts'
+import { isHalfMoved, type Orders, secretsIn, textOf } from './model.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
 import { type Environment, IMPORT, legacyFile, type Ran, SYNC } from './world.helper.ts'
 
@@ -38,12 +38,30 @@ export function lacking(oracle: Oracle, environment: Environment, entry: Entry, 
     .map((path) => `${path} has ${values.secret(path) ?? 'no value'} instead of ${value}`)
 }
 
-function set({ oracle, at }: Context, entry: Entry, environment: Environment, value: string): Action {
+export function only(entry: Entry, value: string | undefined): Orders {
+  return (name, secret) => name === entry.name && secret === value
+}
+
+export function rotationOf(names: readonly string[]): Orders {
+  return (name, secret) => secret !== undefined && names.includes(name)
+}
+
+/** An apply orders the values of the checkout's variables. */
+export function fromVariables(at: Checkout): Orders {
+  return (name, secret) => secret !== undefined && secret === at.variables()[VARIABLES[name] ?? '']
+}
+
+export function applyingToDev(at: Checkout): Action {
+  return { at, line: 'apply -e dev --yes --at-once', orders: fromVariables(at) }
+}
+
+export function set({ oracle, at }: Context, entry: Entry, environment: Environment, value: string): Action {
   return {
     at,
     line: `set ${entry.id} ${SECRET_FIELDS[entry.name]} -e ${environment} --yes`,
     input: value,
-    orders: [entry.name],
+    orders: only(entry, value),
+    reverts: [entry.name],
     unfinished: () => lacking(oracle, environment, entry, value),
   }
 }
@@ -56,9 +74,12 @@ export function applying({ oracle }: Context, at: Checkout, line: string): Actio
   return {
     at,
     line,
-    ...(line.includes('--overwrite') ? { orders: 'all' } : {}),
+    orders: fromVariables(at),
+    ...(line.includes('--overwrite') ? { reverts: 'all' } : {}),
     after: (_, isDone) => oracle.access.share(at.declaration, isDone),
     unfinished({ status, output }) {
+      // A pipeline cannot change its own policy, so a change of `teams` is left to the operator (decision 0006).
+      if (status !== 0 && /^ *x policy .* 403 /m.test(output) && /^ *~ policy +\S+-ci /m.test(output)) return []
       const { contents } = oracle.values.prod
       return entriesOf(at.declaration).flatMap(({ id, path, lookups }) => {
         const original = contents.get(path)?.live
@@ -77,12 +98,12 @@ export function applying({ oracle }: Context, at: Checkout, line: string): Actio
  */
 export function pipelineRun(context: Context): Action {
   const { world, oracle } = context
-  const variables = [...world.pipeline.read('variables').matchAll(/^(\w+)=['"]?([^'"\n]*)/gm)]
-  const env = {
-    ...Object.fromEntries(variables.map(([, name, value]) => [name, value])),
-    PROD_TOKEN: oracle.access.token('ci') ?? 'expired',
+  const variables = world.pipeline.variables('variables')
+  return {
+    ...applying(context, world.pipeline, 'apply -e prod --yes'),
+    env: { ...variables, PROD_TOKEN: oracle.access.token('ci') ?? 'expired' },
+    orders: (name, secret) => secret !== undefined && secret === variables[VARIABLES[name] ?? ''],
   }
-  return { ...applying(context, world.pipeline, 'apply -e prod --yes'), env }
 }
 
 function rotating({ oracle, world }: Context, at: Checkout, entries: readonly Entry[], line: string): Action {
@@ -94,6 +115,7 @@ function rotating({ oracle, world }: Context, at: Checkout, entries: readonly En
   return {
     at,
     line,
+    orders: rotationOf(entries.map(({ name }) => name)),
     async unfinished({ status }) {
       const left: string[] = []
       for (const [index, entry] of entries.entries()) {
@@ -156,7 +178,7 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
     plan: (context) =>
       context.choose([true, true, false])
         ? [applying(context, context.at, 'apply -e prod --yes')]
-        : [{ at: context.at, line: 'apply -e dev --yes --at-once' }],
+        : [applyingToDev(context.at)],
   },
 
   'apply --overwrite': {
@@ -200,7 +222,8 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         {
           at,
           line: `${IMPORT} -e prod${flag}`,
-          orders: flag === '' ? [] : ['reports'],
+          orders: (name, secret) => name === 'reports' && secret === value(),
+          reverts: flag === '' ? [] : ['reports'],
           unfinished: ({ status }) => (flag === '' && status !== 0 ? [] : lacking(oracle, 'prod', reports, value())),
         },
       ]
@@ -218,7 +241,10 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
       }
       const airflowWins = choose([false, false, false, true])
       const line = airflowWins ? `${SYNC} --on-conflict airflow-wins` : SYNC
-      return [{ at, line, orders: airflowWins ? ['crm'] : [], unfinished: airflowWins ? mustSucceed : () => [] }]
+      const orders: Orders = (name, secret) => name === 'crm' && secret === world.savedInAirflow
+      return [
+        { at, line, orders, reverts: airflowWins ? ['crm'] : [], unfinished: airflowWins ? mustSucceed : () => [] },
+      ]
     },
   },
 
@@ -241,10 +267,13 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
       const promotion: Action = {
         at,
         line: `promote --from dev --to prod --yes${words}`,
-        orders: words.includes('--overwrite') ? [entry.name] : [],
+        orders: (name, secret) =>
+          (words === '' || name === entry.name) &&
+          (secretsIn(oracle.values.dev.contents, name).includes(secret ?? '') || fromVariables(at)(name, secret)),
+        reverts: words.includes('--overwrite') ? [entry.name] : [],
         copiesHistoryOf: 'dev',
         // A field that comes from an env file gets prod's value, regardless of the value in dev.
-        restores: new RegExp(`^${VARIABLES[entry.name]}=['"]?([^'"\n]*)`, 'm').exec(at.read('.env'))?.[1],
+        restores: at.variables()[VARIABLES[entry.name] ?? ''],
         unfinished: () => (oracle.values.prod.halfway.has(entry.path) ? [`${entry.path} has an old version`] : []),
       }
       return [...sets.map((action) => ({ ...action, isPreparation: true })), promotion]
@@ -283,7 +312,8 @@ export const VALUE_STEPS: Readonly<Record<string, Kind>> = {
         {
           at,
           line: `restore ${entry.id} ${number} -e prod --yes`,
-          orders: [entry.name],
+          orders: only(entry, secretAt(entry.path, data)),
+          reverts: [entry.name],
           unfinished: () => lacking(oracle, 'prod', entry, secretAt(entry.path, data)),
         },
       ]

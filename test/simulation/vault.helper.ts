@@ -52,6 +52,8 @@ interface Server {
 
 export class Vault {
   readonly address: string
+  /** The ways to write the address. */
+  readonly spellings: readonly string[]
   readonly token: string
   readonly share: Server['share']
   readonly close: Server['close']
@@ -60,6 +62,7 @@ export class Vault {
 
   constructor(server: Server) {
     this.address = server.address
+    this.spellings = [server.address, `${server.address}/`, server.address.replace('127.0.0.1', 'localhost')]
     this.token = server.token
     this.#answer = server.answer
     this.share = server.share
@@ -124,11 +127,12 @@ export class Vault {
     return status === 200 ? body.data.data : undefined
   }
 
-  /** Returns every entry and copy in the mount. */
-  async contents(mount: string): Promise<Contents> {
+  /** Returns every entry and copy below `root`, keyed by the rest of its path. */
+  async contents(mount: string, root = ''): Promise<Contents> {
     const contents = new Map<string, Stored>()
-    for (const path of [...(await this.#list(mount, 'airflow/')), ...(await this.#list(mount, 'projects/'))])
-      contents.set(path, await this.#stored(mount, path))
+    for (const folder of ['airflow/', 'projects/'])
+      for (const path of await this.#list(mount, root + folder))
+        contents.set(path.slice(root.length), await this.#stored(mount, path))
     return contents
   }
 

@@ -15,13 +15,16 @@ import { createTables, makeKey } from '../support/airflow-tables.helper.ts'
 import type { RunningDatabase } from '../support/postgres.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
 import { Checkout, type Repository } from './checkout.helper.ts'
+import { Clone } from './clone.helper.ts'
 import { saveFiles } from './files.helper.ts'
-import { CANARY, entriesOf, firstDeclaration, VARIABLES } from './hub.helper.ts'
-import { type Cut, overNetwork, type Traffic } from './network.helper.ts'
+import { CANARY, type Declaration, entriesOf, firstDeclaration, VARIABLES } from './hub.helper.ts'
+import { type Interference, Network, type Traffic } from './network.helper.ts'
 import { postgresProvider, type Provider, scriptProvider } from './provider.helper.ts'
-import { Vault } from './vault.helper.ts'
+import { type Contents, Vault } from './vault.helper.ts'
 
-export type Environment = 'dev' | 'prod'
+/** Staging shares prod's Vault, under a prefix. */
+export const ENVIRONMENTS = ['dev', 'prod', 'staging'] as const
+export type Environment = (typeof ENVIRONMENTS)[number]
 
 /** Servers that outlive a run. Without them, prod is an embedded server and the clock is simulated. */
 export interface RealServers {
@@ -58,25 +61,37 @@ export class World {
   readonly vaults: Readonly<Record<Environment, Vault>>
   readonly isReal: boolean
   readonly provider: Provider
+  readonly firstDeclaration: Declaration
   readonly repository: Repository
   readonly alice: Checkout
   readonly bob: Checkout
   /** The pipeline's checkout. Its `variables` file represents the pipeline's settings. */
   readonly pipeline: Checkout
+  /** The checkout with real git history, for the steps that depend on it. */
+  readonly carol: Clone
+  /** A developer's clone, whose only environment is embedded. */
+  readonly laptop: Clone
   /** A human-readable log of what happened. */
   readonly log: string[] = []
+  /** The password of `crm` in Airflow's database. */
+  savedInAirflow = ''
+  readonly #network: Network
 
   private constructor(dev: Vault, prod: Vault, real: RealServers | undefined) {
-    this.vaults = { dev, prod }
+    this.vaults = { dev, prod, staging: prod }
+    this.#network = new Network([dev, prod])
     this.isReal = real !== undefined
     this.hub = real === undefined ? 'hub' : `hub${randomBytes(4).toString('hex')}`
     this.provider =
       real === undefined ? scriptProvider(join(this.folder, 'provider')) : postgresProvider(real.postgres, this.hub)
     const addresses = { dev: dev.address, prod: prod.address }
-    this.repository = { head: firstDeclaration(this.hub, addresses, this.provider.connections) }
+    this.firstDeclaration = firstDeclaration(this.hub, addresses, this.provider.connections)
+    this.repository = { head: this.firstDeclaration }
     this.alice = new Checkout('alice', this.folder, this.repository)
     this.bob = new Checkout('bob', this.folder, this.repository)
     this.pipeline = new Checkout('pipeline', this.folder, this.repository)
+    this.carol = new Clone('carol', this.folder, this.repository)
+    this.laptop = new Clone('laptop', this.folder, this.repository)
   }
 
   static async create(real: RealServers | undefined): Promise<World> {
@@ -131,7 +146,7 @@ export class World {
   }
 
   /** Runs a command line in this process. A cut simulates a kill, so the files are left as they were at that moment. */
-  async run({ at, line, input = '', as, env }: Command, cut?: Cut): Promise<Ran> {
+  async run({ at, line, input = '', as, env }: Command, interference: Interference = {}): Promise<Ran> {
     const token = async (vault: Vault): Promise<string> =>
       as === 'admin' ? vault.token : vault.tokenWith(as ?? [`plenum-${this.hub}-operator`])
     let output = ''
@@ -158,20 +173,44 @@ export class World {
       stderr: screen(),
     }
     const argv = line.split(' ').map((word) => word.replace(/^~/, this.folder).replace(/^\.(?=\/)/, at.folder))
+    argv.splice(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, '--hub', at.folder)
     let status = 0
     let restoreFiles: (() => void)[] = []
-    const traffic = await overNetwork(
-      Object.values(this.vaults),
+    const traffic = await this.#network.carry(
       {
-        cut,
+        ...interference,
         onCut: () => void (restoreFiles = [at.folder, join(this.folder, 'backups')].map(saveFiles)),
         // Advance the clock faster after a cut, so that a polling command reaches its deadline.
         onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
       },
-      async () => void (status = await run([...argv, '--hub', at.folder], io)),
+      async () => void (status = await run(argv, io)),
     )
     for (const restore of restoreFiles) restore()
     return { ...traffic, status, output }
+  }
+
+  /**
+   * Holds `first` before one of its writes, and runs `second` until it exits or waits for its turn. Only one of them
+   * makes progress at a time, so the result is repeatable. If `first` makes fewer writes, `second` runs afterwards.
+   */
+  async runAtOnce(first: Command, second: Command, write: number): Promise<[Ran, Ran]> {
+    let other: Promise<Ran> | undefined
+    const held: Promise<Ran> = this.run(first, {
+      beforeWrite: (number) =>
+        new Promise((resolve) => {
+          if (number !== write) return resolve()
+          const onWait = async (): Promise<void> => {
+            resolve()
+            await held
+          }
+          other = this.run(second, { onWait }).finally(resolve)
+        }),
+    })
+    return [await held, await (other ?? this.run(second))]
+  }
+
+  contents(environment: Environment): Promise<Contents> {
+    return this.vaults[environment].contents(this.hub, environment === 'staging' ? 'staging/' : '')
   }
 
   /** Advances the simulated clock, which the commands and the embedded servers share. */
@@ -188,12 +227,14 @@ export class World {
 
   /** Saves the connection `crm` as Airflow's UI does. */
   saveInAirflow(password: string): void {
+    this.savedInAirflow = password
     this.#sql(`INSERT OR REPLACE INTO connection (id, conn_id, conn_type, host, password, is_encrypted, is_extra_encrypted)
       VALUES (1, 'crm', 'http', 'crm.test', '${password}', 0, 0)`)
   }
 
   async close(): Promise<void> {
-    for (const vault of Object.values(this.vaults)) await vault.close?.()
+    this.#network.close()
+    for (const vault of new Set(Object.values(this.vaults))) await vault.close?.()
     vi.useRealTimers()
     rmSync(this.folder, { recursive: true, force: true })
   }

@@ -2,20 +2,24 @@
 import { expect, it } from 'vitest'
 import { explore } from '../simulation/explore.helper.ts'
 import { startRealServers } from '../simulation/real-servers.helper.ts'
-import { Tally } from '../simulation/report.helper.ts'
+import { describeFailure, Tally } from '../simulation/report.helper.ts'
+import { simulate } from '../simulation/simulate.helper.ts'
+import { SLIPS } from '../simulation/slips.helper.ts'
+import { fixedSteps } from '../simulation/step.helper.ts'
 
-/**
- * This seed creates a backup and restores it both in full and by entry. If the steps change, a different seed may be
- * needed.
- */
-const SEED = 23
+const SEED = 21
+/** The steps that depend most on the server, in an order in which each has something to do. */
+const KINDS = ['rotate', 'sync', 'backup', 'set', 'backup restore --entry', 'backup restore']
 
 it('maintains the invariants on a real Vault', { timeout: 900_000 }, async () => {
   const tally = new Tally()
-  const report = await explore(SEED, { tally, real: await startRealServers(), shrinkMs: 120_000 })
+  const real = await startRealServers()
+  const steps = fixedSteps([...KINDS.map((kind) => [kind, 0] as const), ...SLIPS])
+  const failure = await simulate(steps, tally, real)
+  if (failure !== undefined) expect.fail(describeFailure(failure, 'run this test'))
+  const report = await explore(SEED, { tally, real, limit: 40, shrinkMs: 120_000 })
   if (report !== undefined) expect.fail(report)
-  const kinds = ['apply', 'rotate', 'sync', 'backup', 'backup restore', 'backup restore --entry']
-  expect(kinds.filter((kind) => tally.of(kind).worked === 0)).toEqual([])
+  expect(KINDS.filter((kind) => tally.of(kind).worked === 0)).toEqual([])
   expect([...tally.kinds.values()].filter(({ cut }) => cut > 0).length).toBeGreaterThan(4)
   expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(0)
 })
