@@ -22,7 +22,7 @@ import { changeListRules } from './index-rules.ts'
 import { foldersOfProject, OBJECT_KINDS, objectFolder, projectFolder, SHARED, vaultNameOf } from './layout.ts'
 import { PERSON_ROLES, type PersonRole } from './people-roles.ts'
 import type { PolicyRule } from './policy-text.ts'
-import { readerRecordRules, writerRecordRules } from './record-rules.ts'
+import { applierRecordRules, readerRecordRules, writerRecordRules } from './record-rules.ts'
 import { derived } from '../base/collections/derived.ts'
 import { entriesOfProject, sharedEntries } from './entry-groups.ts'
 
@@ -146,7 +146,7 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   }
   const records =
     right === 'replace' || right === 'edit'
-      ? [...changeListRules(hub, project), ...writerRecordRules(hub, project)]
+      ? [...changeListRules(hub, project), ...(right === 'edit' ? applierRecordRules : writerRecordRules)(hub, project)]
       : readerRecordRules(hub)
   if (project === undefined) {
     return [

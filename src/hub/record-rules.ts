@@ -65,6 +65,25 @@ export function writerRecordRules(hub: Hub, project?: string): PolicyRule[] {
   return [...readerRecordRules(hub), ...leases]
 }
 
+/** Returns the rules for any login that can run `plenum apply`, which includes the `edit` role. */
+export function applierRecordRules(hub: Hub, project?: string): PolicyRule[] {
+  const why = 'the newest applied commit'
+  const whole = { exact: dataAt(hub, appliedCommitsPath(hub)) }
+  // The exact path is repeated, because a user's project role would otherwise override the wildcard.
+  const more =
+    project === undefined
+      ? [
+          optional(whole, WRITE, why),
+          optional({ startingWith: dataAt(hub, appliedCommitsPath(hub, '')) }, WRITE, why),
+          activeRevocationsRule(hub),
+        ]
+      : [
+          optional(whole, ['read'], why),
+          optional({ exact: dataAt(hub, appliedCommitsPath(hub, vaultNameOf(hub, project))) }, WRITE, why),
+        ]
+  return [...writerRecordRules(hub, project), ...more]
+}
+
 /** Returns the rules for the pipeline that applies one project, or the whole hub. */
 export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
   const { mount, connections, variables, projects } = hub.vault
@@ -72,23 +91,6 @@ export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
   const undeletes = (project === undefined ? [connections, variables, projects] : [projectFolder(hub, project)]).map(
     (folder) => optional({ below: `${mount}/undelete/${folder}` }, ['create', 'update'], 'recover generated values'),
   )
-  const purpose = 'the newest applied commit'
-  const commits =
-    project === undefined
-      ? [optional({ startingWith: dataAt(hub, appliedCommitsPath(hub, '')) }, WRITE, purpose)]
-      : [
-          optional({ exact: dataAt(hub, appliedCommitsPath(hub)) }, ['read'], purpose),
-          optional({ exact: dataAt(hub, appliedCommitsPath(hub, vaultNameOf(hub, project))) }, WRITE, purpose),
-        ]
-  return [
-    ...undeletes,
-    ...commits,
-    ...writerRecordRules(hub, project),
-    ...(project === undefined
-      ? [
-          optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once'),
-          activeRevocationsRule(hub),
-        ]
-      : []),
-  ]
+  const once = optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')
+  return [...undeletes, ...applierRecordRules(hub, project), ...(project === undefined ? [once] : [])]
 }

@@ -12,7 +12,7 @@ import { isSourceReference, sourceName } from './allow-list.ts'
 import { ReferenceGuard } from './allowed-references.ts'
 import { INVALID_URI, readUri, URI_FIELD } from './connection-uri.ts'
 import { isEmpty } from './entry-data.ts'
-import { type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
+import { type EnvFile, type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
 import { splitFieldPath } from './field-path.ts'
 import { describeDecodeFailure, readFileValue } from './file-text.ts'
@@ -211,6 +211,8 @@ interface ReadValue {
 
 function read(reference: ReadReference, options: ResolveOptions): ReadValue {
   if (reference.kind === 'env') {
+    const reason = strayVariable(reference.name, options)
+    if (reason !== undefined) return { reason }
     const found = layersOf(options).get(reference.name)
     if (found?.kind !== 'not-text') return found ?? {}
     const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
@@ -221,6 +223,22 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
   const reading = readFileValue(content, reference)
   return reading.kind === 'value' ? reading : { reason: describeDecodeFailure(reading, reference.path) }
 }
+
+/** Detects a shell that has loaded another environment's env file, whose value would override this environment's. */
+function strayVariable(name: string, options: ResolveOptions): string | undefined {
+  const { hub, env, files } = options
+  const inShell = env.get(name)
+  if (inShell === undefined || hub.otherEnvFiles === undefined) return undefined
+  const valueIn = ({ content }: EnvFile): string | undefined => content?.values.get(name)?.value.reveal()
+  const own = layersOf(options).files.find((file) => valueIn(file) !== undefined)
+  if (own === undefined || valueIn(own) === inShell) return undefined
+  const other = readEnvLayers(hub.otherEnvFiles, NO_VARIABLES, files).files.find((file) => valueIn(file) === inShell)
+  if (other === undefined) return undefined
+  const [from, to] = [other, own].map(({ path }) => relative(hub.folder, path))
+  return `your shell has ${name} from ${from}, which would override the value in ${to}; unset it`
+}
+
+const NO_VARIABLES: EnvSource = { get: () => undefined }
 
 /** Caches each hub's env_files, so that they are read only once for all of its entries. */
 const layersByHub = new WeakMap<Hub, { readonly options: ResolveOptions; readonly layers: EnvLayers }>()

@@ -25,12 +25,13 @@ export function reportApplied({ plan, applied }: Applied, screen: Screen): numbe
  * @throws {CommandError} if not running in a terminal and `--yes` was not passed.
  */
 export async function confirmApply(
-  { address }: Pick<Endpoint, 'address'>,
+  { kind, address }: Pick<Endpoint, 'kind' | 'address'>,
   plan: Plan,
   options: Pick<Flags<typeof YES>, 'yes' | 'environment'>,
   screen: Screen,
 ): Promise<boolean> {
   const what = `${plural(plan.changes.length, 'change')} to environment ${options.environment} at ${address}`
+  if (options.yes === true && kind === 'remote') screen.say(`applying ${what}`)
   return confirmOrFail(`apply ${what}`, options, screen)
 }
 

@@ -152,6 +152,22 @@ it('keeps an environment with an embedded store out of a Vault that the shell na
     expect(await hub.result(line, onSecond())).toBe('environment-moved')
 })
 
+it('does not start an empty store for a renamed embedded environment', async () => {
+  expect(await checkout('local: { vault: embedded }').result('apply -e local --claim --yes')).toBe('call-wrong')
+})
+
+it("refuses a value that the shell has loaded from another environment's env file", async () => {
+  const hub = checkout(`prod: { vault: { address: "${vault.address}" }, env_files: [.env.prod] }`)
+  const file = join(hub.place.hub, 'plenum.yaml')
+  writeFileSync(file, `${readFileSync(file, 'utf8').replace('generate: {}', 'env: DB')}env_files: [.env]\n`)
+  writeFileSync(join(hub.place.hub, '.env'), 'DB=of-the-laptop\n')
+  writeFileSync(join(hub.place.hub, '.env.prod'), 'DB=of-production\n')
+  expect(await hub.result('apply -e prod --yes')).toBe('ok')
+  expect(await hub.result('apply -e prod --yes', { DB: 'of-the-laptop' })).toBe('hub-unresolved')
+  expect((await hub.served()).password).toBe('of-production')
+  expect(await hub.result('apply -e prod --yes', { DB: 'of-the-pipeline' })).toBe('ok')
+})
+
 it('refuses a damaged record until it is claimed', async () => {
   const hub = await production()
   await hub.store({ version: 2 })

@@ -135,6 +135,8 @@ describe('by default', () => {
     }
     expect(await hub.stored('airflow/variables/of_staging', 'value')).toBe('made-in-staging')
     expect(await hub.stored('staging/airflow/variables/of_prod', 'value')).toBe('made-in-prod')
+    await hub.ok('set of_prod -e staging --yes', { input: 'changed-in-staging' })
+    await hub.ok('set of_staging -e prod --yes', { input: 'changed-in-prod' })
   })
 
   it("commands in staging leave prod alone, even with the administrator's token", async () => {

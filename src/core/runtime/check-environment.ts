@@ -210,6 +210,9 @@ function mismatch(session: Connected, other: string): CommandError {
   const { hub, environment, endpoint } = session
   const target = hub.environments.get(other)
   const hints = [
+    ...(target === undefined
+      ? [`this plenum.yaml has no ${visible(other)}: if your checkout is older, pull first`]
+      : []),
     namesAddress(session, endpoint)
       ? `to keep both in this Vault, ${prefixLine(environment)}`
       : `unset VAULT_ADDR to use ${environment}${target === undefined ? '' : `, or pass -e ${other}`}`,

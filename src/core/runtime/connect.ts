@@ -135,7 +135,7 @@ export function ambientTokens(env: NodeJS.ProcessEnv, hub?: OpenHub): TokenProvi
   if (existsSync(file)) return fileToken(file)
   if (hub === undefined) throw new CommandError('token-missing', 'no Vault token found', { hint: 'set VAULT_TOKEN' })
   throw new CommandError('token-missing', `not logged in to ${hub.environment}`, {
-    hint: 'run `plenum login`, set VAULT_TOKEN, or declare `auth` for the environment in plenum.yaml',
+    hint: `run \`${commandLineFor('login', hub)}\`, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
   })
 }
 

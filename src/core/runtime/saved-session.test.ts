@@ -47,3 +47,10 @@ it("ignores an administrator's expired session, so scripts on that machine fall 
   saveSession(user, PLACE, { token: sensitive('canary'), method, expiresAt: 1 })
   expect(readSession(user, PLACE)).toBeUndefined()
 })
+
+it('keeps a session for each environment of a shared Vault', () => {
+  const staging = { ...user, target: { kind: 'remote', prefix: 'staging' } }
+  saveSession(user, PLACE, { token: sensitive('prod'), expiresAt: 9999999999999 })
+  saveSession(staging, PLACE, { token: sensitive('staging'), expiresAt: 9999999999999 })
+  expect([user, staging].map((one) => readSession(one, PLACE).token.reveal())).toEqual(['prod', 'staging'])
+})

@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { ADMINISTRATORS } from '../../hub/index.ts'
+import { ADMINISTRATORS, prefixOf } from '../../hub/index.ts'
 import type { VaultClientOptions } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from './open-hub.ts'
@@ -19,7 +19,7 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { parseRecord } from '../../base/json/record.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
-type User = Pick<OpenHub, 'config' | 'run'>
+type User = Pick<OpenHub, 'config' | 'run' | 'target'>
 
 /** Identifies the Vault that a session belongs to. An `Endpoint` satisfies this type. */
 export type SessionLocation =
@@ -111,8 +111,11 @@ function parseMethod(stored: unknown): LoginMethod | undefined {
   return kind === 'oidc' && typeof role === 'string' ? { kind, mount, role } : undefined
 }
 
-function fileOf({ config, run }: User, place: SessionLocation): string {
+function fileOf({ config, run, target }: User, place: SessionLocation): string {
   const name = createHash('sha256').update(place.kind === 'embedded' ? run.home : addressesOf(place.connection))
+  // Environments that share a Vault have separate users.
+  const prefix = prefixOf(target)
+  if (prefix !== undefined) name.update(`\nprefix ${prefix}`)
   return join(config.path, 'sessions', `${name.digest('hex')}.json`)
 }
 

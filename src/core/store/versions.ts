@@ -82,9 +82,13 @@ export function writeMarks(
     const marks = withRecordsOf(choose(withoutRecords(present)), { ...present, ...unsaved })
     const patch = patchBetween(present, marks)
     if (Object.keys(patch).every(isChangeRecord)) await saveRecords(kv, { ...seen, marks: present, unsaved })
-    // Try a patch first, then fall back to replacing the metadata. A user's token may patch but not replace, and a
+    // Try the preferred way first, then fall back to the other. A user's token may patch but not replace, and a
     // pipeline's token may replace but not patch.
-    else if (!(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch))))) await kv.putMarks(path, marks)
+    else if (!(kv.patchesMarks && (await isPatched(kv, kv.patchMarks(path, patch)))))
+      await kv.putMarks(path, marks).catch(async (error: unknown) => {
+        const mayPatch = !kv.patchesMarks && kv.failureOf(error) === 'denied'
+        if (!mayPatch || !(await isPatched(kv, kv.patchMarks(path, patch)))) throw error
+      })
     return { ...seen, marks }
   })
 }

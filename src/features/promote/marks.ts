@@ -2,7 +2,16 @@
  * Builds an entry's custom_metadata after a promotion. Merges the target's metadata, the source's metadata and the keys
  * that Plenum sets, in that order. Pure.
  */
-import { copiedMarks, type CustomMetadata, type Hub, mergeMarks, PROMOTED, WRITTEN_VERSION } from '../../hub/index.ts'
+import {
+  copiedMarks,
+  type CustomMetadata,
+  HUB,
+  type Hub,
+  isMarked,
+  mergeMarks,
+  PROMOTED,
+  WRITTEN_VERSION,
+} from '../../hub/index.ts'
 import { entryMarks } from '../../core/plan/index.ts'
 import { type Entry, isInSync, versionOf } from '../../core/entries/entry.ts'
 import { type EnteredFields, recordMark } from './record.ts'
@@ -30,7 +39,8 @@ export function promotedMarks(
   const { [PROMOTED]: _, ...own } = present
   // Record which source version was promoted. An entry built only from plenum.yaml has no source version to record.
   const record = source && recordMark(from, { source: versionOf(source), target: version, isOpen: false }, fields)
-  const marks = { ...own, ...carried, ...record }
+  // The hub has another name in an environment with a prefix.
+  const marks = { ...own, ...carried, ...(isMarked(carried) && { [HUB]: hub.name }), ...record }
   if (target.declared?.external === false)
     return mergeMarks(marks, entryMarks(hub, { entry: target.declared }), version)
   // Import and sync may overwrite a value that has the `WRITTEN_VERSION` metadata key. If a person wrote the source

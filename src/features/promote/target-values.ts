@@ -79,6 +79,9 @@ export interface ReusedField {
   readonly isOffered: boolean
 }
 
+/** Some hooks take the address from `extra`, such as Kafka's `bootstrap.servers` and AWS's `endpoint_url`. */
+const HOST_FIELD = /^(?:extra\.(?:.*[._])?)?(?:hosts?|servers?|endpoint|url)$/i
+
 export function reusedFields(
   entry: Entry,
   { source, present, after }: Record<'source' | 'present' | 'after', Values>,
@@ -88,8 +91,9 @@ export function reusedFields(
   const found = [...after].flatMap(([field, value]) => {
     if (!isSame(value, source.get(field)) || isSame(value, present.get(field))) return []
     const isSecret = mustDiffer({ ...entry, type, field, source: entry.declared?.fields.get(field) }, value)
-    if (!isSecret && !(entry.kind === 'connection' && ['host', 'login'].includes(field))) return []
-    const isLoopback = field === 'host' && namesLoopback(textOf(value).reveal())
+    const isHost = HOST_FIELD.test(field) && typeof value.reveal() === 'string'
+    if (!isSecret && !(entry.kind === 'connection' && (isHost || field === 'login'))) return []
+    const isLoopback = isHost && namesLoopback(textOf(value).reveal())
     return { field, isSecret, isLoopback, isOffered: isFromVault(entry, field) && field === (uri ?? field) }
   })
   return found.sort((a, b) => Number(a.isSecret) - Number(b.isSecret))

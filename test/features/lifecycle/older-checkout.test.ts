@@ -54,6 +54,15 @@ async function as(hub, policy, work) {
 }
 
 describe('a checkout without the applied commit', () => {
+  it('is held back for a user with the edit role too, whose other changes leave no drift', async () => {
+    const hub = await branched()
+    git(hub, 'checkout older')
+    const result = await as(hub, 'edit', () => hub.declare({ projects: OLD.replace('night', 'day') }).apply())
+    expect([held(result), result.applied.notDone]).toEqual([['variable:added'], []])
+    git(hub, 'checkout -f newer')
+    expect((await hub.apply()).plan.drifted).toEqual([])
+  })
+
   it('keeps entries, fields, copies, roles, policies and catalogs until --overwrite', async () => {
     const more = NEW.replace('http', 'http, password: { generate: {} }').replace(
       'rye',

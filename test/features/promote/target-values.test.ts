@@ -195,3 +195,8 @@ it('records the environment in a Vault that it sets up', async () => {
   const hub = await hubWith()
   expect(await readSecretVersions(clientOf('prod'), hub.name, environmentPath(hub))).toBeDefined()
 })
+
+it('treats an address in `extra` as a host', async () => {
+  const hub = await hubWith({ conn_type: 'kafka', extra: { 'bootstrap.servers': 'localhost:9092', 'group.id': 'a' } })
+  expect(await warningsOf(hub)).toContainEqual(expect.stringMatching(/loopback.*bootstrap/))
+})
