@@ -13,6 +13,8 @@ export type Orders = (name: string, secret: string | undefined) => boolean
 
 export interface Change {
   readonly orders: Orders
+  /** Whether the command applies a plenum.yaml that declares the entry under another ID, which removes this one. */
+  readonly replacesId: (id: string) => boolean
   readonly wasRevoked: (name: string) => boolean
   /** Whether the command was explicitly asked to restore an earlier value of this entry. */
   readonly mayRevert: (name: string) => boolean
@@ -73,7 +75,7 @@ export class Values {
   }
 
   /** Returns the changes that nobody ordered. Copying, moving or undeleting a secret does not change it. */
-  #unordered(before: Contents, { orders, wasRevoked, isRename }: Change): string[] {
+  #unordered(before: Contents, { orders, replacesId, wasRevoked, isRename }: Change): string[] {
     const [old, now] = [servedIn(before), servedIn(this.contents)]
     const found: string[] = []
     for (const { path, id, name, secret } of now) {
@@ -86,7 +88,7 @@ export class Values {
     }
     for (const { path, id, name } of old) {
       if (now.some((one) => one.id === id)) continue
-      if (!now.some((one) => one.name === name) && !orders(name, undefined))
+      if (!now.some((one) => one.name === name) && !orders(name, undefined) && !replacesId(id))
         found.push(`${path} has no secret any more`)
       if (!isRename)
         this.#removed.set(

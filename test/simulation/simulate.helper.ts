@@ -4,7 +4,7 @@ import { ADMINISTRATOR_STEPS } from './administrator-steps.helper.ts'
 import { AT_ONCE_STEP } from './at-once-step.helper.ts'
 import { BRANCH_STEPS } from './branch-steps.helper.ts'
 import { ENVIRONMENT_STEPS } from './environment-steps.helper.ts'
-import { CANARY, entriesOf, entryOf } from './hub.helper.ts'
+import { CANARY, entriesOf, entryOf, idAt, nameAt } from './hub.helper.ts'
 import { Oracle, requireNone, Violation } from './invariants.helper.ts'
 import { LAYOUT_STEPS } from './layout-steps.helper.ts'
 import type { Change } from './model.helper.ts'
@@ -197,12 +197,15 @@ class Run {
     const passing = own.flatMap(({ copiesHistoryOf, restores }) =>
       copiesHistoryOf === undefined ? [] : [...values[copiesHistoryOf].replaced].filter((value) => value !== restores),
     )
+    const applies = own.filter(({ line }) => /^(?:apply|up|ci apply) /.test(line))
+    const declared = applies.flatMap(({ at }) => entriesOf(at.declaration))
     return {
+      replacesId: (id) => declared.some(({ name, path }) => name === nameAt(id) && idAt(path) !== id),
       orders: (name, secret) => own.some(({ orders }) => orders?.(name, secret) === true),
       mayRevert: (name) => own.some(({ reverts = [] }) => reverts === 'all' || reverts.includes(name)),
       wasRevoked: (name) => environment === 'prod' && access.wasRevoked(name),
       isCut,
-      isApply: own.some(({ line }) => /^(?:apply|up|ci apply) /.test(line)),
+      isApply: applies.length > 0,
       isRename: own.some(({ line }) => line.startsWith('rename')),
       passing: new Set(passing),
     }
