@@ -90,6 +90,14 @@ describe('a value that exists only in Vault', () => {
     expect([first, CANARY, undefined]).not.toContain(await through(hub, FULL))
   })
 
+  it('is generated anew after a revocation, even if an earlier version had only a host', async () => {
+    const hub = newHub()
+    const [bare, full] = [BARE, FULL].map((entry) => entry.replace('http', 'http, host: db.invalid'))
+    const first = await through(hub, bare, full)
+    await revoke(hub)
+    expect([first, undefined]).not.toContain(await through(hub, '', full))
+  })
+
   it('is recovered by the pipeline, and not replaced by one that may not undelete', async () => {
     const hub = newHub()
     const first = await through(hub, FULL)

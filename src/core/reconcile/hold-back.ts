@@ -187,6 +187,7 @@ async function check(
     after,
     files: { marks, checkout: checkoutId(open.hub) },
     revoked: [revoked],
+    hasPassword: entry.kind === 'connection' && resolved.fields.has('password'),
   })
   return {
     returns: (returns.length > 0 || version > 0 ? returns : inPredecessors(entry, after)).map((one) => ({

@@ -20,6 +20,8 @@ interface ReadReturnsOptions extends Omit<Write, 'isPending'> {
    */
   readonly files?: { readonly marks: Readonly<Record<string, string>>; readonly checkout: string }
   readonly revoked: readonly RevokedValues[]
+  /** Whether the entry will have a password, even if `after` lacks it because it is yet to be generated or entered. */
+  readonly hasPassword?: boolean
 }
 
 /** @throws {CommandError | VaultError} */
@@ -38,7 +40,8 @@ export async function readReturns(
   for (const field of changedFields(present, after)) {
     const value = after.get(field)
     const isSecret = isSecretValue(entry, after, field)
-    if (value === undefined || !(isSecret || (version > 0 && revocableFields(entry, after).includes(field)))) continue
+    const isRevocable = version > 0 && reading.hasPassword !== true && revocableFields(entry, after).includes(field)
+    if (value === undefined || !(isSecret || isRevocable)) continue
     for (const values of reading.revoked) {
       if (await values.has(entry, after, field)) revoked.add(field)
       else if (present !== undefined && (await values.wasLeftBehind(entry, formerId, value))) leftBehind.add(field)
