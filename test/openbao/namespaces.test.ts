@@ -15,7 +15,8 @@ it('revokes, reviews and monitors only in its own namespace', async () => {
   await enableAuditDevice(hub.target.client, { name: 'file', type: 'file', options: { file_path: log } })
   for (const namespace of ['staging', 'prod']) {
     await hub.target.request('POST', `sys/namespaces/${namespace}`, { body: {} })
-    await hub.declare({ vault: { namespace } }).up()
+    await hub.declare({ vault: { namespace } }).apply({ claim: async () => true })
+    await hub.up()
   }
   const how = { ...agreeing(), auditLog: [log], auditLogs: [log] }
   const revoked = await revoke(hub.open(), 'trading', how)

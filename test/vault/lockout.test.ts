@@ -171,5 +171,6 @@ it("tries the operator's rejected login only once, however many roles `verify` h
   const { hub, seen } = await counted({ auth: { approle: { role_id: { env: 'ROLE' }, secret_id: { env: 'SECRET' } } } })
   for (const role of ['airflow', 'project-shop']) writeFileSync(hub.file(role, 'secret_id'), 'retired')
   const { status } = await plenum(hub, 'verify', { VAULT_TOKEN: '', ROLE: held(hub, 'ci').role_id, SECRET: 'retired' })
-  expect([status, seen.logins]).toEqual([1, 3])
+  // The operator, the two roles, and `ci`, which checks the revocations in the operator's place.
+  expect([status, seen.logins]).toEqual([1, 4])
 })

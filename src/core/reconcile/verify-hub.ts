@@ -14,7 +14,7 @@ import {
 import { fingerprintKey, type FingerprintKey } from '../../base/sensitive/index.ts'
 import { ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
-import { noToken } from '../../vault/index.ts'
+import { noToken, type VaultClient } from '../../vault/index.ts'
 import {
   type Cause,
   causesOf,
@@ -43,6 +43,7 @@ import { findOutdatedSettings } from '../credentials/outdated-settings.ts'
 import { type VerificationOptions, verifyWithCredentials } from './verify-roles.ts'
 import { checkServing, withVault } from '../runtime/with-vault.ts'
 import { requireRevocationsEnforced } from './verify-revocations.ts'
+import { connect } from '../runtime/connect.ts'
 
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions {
   /** If given, roles log in with tokens from the cluster, and the release's workloads are checked. */
@@ -86,6 +87,8 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   const access = accessOf(hub.hub, hub.target)
   const key = fingerprintKey()
   await checkServing(hub, observer)
+  // One client for all checks, because each rejected login counts towards a lockout.
+  let shared: VaultClient | undefined
   return withVault({
     hub,
     observer,
@@ -96,14 +99,19 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     enter: (endpoint) => openClient(endpoint, noToken),
     intent: 'none',
     async work(endpoint) {
-      await requireRevocationsEnforced(hub, endpoint, options)
+      const operator = () => (shared ??= connect(hub, { as: 'operator', endpoint }))
+      await requireRevocationsEnforced(hub, endpoint, operator, options)
       await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
       const roles = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub.hub, project))]
       const release =
         kubectl &&
         (await (await import('./verify-release.ts')).verifyRelease(hub, { ...options, kubectl, endpoint, roles }))
       const tokens = kubectl && (await requestRoleTokens(hub, kubectl, { ...resolveReleaseName(hub, options), roles }))
-      const ofRoles = await verifyWithCredentials(hub, { access, endpoint, observer, key, project, tokens, signal })
+      const ofRoles = await verifyWithCredentials(
+        hub,
+        { access, endpoint, observer, key, project, tokens, signal },
+        operator,
+      )
       const report = withSettings(ofRoles, hub, access, endpoint, observer)
       const real =
         python === undefined
@@ -112,7 +120,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       if (real !== undefined) warnOfOtherVersions(real, hub, observer)
       return { report, real, ...(release && { release }) }
     },
-  })
+  }).finally(() => shared?.close())
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Fails verification while a revocation is missing from a policy, or is waiting for Vault's administrator. */
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { accessOf, isConfined, roleOf } from '../../hub/index.ts'
-import { VaultError } from '../../vault/index.ts'
+import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { pendingProblem, readPending, warnOfUnseenPending } from '../credentials/pending-revocations.ts'
 import { connect } from '../runtime/connect.ts'
@@ -22,17 +22,19 @@ import { requireVaultReachable } from './verify-roles.ts'
 export async function requireRevocationsEnforced(
   open: OpenHub,
   endpoint: Endpoint,
+  operator: () => VaultClient,
   { project, observer, signal }: OperationOptions & { readonly project?: string | undefined },
 ): Promise<void> {
   const { hub, target } = open
   await requireVaultReachable(endpoint, signal)
   let hasSeenPending = !isConfined(target)
   for (const as of ['operator' as const, roleOf(accessOf(hub, target), { kind: 'ci' })]) {
+    const readWith = async (client: VaultClient) => {
+      const at = { hub, target, client, signal }
+      return { pending: await readPending(at), ...(await checkEnforcement(at)) }
+    }
     const read = async () =>
-      withClient(connect(open, { as, endpoint }), async (client) => {
-        const at = { hub, target, client, signal }
-        return { pending: await readPending(at), ...(await checkEnforcement(at)) }
-      })
+      as === 'operator' ? readWith(operator()) : withClient(connect(open, { as, endpoint }), readWith)
     const found = await read().catch((error: unknown) => {
       if (isWithoutAccess(error) || (!isConfined(target) && isLeftToRoles(error))) return undefined
       throw error

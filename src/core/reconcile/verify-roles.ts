@@ -46,13 +46,14 @@ export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSig
 export async function verifyWithCredentials(
   hub: OpenHub,
   { access, endpoint, observer, key, project, tokens, signal }: VerificationOptions,
+  callersOperator?: () => VaultClient,
 ): Promise<VerifyReport> {
   await requireVaultReachable(endpoint, signal)
   const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
   const outdated = await rolesWithOutdatedCa(hub, { access, endpoint })
   // Share one operator client between all roles, so that a failing operator login is attempted only once.
   let shared: VaultClient | undefined
-  const operator = () => (shared ??= connect(hub, { as: 'operator', endpoint }))
+  const operator = callersOperator ?? (() => (shared ??= connect(hub, { as: 'operator', endpoint })))
   const storedFor = (role: HubRole) =>
     borrowed.has(role) ? undefined : requireCredentials(hub, role, endpoint.storeId)
   const expiries = new Map<string, number | undefined>()
