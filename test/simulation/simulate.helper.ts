@@ -111,7 +111,12 @@ class Run {
       const writes = ran.writes.length
       if (isCut) ran = await this.#execute(action, undefined)
       const isSuccess = ran.status === 0
-      if (isCut || isSuccess) requireNone(isCut ? 'finished' : 'done', (await action.unfinished?.(ran)) ?? [])
+      // A command may refuse to build on another step's killed rename, which that step's rerun must finish.
+      const awaitsRename =
+        /the rename .* is unfinished/.test(ran.output) &&
+        this.#interrupted.some((one) => one.actions[0]?.line.startsWith('rename'))
+      if ((isCut && !awaitsRename) || isSuccess)
+        requireNone(isCut ? 'finished' : 'done', (await action.unfinished?.(ran)) ?? [])
       if (action !== own) continue
       if (isSuccess) counts.succeeded += 1
       if (writes + ran.writes.length > 0 || kind.changesNothing === true) counts.worked += 1

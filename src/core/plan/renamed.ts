@@ -20,7 +20,8 @@ export interface Renames {
 export function renamesIn(desired: readonly Desired[], actual: readonly Actual[], overwrite: boolean): Renames {
   const declared = new Set(desired.map(({ address }) => address))
   const live = actual.filter(isEntry).filter(({ deleted }) => !deleted)
-  const stored = new Set(live.map(({ address }) => address))
+  // A team's copy can outlive a rename, and does not mean that the old entry still exists.
+  const stored = new Set(live.flatMap(({ address, metadata }) => (isCopy(metadata) ? [] : address)))
   const leftAlone = new Set<Address>()
   const blocked: Blocked[] = []
   for (const { kind, address, metadata, team, managed } of live) {

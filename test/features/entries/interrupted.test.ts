@@ -114,6 +114,14 @@ it('an apply with the old id leaves a renamed entry alone, unless told to overwr
   expect(await hub.read('connections/trading/quotes')).toBe(404)
 })
 
+it('an apply with the old id leaves a renamed entry alone even if a copy with the old id remains', async () => {
+  const hub = await start()
+  await hub.edit(PRICES, HANDED_OVER).rename('prices', 'quotes')
+  expect(await hub.read('connections/analytics/prices')).toMatchObject({ host: 'prices' })
+  await hub.declare().apply()
+  expect(await hub.read('connections/trading/quotes')).toMatchObject({ host: 'prices' })
+})
+
 it('set refuses to write to a path that is only a copy', async () => {
   const hub = await start()
   hub.edit(`    ${PRICES}\n`, '').edit('warehouse:', `${HANDED_OVER}\n    warehouse:`)
