@@ -89,38 +89,43 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
   await checkServing(hub, observer)
   // One client for all checks, because each rejected login counts towards a lockout.
   let shared: VaultClient | undefined
-  return withVault({
-    hub,
-    observer,
-    signal,
-    // Airflow's Python backend connects over HTTP, but a `readOnly` server has no HTTP listener.
-    readOnly: python === undefined,
-    // No token here, because each role logs in with its own credentials.
-    enter: (endpoint) => openClient(endpoint, noToken),
-    intent: 'none',
-    async work(endpoint) {
-      const operator = () => (shared ??= connect(hub, { as: 'operator', endpoint }))
-      await requireRevocationsEnforced(hub, endpoint, operator, options)
-      await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
-      const roles = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub.hub, project))]
-      const release =
-        kubectl &&
-        (await (await import('./verify-release.ts')).verifyRelease(hub, { ...options, kubectl, endpoint, roles }))
-      const tokens = kubectl && (await requestRoleTokens(hub, kubectl, { ...resolveReleaseName(hub, options), roles }))
-      const ofRoles = await verifyWithCredentials(
-        hub,
-        { access, endpoint, observer, key, project, tokens, signal },
-        operator,
-      )
-      const report = withSettings(ofRoles, hub, access, endpoint, observer)
-      const real =
-        python === undefined
-          ? undefined
-          : await compareWithReal(hub, { access, endpoint, python, report, key, tokens, signal })
-      if (real !== undefined) warnOfOtherVersions(real, hub, observer)
-      return { report, real, ...(release && { release }) }
-    },
-  }).finally(() => shared?.close())
+  try {
+    return await withVault({
+      hub,
+      observer,
+      signal,
+      // Airflow's Python backend connects over HTTP, but a `readOnly` server has no HTTP listener.
+      readOnly: python === undefined,
+      // No token here, because each role logs in with its own credentials.
+      enter: (endpoint) => openClient(endpoint, noToken),
+      intent: 'none',
+      async work(endpoint) {
+        const operator = () => (shared ??= connect(hub, { as: 'operator', endpoint }))
+        await requireRevocationsEnforced(hub, endpoint, operator, options)
+        await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
+        const roles = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub.hub, project))]
+        const release =
+          kubectl &&
+          (await (await import('./verify-release.ts')).verifyRelease(hub, { ...options, kubectl, endpoint, roles }))
+        const tokens =
+          kubectl && (await requestRoleTokens(hub, kubectl, { ...resolveReleaseName(hub, options), roles }))
+        const ofRoles = await verifyWithCredentials(
+          hub,
+          { access, endpoint, observer, key, project, tokens, signal },
+          operator,
+        )
+        const report = withSettings(ofRoles, hub, access, endpoint, observer)
+        const real =
+          python === undefined
+            ? undefined
+            : await compareWithReal(hub, { access, endpoint, python, report, key, tokens, signal })
+        if (real !== undefined) warnOfOtherVersions(real, hub, observer)
+        return { report, real, ...(release && { release }) }
+      },
+    })
+  } finally {
+    await shared?.close()
+  }
 }
 
 /**
