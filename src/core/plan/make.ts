@@ -242,3 +242,8 @@ function pick<T, R>(items: readonly T[], take: (item: T) => R | undefined): R[] 
 function compareShadows(a: Shadow, b: Shadow): number {
   return compareText(a.address, b.address) || compareText(a.variable, b.variable) || compareText(a.where, b.where)
 }
+
+/** Returns false if the KV mount is yet to be created or has the wrong type, so that it cannot hold records. */
+export function isMountReady({ changes, blocked }: Plan): boolean {
+  return [...changes, ...blocked].every(({ kind }) => kind !== 'mount')
+}

@@ -2,7 +2,7 @@
 import { type ApplyResult, NOTHING_DONE } from '../apply/result.ts'
 import { awaitTurn, type Turn, withLease } from '../lease/lease.ts'
 import type { LeaseSession } from '../lease/stored.ts'
-import type { Plan } from '../plan/index.ts'
+import { isMountReady, type Plan } from '../plan/index.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type ExecuteOptions, executePlan } from './execute-plan.ts'
@@ -34,7 +34,7 @@ export async function applyInTurn<P extends Planned>(
     const { hub, plan, access, resolved } = planned
     const isIdle = plan.changes.length === 0
     if (!isIdle && !(await steps.approve(plan))) return { ...planned, applied: undefined }
-    const hasMount = ![...plan.blocked, ...plan.changes].some(({ kind }) => kind === 'mount')
+    const hasMount = isMountReady(plan)
     const write = async (): Promise<WithResult<P>> => {
       if (isIdle && hasMount) await recordEnvironment(session)
       const applied = isIdle ? NOTHING_DONE : await executePlan(hub, plan, { ...session, access, resolved })

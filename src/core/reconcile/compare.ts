@@ -16,6 +16,7 @@ import {
   addressOf,
   desiredState,
   isEntry,
+  isMountReady,
   makePlan,
   type Plan,
   separateTeams,
@@ -152,7 +153,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
 
 async function withLostRevocations({ hub }: OpenHub, plan: Plan, options: ComparisonOptions): Promise<Plan> {
   const { client, observer, signal, partial, project } = options
-  if ([...plan.changes, ...plan.blocked].some(({ kind }) => kind === 'mount')) return plan
+  if (!isMountReady(plan)) return plan
   const { problems, isChecked } = await checkEnforcement({ client, hub, signal })
   for (const { message, hint, code } of problems) warn(observer, message, hint, code)
   // A team's logins are not meant to read the record, and write no policies.

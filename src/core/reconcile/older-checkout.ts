@@ -12,6 +12,7 @@ import {
   type AppliedCommit,
   type CommitUpdate,
   type HeldRemoval,
+  isMountReady,
   type Plan,
 } from '../plan/index.ts'
 import { declaredBy, type Removal } from '../plan/removals.ts'
@@ -48,8 +49,7 @@ export async function checkCheckout(
   if (checkouts.length === 0) return { held }
   const own = project === undefined ? undefined : vaultNameOf(open.hub, project)
   const teams = isNewestCommit ? [own] : [undefined, own, ...planned.map(({ team }) => own ?? team)]
-  const hasMount = [...plan.changes, ...plan.blocked].every(({ kind }) => kind !== 'mount')
-  const records = hasMount
+  const records = isMountReady(plan)
     ? await readRecords(open.hub, [...new Set(teams)], own, options)
     : [{ team: own, commits: [] }]
   const commits: CommitUpdate[] = []

@@ -10,6 +10,7 @@ import {
   type HubAccess,
   isConfined,
   namePrefix,
+  operatorName,
   type VaultTarget,
   withoutRevokedRules,
   withoutReadRole,
@@ -153,7 +154,7 @@ export async function withoutOperatorsPart(
     }),
   )
   const pathOf = ({ address }: Plan['changes'][number]): string =>
-    `sys/policies/acl/${upgraded.has(address) ? `${namePrefix(hub)}operator` : idOf(address)}`
+    `sys/policies/acl/${upgraded.has(address) ? operatorName(hub) : idOf(address)}`
   const may = await capabilitiesOn(client, grown.map(pathOf), signal)
   const left = grown.filter((one) => may(pathOf(one), 'update') === false)
   if (left.length > 0)

@@ -203,7 +203,7 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
   }
 }
 
-/** Stands in for the values of a deleted version, which cannot be read. */
+/** A placeholder for the values of a deleted version, which cannot be read. */
 function deletedVersion({ kind, id }: EntryName, version: number): Sensitive<Json> {
   return sensitive({ deleted: `${kind}:${id}`, version })
 }
