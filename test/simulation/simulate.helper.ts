@@ -54,7 +54,7 @@ export async function simulate(steps: readonly Step[], tally: Tally, real?: Real
         await run.take(step)
         if (run.brokenFor >= PATIENCE) await run.repair(step)
       } catch (error) {
-        if (!(error instanceof Violation)) throw new Error(world.log.join('\n'), { cause: error })
+        if (!(error instanceof Violation)) throw new Error([String(error), ...world.log].join('\n'), { cause: error })
         return { violation: error, steps: steps.slice(0, index + 1), log: world.log, output: run.output }
       }
     }

@@ -183,7 +183,7 @@ export class World {
         // Advance the clock faster after a cut, so that a polling command reaches its deadline.
         onRequest: (isCutOff) => this.pass(isCutOff ? 10_000 : 10),
       },
-      async () => void (status = await run(argv, io)),
+      async () => void (status = await unlessStuck(line, run(argv, io), () => output)),
     )
     for (const restore of restoreFiles) restore()
     return { ...traffic, status, output }
@@ -244,6 +244,14 @@ export class World {
     database.exec(`PRAGMA synchronous = OFF; ${statements}`)
     database.close()
   }
+}
+
+/** Names a command that hangs, which the test's own timeout cannot do. */
+function unlessStuck(line: string, running: Promise<number>, output: () => string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error(`plenum ${line} hangs after:\n${output()}`)), 200_000)
+    running.finally(() => clearTimeout(timer)).then(resolve, reject)
+  })
 }
 
 export const IMPORT = 'import env-file ./legacy.env --project analytics --yes'

@@ -13,7 +13,13 @@ export interface RunningProcess {
   readonly session?: number
 }
 
-/** Lists running processes. Zombies are omitted, because they no longer hold ports or files. @throws {CommandError} */
+const PF_KTHREAD = 0x200000
+
+/**
+ * Lists running processes. Omits zombies, which no longer hold ports or files, and kernel threads, which have no command
+ * line and so look like a process in the middle of execve.
+ * @throws {CommandError}
+ */
 export async function listProcesses(): Promise<RunningProcess[]> {
   if (!existsSync('/proc/self/stat')) return listWithPs()
   return readdirSync('/proc').flatMap((name) => {
@@ -23,7 +29,7 @@ export async function listProcesses(): Promise<RunningProcess[]> {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const field = (number: number): string => fields[number - 3] ?? ''
     const hasEnded = stat === '' || (['Z', 'X'].includes(field(3)) && Number(field(20)) <= 1)
-    return hasEnded
+    return hasEnded || (Number(field(9)) & PF_KTHREAD) !== 0
       ? []
       : { pid: Number(name), parent: Number(field(4)), session: Number(field(6)), started: field(22) }
   })

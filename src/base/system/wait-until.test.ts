@@ -17,8 +17,14 @@ it('reads once if the wait time is 0, and returns that value', async () => {
 it('gives up at the timeout', async () => {
   let now = 0
   using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now)
-  const read = () => (now += 5)
-  expect(await waitUntil({ waitMs: 20, intervalMs: 1 }, read, () => false)).toBe(20)
+  const read = () => (now += 5000)
+  expect(await waitUntil({ waitMs: 20_000, intervalMs: 1 }, read, () => false)).toBe(20_000)
+})
+
+it('gives up although the clock is set back', async () => {
+  let now = 0
+  using _clock = vi.spyOn(Date, 'now').mockImplementation(() => (now -= 5000))
+  expect(await waitUntil({ waitMs: 20, intervalMs: 1 }, () => false)).toBe(false)
 })
 
 it('rejects with the abort reason', async () => {

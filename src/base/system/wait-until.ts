@@ -17,9 +17,12 @@ export async function waitUntil<T>(
   read: () => T | Promise<T>,
   isDone: (value: T) => boolean = Boolean,
 ): Promise<T> {
-  for (const deadline = Date.now() + waitMs; ; await sleep(intervalMs)) {
+  const [wall, monotonic] = [Date.now(), performance.now()]
+  // The wall clock can be set back, and the monotonic clock stops while the machine is suspended.
+  const elapsed = (): number => Math.max(Date.now() - wall, performance.now() - monotonic)
+  for (; ; await sleep(intervalMs)) {
     signal?.throwIfAborted()
     const value = await read()
-    if (isDone(value) || Date.now() >= deadline) return value
+    if (isDone(value) || elapsed() >= waitMs) return value
   }
 }
