@@ -6,6 +6,7 @@ import {
   type Hub,
   type HubAccess,
   isCopy,
+  isProjectName,
   locationOfRole,
   parseRoleLocation,
   PROJECT,
@@ -53,7 +54,7 @@ function teamsOf(hub: Hub, actual: readonly Actual[]): (address: Address) => str
   for (const { address, metadata, team, deleted } of actual.filter(isEntry)) {
     const project = team ?? metadata[PROJECT] ?? ''
     // Other programs can write the metadata, and the name becomes part of a path.
-    if (!deleted && !isCopy(metadata) && /^[\w-]+$/.test(project))
+    if (!deleted && !isCopy(metadata) && isProjectName(project))
       ofEntries.set(address, vaultNameOf(hub, projectNamed(hub, project) ?? project))
   }
   const prefixes = (['project', 'team', 'team-ci'] as const).map((kind) => roleName(hub, { kind, project: '' }))
