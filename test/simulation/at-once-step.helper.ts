@@ -58,12 +58,8 @@ export const AT_ONCE_STEP: Kind = {
     if (step.usesGit && theirs.at.pull()) world.log.push(`${theirs.at.name}$ git pull`)
     const name = held === 'rotate' ? 'warehouse' : NAME
     const served = () => servedIn(oracle.values.prod.contents).filter((one) => one.name === name)
-    // An outdated checkout misses the copies that it does not know, even when it runs alone.
     const knows = (one: Context, path: string): boolean => one.entry([name]).paths.includes(path)
-    const isMissed = (path: string): boolean =>
-      !knows(theirs, path) && oracle.values.prod.contents.get(path)?.marks['plenum-copy-of'] !== undefined
-    const agree = (): boolean =>
-      new Set(served().flatMap(({ path, secret }) => (isMissed(path) ? [] : secret))).size <= 1
+    const agree = (): boolean => new Set(served().map(({ secret }) => secret)).size <= 1
     const agreed = agree() && served().every(({ path }) => knows(context, path) && knows(theirs, path))
     const [second] = await planOf(other, theirs)
     const actions = await planOf(held, theirs.beside({ entry }))

@@ -45,16 +45,8 @@ import { recordChanged } from './shapes.ts'
 import { twinsNotChanged } from './twins.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
-import {
-  copySteps,
-  finishCopies,
-  firstMarks,
-  outdatedCopies,
-  withFieldNames,
-  withStoredCopies,
-  type Write,
-  writeSteps,
-} from './write.ts'
+import { withLateCopies, withStoredCopies } from './stored-copies.ts'
+import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, type Write, writeSteps } from './write.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -73,6 +65,7 @@ export async function changeFields(
   const { content, restored } = request
   const entry = await withStoredCopies(session, request.entry)
   const absent = (request.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
+  const undeclared = (entry.copies ?? []).filter((path) => request.entry.copies?.includes(path) !== true)
   const before: Values = content?.fields ?? new Map()
   const changes = restored === undefined ? inStoredForm(entry, request.changes) : request.changes
   const given = withChanges(before, changes)
@@ -141,6 +134,10 @@ export async function changeFields(
           (path) =>
             `the shared copy at ${visible(path)} does not exist in Vault: update your checkout, or run \`plenum apply\` to create it`,
         ),
+        ...undeclared.map(
+          (path) =>
+            `the shared copy at ${visible(path)} gets this value too, although your plenum.yaml does not declare it: to stop sharing the entry, run \`plenum apply\` first`,
+        ),
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
@@ -162,6 +159,9 @@ export async function changeFields(
       finish: (version) => [
         () => mark(isOurs && changed.length > 0 ? marks(version) : undefined),
         ...(outdated.length > 0 ? [() => finishCopies(session, entry)] : copySteps(session, entry, how)),
+        async () => {
+          for (const step of copySteps(session, await withLateCopies(session, entry), how)) await step()
+        },
       ],
     },
     options,

@@ -5,7 +5,7 @@
  * Invariant: every write uses check-and-set with the version that the user reviewed.
  */
 import { unlessDenied } from '../apply/index.ts'
-import { type CustomMetadata, interruptedHistory, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
+import { type CustomMetadata, marksOf, SOURCE, writtenVersion } from '../../hub/index.ts'
 import { COMMAND_SOURCE } from '../../hub/marks.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { readSecretVersions, type SecretData } from '../../vault/index.ts'
@@ -114,22 +114,6 @@ export async function mark(session: Session, entry: Entry, version: number, mark
   await withStore(session, entry, (kv, seen) => writeMarks(kv, { ...seen, version }, () => marks))
 }
 
-/**
- * Returns the entry with only those `copies` that already exist in Vault. Creating copies is left to `plenum apply`.
- * Otherwise an outdated checkout could recreate the copy of a team that has lost access to the entry.
- */
-export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
-  const { stored, copies = [] } = entry
-  if (copies.length === 0 || !isLive(stored)) return entry
-  if (interruptedHistory(stored?.customMetadata ?? {}, versionOf(entry)) !== undefined) return entry
-  const kept: string[] = []
-  for (const path of copies) {
-    const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(path)))
-    if (copy === 'hidden' || copy.isLive) kept.push(path)
-  }
-  return { ...entry, copies: kept }
-}
-
 /** Returns one update step for each copy of a shared entry, so that a failed update does not block the others. */
 export function copySteps(session: Session, entry: Entry, how: Write): (() => Promise<void>)[] {
   if (how.kind === 'none') return []
@@ -141,15 +125,16 @@ export function copySteps(session: Session, entry: Entry, how: Write): (() => Pr
 }
 
 /**
- * Returns the paths of a shared entry's outdated copies. An interrupted command can leave such copies behind. Skips
- * copies that this token may not read.
+ * Returns the paths of a shared entry's outdated copies. An interrupted command can leave such copies behind. A
+ * copy that this token may not read counts as outdated.
  */
 export async function outdatedCopies(session: Session, entry: Entry, data: SecretData | undefined): Promise<string[]> {
   const outdated: string[] = []
   for (const path of data === undefined ? [] : (entry.copies ?? [])) {
     const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readValue(path)))
-    if (copy === 'hidden' || !copy.isLive) continue
-    if (!isSameData(copy.data, data) || writtenVersion(copy.marks) !== copy.version) outdated.push(path)
+    if (copy !== 'hidden' && !copy.isLive) continue
+    if (copy === 'hidden' || !isSameData(copy.data, data) || writtenVersion(copy.marks) !== copy.version)
+      outdated.push(path)
   }
   return outdated
 }

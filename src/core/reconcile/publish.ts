@@ -44,7 +44,7 @@ export async function publishHub(hub: Hub, options: PublishOptions): Promise<voi
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
   // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
-  // With `teams: apart`, applying one project skips the user policies, because a project's entries do not affect them.
+  // With `teams: apart`, only a whole-hub apply writes them, because they name copies in other teams' folders.
   const taken =
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []

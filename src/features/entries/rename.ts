@@ -63,7 +63,8 @@ import {
 } from '../../core/entries/review.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { fieldKeys } from '../../core/entries/sources.ts'
-import { copySteps, mark, withStore, withStoredCopies } from '../../core/entries/write.ts'
+import { withStoredCopies } from '../../core/entries/stored-copies.ts'
+import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { projectPart, renamed, requireNoRename } from '../../core/entries/unfinished-rename.ts'
 import { RENAMING_TO } from '../../hub/marks.ts'
@@ -99,8 +100,10 @@ export function renameEntry(
     const { target, present } = await targetOf(session, found, newName, history)
     if ((found.declared ?? target.declared)?.rotate !== undefined)
       await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
-    const entry = { ...found, copies: renamed(target, found.id).copies }
-    const { copies } = renamed(await withStoredCopies(session, entry), target.id)
+    const declared = renamed(target, found.id).copies ?? []
+    const stored = await withStoredCopies(session, { ...found, copies: declared })
+    const entry = { ...found, copies: [...new Set([...declared, ...(stored.copies ?? [])])] }
+    const { copies } = renamed(stored, target.id)
     await requireCopiesWritable(session, found, copies)
     const edits = redeclared(session, entry, target)
     const losses: string[] = []

@@ -1,0 +1,57 @@
+/** Finds the copies that a shared entry has in Vault. An outdated checkout may declare more of them, or fewer. */
+import { interruptedHistory, isProjectName, vaultNameOf } from '../../hub/index.ts'
+import { isCopyOf, PROJECT } from '../../hub/marks.ts'
+import { readSecretVersions } from '../../vault/index.ts'
+import { readCatalog, unlessDenied } from '../apply/index.ts'
+import { type Entry, isLive, versionOf } from './entry.ts'
+import type { Session } from './find.ts'
+import { withStore } from './write.ts'
+
+/** The paths of each entry's copies, by the entry's path. */
+type AppliedCopies = ReadonlyMap<string, readonly string[]>
+
+/** Lets a command that changes many entries read each project's catalog once. */
+const catalogs = new WeakMap<Session, Map<string, Promise<AppliedCopies>>>()
+
+/**
+ * Returns the entry with the `copies` that exist in Vault. Creating and removing copies is left to `plenum apply`.
+ * Otherwise an outdated checkout could recreate the copy of a team that has lost access, or leave a team that has gained
+ * access with the old value.
+ */
+export async function withStoredCopies(session: Session, entry: Entry): Promise<Entry> {
+  const { stored, copies = [] } = entry
+  if (!isLive(stored) || interruptedHistory(stored?.customMetadata ?? {}, versionOf(entry)) !== undefined) return entry
+  const kept: string[] = []
+  for (const path of new Set([...copies, ...(await appliedCopies(session, entry))])) {
+    const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(path)))
+    // A team can write its catalog, so a path from there must also be marked as this entry's copy.
+    const isDeclared = copies.includes(path)
+    if (copy === 'hidden' ? isDeclared : copy.isLive && (isDeclared || isCopyOf(copy.marks, entry.path)))
+      kept.push(path)
+  }
+  return kept.length + copies.length === 0 ? entry : { ...entry, copies: kept }
+}
+
+/** Returns the entry with only the copies that were added since `withStoredCopies` returned it. */
+export async function withLateCopies(session: Session, entry: Entry): Promise<Entry> {
+  if (session.hub.teams === undefined) return { ...entry, copies: [] }
+  catalogs.delete(session)
+  const stored = await readSecretVersions(session.client, session.mount, entry.path)
+  const { copies = [] } = await withStoredCopies(session, { ...entry, stored, copies: [] })
+  return { ...entry, copies: copies.filter((path) => entry.copies?.includes(path) !== true) }
+}
+
+async function appliedCopies(session: Session, { project: declared, path, stored }: Entry): Promise<readonly string[]> {
+  const marked = stored?.customMetadata[PROJECT] ?? ''
+  const project = isProjectName(marked) ? marked : declared
+  if (session.hub.teams === undefined || project === undefined) return []
+  const known = catalogs.get(session) ?? new Map<string, Promise<AppliedCopies>>()
+  const applied = known.get(project) ?? readAppliedCopies(session, project)
+  catalogs.set(session, known.set(project, applied))
+  return (await applied).get(path) ?? []
+}
+
+async function readAppliedCopies({ client, hub }: Session, project: string): Promise<AppliedCopies> {
+  const entries = (await readCatalog(client, hub, vaultNameOf(hub, project))) ?? []
+  return new Map(entries.map(({ path, copies }) => [path, [copies].flat().filter((one) => typeof one === 'string')]))
+}
