@@ -1,4 +1,4 @@
-/** A sequence that the simulation found, at every point where a killed rename leaves the old ID in Vault. */
+/** Sequences that the simulation found, at every point where a killed rename leaves the old ID in Vault. */
 import { expect, it, onTestFinished } from 'vitest'
 import { CANARY } from './hub.helper.ts'
 import { World } from './world.helper.ts'
@@ -38,5 +38,42 @@ it('keeps a password that an outdated checkout sets after a killed rename', asyn
     expect(status, `${cutAt}\n${output}`).toBe(0)
     const now = [await served(old), await served(renamed), await served(renamed, 'analytics')]
     expect(now, cutAt).toEqual([undefined, password, password])
+  }
+})
+
+it.each(['changed', 'handed over'])('finishes a killed rename after the new ID was %s', async (what) => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const { bob: at, hub } = world
+  const { prod } = world.vaults
+  const served = async (path: string) => (await prod.read(hub, `airflow/connections/${path}`, prod.token))?.['password']
+  const must = async (line: string, input = '') => {
+    const { status, output } = await world.run({ at, line: `${line} -e prod --yes`, input })
+    expect(status, `${line}\n${output}`).toBe(0)
+  }
+  const declare = (id: string, team: string) => {
+    const { declaration } = at
+    delete declaration.projects['trading']?.connections?.[id]
+    const fields = { conn_type: 'http', password: { generate: {} } }
+    Object.assign(declaration.projects[team]?.connections ?? {}, { [id]: fields })
+    at.declaration = declaration
+  }
+
+  for (let write = 1, tried = 0; ; write += 1) {
+    const [old, renamed] = [`old${write}`, `new${write}`]
+    declare(old, 'trading')
+    await must('apply')
+    await world.run({ at, line: `rename ${old} ${renamed} -e prod --yes` }, { cut: { write, arrives: true } })
+    let [password, team] = [await served(`trading/${old}`), 'trading']
+    if (password === undefined) return expect(tried).toBeGreaterThan(1)
+    if ((await served(`trading/${renamed}`)) !== undefined) {
+      tried += 1
+      if (what === 'changed') await must(`set ${renamed} password`, (password = `${CANARY}${write}`))
+      else declare(renamed, (team = 'analytics'))
+    }
+    await must(`rename ${old} ${renamed}`)
+    await must('apply')
+    expect([await served(`trading/${old}`), await served(`${team}/${renamed}`)]).toEqual([undefined, password])
   }
 })

@@ -113,7 +113,9 @@ export class Values {
       if (now === undefined) continue
       // Versions are copied oldest first (docs/reference/entries.md#history). An interrupted copy must not be reported as healthy until a
       // second run finishes it.
-      const isMoving = isHalfMoved(this.contents.get(path)?.marks) && this.replaced.has(now)
+      // A value that was replaced in the web UI is known only from the entry's history.
+      const isOld = secretsIn(before, nameAt(path)).includes(now) && !servedIn(before).some((one) => one.secret === now)
+      const isMoving = isHalfMoved(this.contents.get(path)?.marks) && (isOld || this.replaced.has(now))
       if (isCut && (passing.has(now) || isMoving)) {
         this.halfway.set(path, now)
         continue

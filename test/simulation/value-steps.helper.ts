@@ -48,7 +48,16 @@ export function rotationOf(names: readonly string[]): Orders {
 
 /** An apply orders the values of the checkout's variables. */
 export function fromVariables(at: Checkout): Orders {
-  return (name, secret) => secret !== undefined && secret === at.variables()[VARIABLES[name] ?? '']
+  return (name, secret) =>
+    secret === undefined ? dropsSecret(at, name) : secret === at.variables()[VARIABLES[name] ?? '']
+}
+
+/** Restoring a version without a password also removes the password from plenum.yaml. */
+function dropsSecret({ declaration }: Checkout, name: string): boolean {
+  return entriesOf(declaration).some(({ name: declared, project, id }) => {
+    const fields = declaration.projects[project]?.connections?.[id]
+    return declared === name && fields?.['conn_type'] !== undefined && fields['password'] === undefined
+  })
 }
 
 export function applyingToDev(at: Checkout): Action {
@@ -84,6 +93,7 @@ export function applying({ oracle }: Context, at: Checkout, line: string): Actio
       return entriesOf(at.declaration).flatMap(({ id, path, lookups }) => {
         const original = contents.get(path)?.live
         if (status !== 0 && new RegExp(`^ *[!x] +\\w+ +${id} `, 'm').test(output)) return []
+        if (status !== 0 && output.includes(`the rename to ${id} is unfinished`)) return []
         if (original === undefined) return id.startsWith('reports') ? [] : [`${path} has no value`]
         return lookups
           .filter(({ paths }) => textOf(paths.map((one) => contents.get(one)?.live).find(Boolean)) !== textOf(original))
@@ -102,7 +112,8 @@ export function pipelineRun(context: Context): Action {
   return {
     ...applying(context, world.pipeline, 'apply -e prod --yes'),
     env: { ...variables, PROD_TOKEN: oracle.access.token('ci') ?? 'expired' },
-    orders: (name, secret) => secret !== undefined && secret === variables[VARIABLES[name] ?? ''],
+    orders: (name, secret) =>
+      secret === undefined ? dropsSecret(world.pipeline, name) : secret === variables[VARIABLES[name] ?? ''],
   }
 }
 

@@ -21,7 +21,6 @@ import {
   copiedMarks,
   decidingPath,
   declaredPath,
-  HISTORY_OPEN,
   interruptedHistory,
   RENAMED_FROM,
   renameKey,
@@ -29,31 +28,19 @@ import {
   SOURCE,
   versionMap,
 } from '../../hub/index.ts'
-import { isLostAnswer, readSecretVersions, readVersions } from '../../vault/index.ts'
-import { isSameData } from '../../vault/kv-mount.ts'
-import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { isLostAnswer, readSecretVersions } from '../../vault/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { capabilitiesOn, unlessDenied } from '../../core/apply/index.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { requireFreePath } from './add.ts'
 import { oldRowNotes } from './old-row.ts'
 import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
-import { type Entry, isInSync, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import {
-  entryNamed,
-  findEntry,
-  inSession,
-  entryMissingError,
-  nameOf,
-  parseName,
-  requireFree,
-  type Session,
-  entryExistsError,
-} from '../../core/entries/find.ts'
+import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
   type EntryChanged,
@@ -66,8 +53,9 @@ import { fieldKeys } from '../../core/entries/sources.ts'
 import { withStoredCopies } from '../../core/entries/stored-copies.ts'
 import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
-import { projectPart, renamed, requireNoRename } from '../../core/entries/unfinished-rename.ts'
-import { RENAMING_TO } from '../../hub/marks.ts'
+import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
+import { type Target, targetOf } from './rename-target.ts'
+import { RENAMING_TO, isCopy } from '../../hub/marks.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -97,7 +85,7 @@ export function renameEntry(
     const history = await withStore(session, found, (kv) =>
       readHistory(kv, { path: found.path, version: versionOf(found), data }),
     )
-    const { target, present } = await targetOf(session, found, newName, history)
+    const { target, present, newer } = await targetOf(session, found, newName, history)
     if ((found.declared ?? target.declared)?.rotate !== undefined)
       await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
     const declared = renamed(target, found.id).copies ?? []
@@ -118,6 +106,7 @@ export function renameEntry(
         fields: [],
         notes: [
           `DAGs and services that look up ${titleOf(entry)} will no longer find it in Vault`,
+          ...(newer ? [`${titleOf(target)} was changed after this rename began, and keeps its value`] : []),
           ...(await oldRowNotes(session, entry)),
           ...forOtherEnvironments(
             session,
@@ -139,9 +128,10 @@ export function renameEntry(
           async () => {
             const map = versionMap(history.numbers, version, present)
             const moved = { ...copiedMarks(marks, 'move', map), [RENAMED_FROM]: entry.id }
-            await mark(session, { ...target, stored: await storedAt(session, target) }, version, moved)
+            const now = await storedAt(session, target)
+            await mark(session, { ...target, stored: now }, version, { ...moved, ...(newer && now?.customMetadata) })
           },
-          ...copySteps(session, { ...target, copies }, { kind: 'put', data }),
+          ...copySteps(session, { ...target, copies }, { kind: 'put', data: newer ?? data }),
           ...copySteps(session, entry, { kind: 'delete' }),
           // Delete all versions at the old path, because older versions often contain the current password. If they
           // were kept, they would stay readable even after the renamed entry is revoked or moved to another project.
@@ -201,61 +191,6 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
     )
 }
 
-interface Target {
-  readonly target: Entry
-  /** The numbers of the versions that were already copied to the new path. */
-  readonly present: readonly number[]
-}
-
-async function targetOf(session: Session, entry: Entry, newName: string, history: History): Promise<Target> {
-  const { kind = entry.kind, id: given } = parseName(newName)
-  const folder = projectPart(entry)
-  const id = given.includes('/') ? given : folder + given
-  if (kind !== entry.kind || !id.startsWith(folder))
-    throw usageError(
-      "renaming cannot change an entry's kind or project",
-      'pass only the new name, without a kind or project',
-    )
-  const marks = entry.stored?.customMetadata ?? {}
-  const isAnnounced = marks[RENAMING_TO] === id
-  if (!isAnnounced) await requireNoRename(session, entry, marks)
-  const begun = isAnnounced || entry.declared === undefined ? await entryNamed(session, `${kind}:${id}`) : undefined
-  if (begun !== undefined && isLive(begun.stored) && (isAnnounced || isBegunByRename(begun))) {
-    const present = await overlap(session, begun, history)
-    const isWhole = present.length === history.versions.length
-    // A complete copy lacks the versions that an outdated checkout has since written to the old id.
-    const isOurs = !isInSync(begun.stored) || begun.stored?.customMetadata[RENAMED_FROM] === entry.id
-    if (isWhole || (present.length > 0 && isOurs)) {
-      await requireChangeable(session, begun)
-      return { target: begun, present }
-    }
-  }
-  const known = await requireFree(session, kind, id)
-  if (known?.declared !== undefined && entry.declared !== undefined) throw entryExistsError(session, known)
-  const target = await requireFreePath(session, known?.declared === undefined ? renamed(entry, id) : known)
-  // The new path may have old versions, but no current value that clients can read. So always copy the entry's current
-  // value, even if one of those old versions already contains it.
-  return { target, present: (await overlap(session, target, history)).slice(0, history.versions.length - 1) }
-}
-
-/**
- * Checks whether an earlier run started to rename another entry to this id. Before a rename copies any older versions,
- * it declares the new id and sets `HISTORY_OPEN` in the custom metadata. Either change counts as evidence.
- */
-function isBegunByRename({ declared, stored }: Entry): boolean {
-  return declared !== undefined || HISTORY_OPEN in (stored?.customMetadata ?? {})
-}
-
-/**
- * Returns the versions of `target` that an earlier run already copied. For example, suppose that the values to copy are
- * A, B, C. If `target` ends with A as version 4 and B as version 5, the result is [4, 5].
- */
-async function overlap({ client, mount, signal }: Session, target: Entry, { versions }: History): Promise<number[]> {
-  const { found } = await readVersions(client, mount, target.path, target.stored?.versions ?? [], signal)
-  const start = found.findIndex((_, from) => found.slice(from).every(({ data }, at) => isSameData(data, versions[at])))
-  return start < 0 ? [] : found.slice(start).map(({ version }) => version)
-}
-
 /** Sets or clears the mark at the old path. Fails, and leaves the mark, if the entry has a newer version. */
 async function pointTo(session: Session, entry: Entry, id: string | undefined): Promise<void> {
   await withStore(session, entry, async (kv, { path, version }) =>
@@ -305,6 +240,8 @@ async function copyHistory(
       writeHistory(kv, seen, {
         ...history,
         announce: { command: 'rename', marks: { [RENAMED_FROM]: entry.id } },
+        // A deleted copy's marks would make the entry look like a copy if the command is killed.
+        ...(isCopy(seen.marks) && { openingMarks: () => ({ [RENAMED_FROM]: entry.id }) }),
         done: present.length,
         room: newest - (present[0] ?? versionOf(target) + 1) + 1,
         onWritten: (version) => written.push(version),
