@@ -34,3 +34,27 @@ it("fails, also when repeated, until the user's policy covers a renamed copy", a
   await world.run({ at, line: 'apply -e prod --yes' })
   expect([(await world.run(set)).status, await copy('quotes')]).toEqual([0, input])
 })
+
+it("keeps the new owner's copy current when `set` runs during a hand-over", async () => {
+  const { world } = await start()
+  const { alice, bob } = world
+  const apply = { at: alice, line: 'apply -e prod --yes' }
+  const declaration = { ...alice.declaration, teams: 'moving' as const }
+  const fields = { conn_type: 'http', password: { generate: {} } }
+  Object.assign(declaration.projects['trading']?.connections ?? {}, { prices: fields })
+  alice.declaration = declaration
+  expect((await world.run(apply)).status).toBe(0)
+
+  for (let write = 1; write <= 10; write += 1) {
+    const [from, to] = write % 2 === 1 ? ['trading', 'analytics'] : ['analytics', 'trading']
+    bob.declaration = declaration
+    delete declaration.projects[from]?.connections?.['prices']
+    Object.assign(declaration.projects[to]?.connections ?? {}, { prices: fields })
+    alice.declaration = declaration
+    const set = { at: bob, line: 'set prices password -e prod --yes', input: `${input}${write}` }
+    const [, { output }] = await world.runAtOnce(apply, set, write)
+    const contents = await world.contents('prod')
+    const served = (folder: string) => contents.get(`airflow/connections/${folder}prices`)?.live?.['password']
+    expect([served(`${from}/`), served(`${to}/`)], `write ${write}: ${output}`).toEqual([undefined, served('')])
+  }
+})

@@ -45,8 +45,9 @@ import { recordChanged } from './shapes.ts'
 import { twinsNotChanged } from './twins.ts'
 import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
-import { withLateCopies, withStoredCopies } from './stored-copies.ts'
+import { withCurrentCopies, withStoredCopies } from './stored-copies.ts'
 import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, type Write, writeSteps } from './write.ts'
+import { PROJECT } from '../../hub/marks.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -106,17 +107,24 @@ export async function changeFields(
     )
   const present = entry.stored?.customMetadata ?? {}
   const inFiles = content === undefined ? [] : [...places.keys()]
+  // Only an apply hands an entry over to another project.
+  const ownMarks = firstMarks(session, { ...entry, project: (content && present[PROJECT]) || entry.project })
   // An undeclared entry keeps its origin, so that `promote` does not take a UI's entry for another branch's.
   const marks = (version: number) =>
     declared === undefined
-      ? { ...present, ...(entry.declared === undefined ? {} : firstMarks(session, entry)) }
+      ? { ...present, ...(entry.declared === undefined ? {} : ownMarks) }
       : withPendingSet(
-          mergeMarks(copyLoginMark(present, declared.rotate, changed, version), firstMarks(session, entry), version),
+          mergeMarks(copyLoginMark(present, declared.rotate, changed, version), ownMarks, version),
           inFiles,
           checkoutId(session.hub),
         )
   const outdated = how.kind === 'none' ? await outdatedCopies(session, entry, content?.data) : []
-  const { save, mark } = writeSteps(session, entry, how)
+  const { save: saveValue, mark } = writeSteps(session, entry, how)
+  let current = entry
+  const save = async (): Promise<number> => {
+    current = await withCurrentCopies(session, request.entry)
+    return saveValue()
+  }
   return propose(
     session,
     {
@@ -158,10 +166,7 @@ export async function changeFields(
       save: changed.length + outdated.length === 0 ? undefined : save,
       finish: (version) => [
         () => mark(isOurs && changed.length > 0 ? marks(version) : undefined),
-        ...(outdated.length > 0 ? [() => finishCopies(session, entry)] : copySteps(session, entry, how)),
-        async () => {
-          for (const step of copySteps(session, await withLateCopies(session, entry), how)) await step()
-        },
+        ...(outdated.length > 0 ? [() => finishCopies(session, current)] : copySteps(session, current, how)),
       ],
     },
     options,

@@ -21,7 +21,7 @@ import type { EntryOptions, Session } from './find.ts'
 import { readInventory } from './inventory.ts'
 import { withStore } from './write.ts'
 import { marksAddedBy } from '../../hub/mark-table.ts'
-import { RENAMED_FROM } from '../../hub/marks.ts'
+import { RENAMED_FROM, PROJECT } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { denied } from './refusals.ts'
 import { withLease } from '../lease/lease.ts'
@@ -113,8 +113,13 @@ export async function propose(
   const unfinished: string[] = []
   const write = async (): Promise<number> => {
     const now = await withStore(session, entry, requireUnchanged)
-    // An apply can turn the entry into a copy without writing a version.
+    // An apply can turn the entry into a copy, or hand it over, without writing a version.
     if (now.isLive) requireOriginal(entry, now.marks)
+    const project = entry.stored?.customMetadata[PROJECT]
+    if (project !== undefined && now.marks[PROJECT] !== project)
+      throw new CommandError('entry-race', `${titleOf(entry)} moved to another project, so your change was not saved`, {
+        hint: 'update your checkout, then try again',
+      })
     if (summary.action !== 'rename' && now.isLive) await requireNoRename(session, entry, now.marks)
     await announce?.()
     const version = await saveWithFiles(edits, save)

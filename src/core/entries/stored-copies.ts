@@ -1,7 +1,6 @@
 /** Finds the copies that a shared entry has in Vault. An outdated checkout may declare more of them, or fewer. */
 import { interruptedHistory, isProjectName, vaultNameOf } from '../../hub/index.ts'
 import { isCopyOf, PROJECT } from '../../hub/marks.ts'
-import { readSecretVersions } from '../../vault/index.ts'
 import { readCatalog, unlessDenied } from '../apply/index.ts'
 import { type Entry, isLive, versionOf } from './entry.ts'
 import type { Session } from './find.ts'
@@ -32,13 +31,10 @@ export async function withStoredCopies(session: Session, entry: Entry): Promise<
   return kept.length + copies.length === 0 ? entry : { ...entry, copies: kept }
 }
 
-/** Returns the entry with only the copies that were added since `withStoredCopies` returned it. */
-export async function withLateCopies(session: Session, entry: Entry): Promise<Entry> {
-  if (session.hub.teams === undefined) return { ...entry, copies: [] }
+/** Repeats `withStoredCopies` under the lease, because an apply may have added or removed copies since the review. */
+export function withCurrentCopies(session: Session, entry: Entry): Promise<Entry> {
   catalogs.delete(session)
-  const stored = await readSecretVersions(session.client, session.mount, entry.path)
-  const { copies = [] } = await withStoredCopies(session, { ...entry, stored, copies: [] })
-  return { ...entry, copies: copies.filter((path) => entry.copies?.includes(path) !== true) }
+  return withStoredCopies(session, entry)
 }
 
 async function appliedCopies(session: Session, { project: declared, path, stored }: Entry): Promise<readonly string[]> {

@@ -119,7 +119,14 @@ export function copySteps(session: Session, entry: Entry, how: Write): (() => Pr
   if (how.kind === 'none') return []
   const original = { hub: session.hub.name, path: entry.path }
   return (entry.copies ?? []).map((path) => async () => {
-    if (!(await withStore(session, { ...entry, path }, (kv) => copyUpdate(kv, original, path, how)())))
+    const update = async (kv: KvMount): Promise<boolean> => {
+      if (await copyUpdate(kv, original, path, how)()) return true
+      if (!('data' in how) || !(await kv.readState(path)).isLive) return false
+      // Only its value tells a copy that a killed command left half-written from one that somebody changed.
+      const left = await unlessDenied(() => syncCopies(kv, original.hub, { path: entry.path, copies: [path] }))
+      return left !== 'hidden' && left.length === 0
+    }
+    if (!(await withStore(session, { ...entry, path }, update)))
       throw new CommandError('entry-unfinished', `the copy at ${path} is missing or was changed by another user`)
   })
 }

@@ -61,7 +61,6 @@ it.each([2, 1])(
 it('a copy whose metadata was not written still counts as a copy', async () => {
   const hub = await start()
   await killAt(/metadata\/.*analytics\/prices/, () => hub.set('prices', 'password', `${CANARY}-2`))
-  await hub.set('prices', 'password', `${CANARY}-3`)
   expect(await hub.set('prices', 'password', `${CANARY}-3`)).toMatchObject({ status: 'saved', unfinished: [] })
   expect(await hub.read('connections/analytics/prices')).toMatchObject({ password: `${CANARY}-3` })
 })
@@ -117,6 +116,10 @@ it('an apply with the old id leaves a renamed entry alone, unless told to overwr
 it('an apply with the old id leaves a renamed entry alone even if a copy with the old id remains', async () => {
   const hub = await start()
   await hub.edit(PRICES, HANDED_OVER).rename('prices', 'quotes')
+  expect(await hub.read('connections/analytics/prices')).toBe(404)
+  await hub.target.request('POST', `${hub.name}/undelete/airflow/connections/analytics/prices`, {
+    body: { versions: [1] },
+  })
   expect(await hub.read('connections/analytics/prices')).toMatchObject({ host: 'prices' })
   await hub.declare().apply()
   expect(await hub.read('connections/trading/quotes')).toMatchObject({ host: 'prices' })
