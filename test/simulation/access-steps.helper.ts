@@ -178,7 +178,8 @@ export const ACCESS_STEPS: Readonly<Record<string, Kind>> = {
       const remove: Action = {
         at,
         line: `people remove ${name} -e prod --yes`,
-        after: ({ output }, isDone) => void ((isDone || output.includes('[people-unknown]')) && end()),
+        after: ({ output }, isDone) =>
+          void ((isDone || /\[people-unknown\]|the hub has no user with this name/.test(output)) && end()),
         unfinished: () => (oracle.access.people.has(name) ? [`${name} is not removed`] : []),
       }
       return choose([false, false, true])

@@ -6,7 +6,7 @@ import { Checkout } from './checkout.helper.ts'
 import { type Declaration, entriesOf, type Fields, without } from './hub.helper.ts'
 import { requireNone } from './invariants.helper.ts'
 import type { Action, Context, Kind } from './step.helper.ts'
-import { applying, mustSucceed } from './value-steps.helper.ts'
+import { applying, dropsSecret, mustSucceed } from './value-steps.helper.ts'
 
 /** The entry whose password is generated, and therefore exists only in Vault. */
 const GENERATED = 'prices'
@@ -25,6 +25,7 @@ function earlier(declaration: Declaration, lacks: 'entry' | 'password'): Declara
 function thereAndBack(context: Context): Action[] {
   const { at, world, oracle, choose, note } = context
   const { carol } = world
+  if (dropsSecret(at, GENERATED)) return []
   const main = at.declaration
   const lacks = choose(['entry', 'password'] as const)
   const how = choose(['an older commit', 'a revert', 'a folder without git', 'an older commit'] as const)

@@ -90,7 +90,8 @@ export class Values {
       if (now.some((one) => one.id === id)) continue
       if (!now.some((one) => one.name === name) && !orders(name, undefined) && !replacesId(id))
         found.push(`${path} has no secret any more`)
-      if (!isRename)
+      // Deleting a copy that a rename left behind removes no entry.
+      if (!isRename && before.get(path)?.marks['plenum-copy-of'] === undefined)
         this.#removed.set(
           id,
           old.flatMap((one) => (one.id === id ? one.secret : [])),

@@ -53,7 +53,7 @@ export function fromVariables(at: Checkout): Orders {
 }
 
 /** Restoring a version without a password also removes the password from plenum.yaml. */
-function dropsSecret({ declaration }: Checkout, name: string): boolean {
+export function dropsSecret({ declaration }: Checkout, name: string): boolean {
   return entriesOf(declaration).some(({ name: declared, project, id }) => {
     const fields = declaration.projects[project]?.connections?.[id]
     return declared === name && fields?.['conn_type'] !== undefined && fields['password'] === undefined
