@@ -43,7 +43,7 @@ export class Values {
   /** The IDs that entries had before a rename. */
   readonly #formerIds: Set<string>
   /** For each ID that no longer has a secret, the secrets that it had last. */
-  readonly #removed: Map<string, readonly string[]>
+  readonly #removed: Map<string, { readonly project: string | undefined; readonly secrets: readonly string[] }>
   /** For each entry, every acknowledged content and the number of changes since it was written. */
   readonly #acknowledged: Map<string, Map<string, number>>
 
@@ -83,19 +83,21 @@ export class Values {
       if (isServed || this.halfway.has(path) || orders(name, secret)) continue
       // A new ID gets a generated secret, and so does a removed entry that was revoked (docs/reference/entries.md).
       const isFirst = !old.some((one) => one.id === id)
-      if (isFirst && (this.#removed.get(id)?.includes(secret) !== false || wasRevoked(name))) continue
+      const removed = this.#removed.get(id)
+      // A team must not get the secret that another team deleted.
+      const isOwn = removed !== undefined && removed.project === projectAt(this.contents, path)
+      if (isFirst && (!isOwn || removed.secrets.includes(secret) || wasRevoked(name))) continue
       found.push(`${path} now has ${secret}`)
     }
     for (const { path, id, name } of old) {
       if (now.some((one) => one.id === id)) continue
       if (!now.some((one) => one.name === name) && !orders(name, undefined) && !replacesId(id))
         found.push(`${path} has no secret any more`)
-      // Deleting a copy that a rename left behind removes no entry.
-      if (!isRename && before.get(path)?.marks['plenum-copy-of'] === undefined)
-        this.#removed.set(
-          id,
-          old.flatMap((one) => (one.id === id ? one.secret : [])),
-        )
+      if (!isRename)
+        this.#removed.set(id, {
+          project: projectAt(before, path),
+          secrets: old.flatMap((one) => (one.id === id ? one.secret : [])),
+        })
     }
     for (const { id } of now) this.#removed.delete(id)
     return found
@@ -185,6 +187,10 @@ export function servedIn(contents: Contents): Record<'path' | 'id' | 'name' | 's
     const secret = secretAt(path, live)
     return secret === undefined ? [] : { path, id: idAt(path), name: nameAt(path), secret }
   })
+}
+
+function projectAt(contents: Contents, path: string): string | undefined {
+  return contents.get(contents.get(path)?.marks['plenum-copy-of'] ?? path)?.marks['project']
 }
 
 function liveIds(contents: Contents): Set<string> {

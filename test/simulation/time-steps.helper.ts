@@ -1,7 +1,7 @@
 /** Simulation steps that involve time: advancing the clock, taking backups and restoring them. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { Values } from './model.helper.ts'
+import { Values, servedIn } from './model.helper.ts'
 import type { Kind } from './step.helper.ts'
 import { ENTRIES, lacking, mustSucceed, only } from './value-steps.helper.ts'
 
@@ -58,7 +58,11 @@ export const TIME_STEPS: Readonly<Record<string, Kind>> = {
         {
           at,
           line: `backup restore ${name} --entry ${entry.id} ${FROM}`,
-          orders: only(entry, value),
+          // The backup may have the entry in another team's folder.
+          orders: (changed, secret) =>
+            only(entry, value)(changed, secret) ||
+            (changed === entry.name &&
+              servedIn(values.contents).some((one) => one.id === entry.id && one.secret === secret)),
           reverts: [entry.name],
           copiesHistoryOf: 'prod',
           restores: value,
