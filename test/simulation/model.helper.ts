@@ -127,7 +127,8 @@ export class Values {
       // (docs/guides/connections-and-variables.md).
       const isNewEntry = !isRename && !idsBefore.has(idAt(path)) && !this.#formerIds.has(idAt(path))
       // Once a value's versions have been pruned, Plenum remembers it only if it was revoked (docs/reference/entries.md#protection-against-old-values).
-      const isKnown = this.revoked.has(now) || secretsIn(before, nameAt(path)).includes(now)
+      const isKnown =
+        this.revoked.has(now) || (secretsIn(before, nameAt(path)).includes(now) && !isUnreadable(before, path, now))
       if (this.replaced.has(now) && isKnown && !isNewEntry && !mayRevert(nameAt(path)))
         back.push(`${path} has the replaced value ${now} again`)
       if (old !== undefined && !wasHalfway) displaced.push(old)
@@ -187,6 +188,16 @@ export function servedIn(contents: Contents): Record<'path' | 'id' | 'name' | 's
     const secret = secretAt(path, live)
     return secret === undefined ? [] : { path, id: idAt(path), name: nameAt(path), secret }
   })
+}
+
+/**
+ * Returns whether an entry that was created again has the secret only in versions that an earlier rename deleted
+ * (docs/reference/entries.md#limits-of-the-protection).
+ */
+function isUnreadable(contents: Contents, path: string, secret: string): boolean {
+  const { live, versions = [] } = contents.get(path) ?? {}
+  const holding = versions.filter(({ data }) => secretAt(path, data) === secret)
+  return live !== undefined && holding.length > 0 && holding.every(({ isDeleted }) => isDeleted)
 }
 
 function projectAt(contents: Contents, path: string): string | undefined {

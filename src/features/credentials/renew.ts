@@ -108,7 +108,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`this token is not allowed to renew the credentials in ${shown(folder)}`, hint)
           continue
         }
-        if (!fresh && info === undefined) {
+        if (!fresh && isDue(holding, options, now)) {
           deny(`cannot issue a new secret ID for role ${role} while the role is revoked`, 'lift the revocation first')
           continue
         }
