@@ -31,10 +31,7 @@ it('keeps a password that an outdated checkout sets after a killed rename', asyn
     await world.run(apply)
     expect(await served(old), cutAt).toBe(password)
     await world.run(rename)
-    // A copy that was written without its marks counts as the other team's own entry, and `apply` asks for these flags.
-    const isUnmarked = cutAt?.endsWith(`/data/airflow/connections/analytics/${renamed}`) === true
-    const line = isUnmarked ? `${apply.line} --hand-over ${renamed} --overwrite` : apply.line
-    const { status, output } = await world.run({ ...apply, line })
+    const { status, output } = await world.run(apply)
     expect(status, `${cutAt}\n${output}`).toBe(0)
     const now = [await served(old), await served(renamed), await served(renamed, 'analytics')]
     expect(now, cutAt).toEqual([undefined, password, password])

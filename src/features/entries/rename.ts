@@ -55,7 +55,7 @@ import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
 import { type Target, targetOf } from './rename-target.ts'
-import { RENAMING_TO, isCopy } from '../../hub/marks.ts'
+import { RENAMING_TO, isCopy, copyMarks } from '../../hub/marks.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -131,6 +131,7 @@ export function renameEntry(
             const now = await storedAt(session, target)
             await mark(session, { ...target, stored: now }, version, { ...moved, ...(newer && now?.customMetadata) })
           },
+          () => labelCopies(session, { ...target, copies }),
           ...copySteps(session, { ...target, copies }, { kind: 'put', data: newer ?? data }),
           ...copySteps(session, entry, { kind: 'delete' }),
           // Delete all versions at the old path, because older versions often contain the current password. If they
@@ -189,6 +190,18 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
         hint: `replace the value first; ${liftHint(of)}`,
       },
     )
+}
+
+/**
+ * Labels new copies before they get data, so that after a kill they do not look like the other teams' own entries. A
+ * user's token may not label an empty path, and does so after writing the data.
+ */
+function labelCopies(session: Session, target: Entry): Promise<void> {
+  return withStore(session, target, async (kv) => {
+    for (const path of target.copies ?? [])
+      if ((await kv.readState(path)).version === 0)
+        await unlessDenied(() => kv.putMarks(path, copyMarks(session.hub.name, target.path, undefined)))
+  })
 }
 
 /** Sets or clears the mark at the old path. Fails, and leaves the mark, if the entry has a newer version. */
