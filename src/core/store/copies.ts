@@ -98,6 +98,12 @@ export function copyUpdate(kv: KvMount, original: Original, path: string, change
   }
 }
 
+/** Labels a path as a copy, unless it has versions. */
+export async function labelEmptyCopy(kv: KvMount, original: Original, path: string): Promise<void> {
+  const copy = await kv.readState(path)
+  if (copy.version === 0) await kv.putMarks(path, openCopyMarks(original, copy))
+}
+
 /** Writes the data of a copy. The caller must then call `closeCopy`. */
 export async function writeCopy(
   kv: KvMount,

@@ -6,7 +6,7 @@
 export type { KvMount, KvState, KvVersion } from '../../vault/kv-mount.ts'
 export { noteChanges, parseChangeList } from './change-list.ts'
 export { changedFields } from './changed-fields.ts'
-export { type CopyChange, copyUpdate, syncCopies } from './copies.ts'
+export { type CopyChange, copyUpdate, labelEmptyCopy, syncCopies } from './copies.ts'
 export * from './history.ts'
 export { relocate } from './relocate.ts'
 export {

@@ -16,6 +16,7 @@ import {
   saveRecords,
   writeHistory,
   writeMarks,
+  labelEmptyCopy,
 } from '../../core/store/index.ts'
 import {
   copiedMarks,
@@ -55,7 +56,7 @@ import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
 import { type Target, targetOf } from './rename-target.ts'
-import { RENAMING_TO, isCopy, copyMarks } from '../../hub/marks.ts'
+import { RENAMING_TO, isCopy } from '../../hub/marks.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -199,8 +200,7 @@ async function requireNotRevoked(session: Session, { kind, id, project }: Entry)
 function labelCopies(session: Session, target: Entry): Promise<void> {
   return withStore(session, target, async (kv) => {
     for (const path of target.copies ?? [])
-      if ((await kv.readState(path)).version === 0)
-        await unlessDenied(() => kv.putMarks(path, copyMarks(session.hub.name, target.path, undefined)))
+      await unlessDenied(() => labelEmptyCopy(kv, { hub: session.hub.name, path: target.path }, path))
   })
 }
 
