@@ -25,6 +25,19 @@ it('updates a copy that the checkout does not declare', async () => {
   expect(output).toContain('gets this value too')
 })
 
+it('does not overwrite an unrelated entry that the catalog lists as a copy', async () => {
+  const { world } = await start()
+  const { prod } = world.vaults
+  const [catalog, other] = [`plenum/${world.hub}/catalog/trading`, 'airflow/connections/analytics/own']
+  const stored = String((await prod.read(world.hub, catalog, prod.token))?.['json'])
+  const json = stored.replace('airflow/connections/analytics/prices', other)
+  expect(json).not.toBe(stored)
+  await prod.request('POST', `${world.hub}/data/${catalog}`, { data: { json } })
+  await prod.request('POST', `${world.hub}/data/${other}`, { data: { password: 'theirs' } })
+  expect((await world.run({ at: world.bob, line: 'set prices password -e prod --yes', input })).status).toBe(0)
+  expect(await prod.read(world.hub, other, prod.token)).toEqual({ password: 'theirs' })
+})
+
 it("fails, also when repeated, until the user's policy covers a renamed copy", async () => {
   const { world, copy } = await start()
   const at = world.alice

@@ -123,7 +123,7 @@ export async function propose(
     if (summary.action !== 'rename' && now.isLive) await requireNoRename(session, entry, now.marks)
     await announce?.()
     const version = await saveWithFiles(edits, save)
-    const publish = () => publishHub(hub, { ...session, project: entry.project })
+    const publish = () => publishHub(hub, { ...session, project: entry.project }, session.hub)
     for (const step of [...finish(version), ...(edits.changesDeclarations ? [publish] : [])]) {
       try {
         await step()

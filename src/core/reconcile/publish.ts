@@ -27,6 +27,7 @@ import { refreshTimerPolicy } from '../credentials/timer-login.ts'
 import { rotateRole } from '../credentials/timer-roles.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
+import { readUnappliedAccess } from './unapplied-access.ts'
 
 export interface PublishOptions extends OperationOptions {
   readonly client: VaultClient
@@ -38,8 +39,22 @@ export interface PublishOptions extends OperationOptions {
   readonly handingOver?: Plan['handingOver']
 }
 
-/** @throws {VaultError} */
-export async function publishHub(hub: Hub, options: PublishOptions): Promise<void> {
+/**
+ * Publishes for a command that has not compared every entry with Vault. `before` is the hub without that command's edits.
+ * @throws {VaultError}
+ */
+export async function publishHub(hub: Hub, options: PublishOptions, before: Hub = hub): Promise<void> {
+  const ids = (await readUnappliedAccess(before, options)).map(({ id }) => id)
+  if (ids.length === 0) return publish(hub, options)
+  warn(
+    options.observer,
+    `the user policies and the web UI's catalog were not updated: this checkout would change which projects may use ${abridged(ids, 5)}`,
+    'update your checkout, then run `plenum apply`',
+    'apply-older-checkout',
+  )
+}
+
+async function publish(hub: Hub, options: PublishOptions): Promise<void> {
   const { client, project, observer, signal } = options
   const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
   // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
@@ -86,11 +101,12 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
   await restoreLostRevocations({ ...options, hub }, options.observer)
   await settleArrivals(hub, plan, applied, options)
   if (plan.outdated !== undefined) return publishOutdated(hub, plan.outdated, options)
+  if (options.isApplied === undefined) return publishHub(hub, options)
   // Plenum stores each team's last applied declarations. They show when a team stops declaring an entry, which lets the
   // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
-  await publishHub(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
+  await publish(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
 }
 
 /** Publishes only the catalogs that lose nothing. A user policy also covers other projects' shared entries. */

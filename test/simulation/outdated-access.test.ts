@@ -1,0 +1,36 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { CANARY } from './hub.helper.ts'
+import { IMPORT, World } from './world.helper.ts'
+
+const FIELDS = { conn_type: 'http', password: { generate: {} } }
+
+it.each([
+  { change: 'moved to another project', former: 'trading', owner: 'analytics' },
+  { change: 'moved to a new project', former: 'trading', owner: 'research' },
+  { change: 'is no longer shared', former: 'analytics', owner: 'trading' },
+])('gives no access back from an outdated checkout after an entry $change', async ({ former, owner }) => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const { alice, bob } = world
+  const { prod } = world.vaults
+  const token = await prod.tokenWith([`plenum-${world.hub}-read-${former}`])
+  const mayRead = async () => (await prod.read(world.hub, 'airflow/connections/prices', token)) !== undefined
+  const declaration = { ...alice.declaration, teams: 'moving' as const }
+  const apply = async () => {
+    alice.declaration = declaration
+    return [(await world.run({ at: alice, line: 'apply -e prod --yes' })).status, await mayRead()]
+  }
+  expect(await apply()).toEqual([0, true])
+  bob.declaration = declaration
+  const { projects } = declaration
+  delete projects['trading']?.connections?.['prices']
+  projects[owner] = { ...projects[owner], connections: { ...projects[owner]?.connections, prices: FIELDS } }
+  expect(await apply()).toEqual([0, false])
+
+  for (const line of [`add variable fresh --project ${former} --yes`, IMPORT]) {
+    const { status, output } = await world.run({ at: bob, line: `${line} -e prod`, input: `${CANARY}new` })
+    expect([status, await mayRead()], output).toEqual([0, false])
+    expect(output).toContain('which projects may use prices')
+  }
+})
