@@ -86,9 +86,9 @@ export async function readHolds(
     const original = action === 'delete' && place?.kind !== 'surplus' && originalOf(found.get(address) ?? [], undefined)
     return original && original.version > 1 ? original : []
   })
-  const hasNew = options.resolved.some(({ entry }) => !found.has(addressOf(entry.kind, entry.id)) && !entry.external)
+  const writesEntry = options.resolved.some(({ entry }) => written.has(addressOf(entry.kind, entry.id)))
   const kv = kvMount(client, open.hub.vault.mount, { signal })
-  const known = { kv, revoked, inPredecessors: await readPredecessors(kv, hasNew ? deleted : []) }
+  const known = { kv, revoked, inPredecessors: await readPredecessors(kv, writesEntry ? deleted : []) }
   const holds = new Map<Address, Hold>(await readRecoveries(open.hub, plan, actual, options))
   const fromSamples: string[] = []
   await mapBounded(options.resolved, client.pace, async (resolved) => {
@@ -190,7 +190,7 @@ async function check(
     hasPassword: entry.kind === 'connection' && resolved.fields.has('password'),
   })
   return {
-    returns: (returns.length > 0 || version > 0 ? returns : inPredecessors(entry, after)).map((one) => ({
+    returns: (returns.length > 0 ? returns : inPredecessors(entry, after, present)).map((one) => ({
       ...one,
       source: sourceOf(one.field).text,
     })),

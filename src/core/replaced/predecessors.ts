@@ -9,14 +9,14 @@ import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
 /**
- * Returns a function that finds outdated secrets in a new entry. A secret is outdated if the `deleted` entries have it
- * in an older version, but not in a newest version.
+ * Returns a function that finds the outdated secrets that an entry would gain. A secret is outdated if the `deleted`
+ * entries have it in an older version, but not in a newest version.
  * @throws {VaultError}
  */
 export async function readPredecessors(
   kv: KvMount,
   deleted: readonly ActualEntry[],
-): Promise<(entry: EntryName, after: Fields) => RevertedField[]> {
+): Promise<(entry: EntryName, after: Fields, present?: Fields) => RevertedField[]> {
   const replaced = new Map<string, Pick<RevertedField, 'version' | 'of'>>()
   const current = new Set<string>()
   for (const { kind, address, path, version: newest } of deleted) {
@@ -27,11 +27,13 @@ export async function readPredecessors(
         if (version === newest) current.add(text)
         else replaced.set(text, { version, of: address })
   }
-  return (entry, after) =>
-    secretsOf(entry, after).flatMap(([field, text]): RevertedField[] => {
-      const found = current.has(text) ? undefined : replaced.get(text)
+  return (entry, after, present = new Map()) => {
+    const kept = new Set(secretsOf(entry, present).map(([, text]) => text))
+    return secretsOf(entry, after).flatMap(([field, text]): RevertedField[] => {
+      const found = current.has(text) || kept.has(text) ? undefined : replaced.get(text)
       return found === undefined ? [] : [{ field, reason: 'replaced', ...found }]
     })
+  }
 }
 
 function secretsOf(entry: EntryName, fields: Fields): (readonly [field: string, text: string])[] {

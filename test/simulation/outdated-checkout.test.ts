@@ -34,3 +34,18 @@ it.each([
     expect(output).toContain('which projects may use prices')
   }
 })
+
+it("does not write a value from the old id's history to a new id that already exists", async () => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const at = world.alice
+  const outdated = at.read('.env')
+  await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
+  at.write('plenum.yaml', at.read('plenum.yaml').replace('broker:', 'broker_v2:'))
+  await world.run({ at, line: 'set broker_v2 password -e dev --yes', input: `${CANARY}third` })
+  at.write('.env', outdated)
+  const { status } = await world.run({ at, line: 'apply -e dev --yes' })
+  const stored = (await world.contents('dev')).get('airflow/connections/trading/broker_v2')
+  expect([status, stored?.live?.['password']]).toEqual([1, `${CANARY}third`])
+})
