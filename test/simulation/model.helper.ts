@@ -191,7 +191,7 @@ export function servedIn(contents: Contents): Record<'path' | 'id' | 'name' | 's
 }
 
 /**
- * Returns whether an entry that was created again has the secret only in versions that an earlier rename deleted
+ * Returns whether a live entry has the secret only in deleted versions, which Vault cannot read
  * (docs/reference/entries.md#limits-of-the-protection).
  */
 function isUnreadable(contents: Contents, path: string, secret: string): boolean {

@@ -45,7 +45,10 @@ it("does not write a value from the old id's history to a new id that already ex
   at.write('plenum.yaml', at.read('plenum.yaml').replace('broker:', 'broker_v2:'))
   await world.run({ at, line: 'set broker_v2 password -e dev --yes', input: `${CANARY}third` })
   at.write('.env', outdated)
-  const { status } = await world.run({ at, line: 'apply -e dev --yes' })
-  const stored = (await world.contents('dev')).get('airflow/connections/trading/broker_v2')
-  expect([status, stored?.live?.['password']]).toEqual([1, `${CANARY}third`])
+  // The first apply deletes the old id.
+  for (const apply of ['first', 'second']) {
+    const { status } = await world.run({ at, line: 'apply -e dev --yes' })
+    const stored = (await world.contents('dev')).get('airflow/connections/trading/broker_v2')
+    expect([status, stored?.live?.['password']], apply).toEqual([1, `${CANARY}third`])
+  }
 })

@@ -47,8 +47,9 @@ async function deleteOwnRole({ address }: Change, { client, hub }: Deleter): Pro
   return { status: 'applied' }
 }
 
-async function deleteEntry({ kind, address, cas, place }: Change, { kv, hub }: Deleter): Promise<Outcome> {
-  const path = place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
+async function deleteEntry(change: Change, { kv, hub }: Deleter): Promise<Outcome> {
+  const { cas, place } = change
+  const path = deletedPath(hub, change)
   // When a team's copy of a shared entry is no longer needed, remove all of its versions. Otherwise, the team could
   // still read an older version, whose password is often still valid.
   await remove(kv, { path, version: cas }, place?.kind === 'surplus' ? 'all' : 'newest')
@@ -68,4 +69,8 @@ const DELETE: Readonly<Record<ResourceKind, (change: Change, deleter: Deleter) =
   connection: deleteEntry,
   variable: deleteEntry,
   secret: deleteEntry,
+}
+
+export function deletedPath(hub: Hub, { kind, address, place }: Change): string {
+  return place?.path ?? `${entryFoldersOf(hub).find((one) => one.kind === kind)?.folder ?? ''}/${idOf(address)}`
 }

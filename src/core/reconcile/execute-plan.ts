@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { applyPlan, type ChangeResult, unlessDenied } from '../apply/index.ts'
 import { type HubAccess, type ResolvedEntry, withoutCopiesAt } from '../../hub/index.ts'
 import { addressOf, type Plan } from '../plan/index.ts'
-import { recordLeftBehind, RevokedValues } from '../replaced/index.ts'
+import { recordDeleted, recordLeftBehind, RevokedValues } from '../replaced/index.ts'
 import { disableLockoutCommand, type VaultClient } from '../../vault/index.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { authoredMount, recordingOf } from '../runtime/author.ts'
@@ -13,6 +13,7 @@ import type { NotDone, ApplyResult } from '../apply/result.ts'
 import { recoverValues } from './recover.ts'
 import { warnOfValue } from './value-warnings.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
+import { deletedPath } from '../apply/delete.ts'
 
 export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
@@ -28,7 +29,7 @@ export async function executePlan(
   const { access, resolved, endpoint, client, observer, signal } = options
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
-    await recordHistoryOfMovedEntries(hub, plan, options)
+    await recordLostHistories(hub, plan, options)
     const revoked = new RevokedValues({ hub: hub.hub, client })
     const { results } = await applyPlan(plan, {
       client,
@@ -59,16 +60,12 @@ export async function executePlan(
 }
 
 /**
- * Saves digests of the earlier secret values of each entry that is about to move. A move loses the entry's version
- * history, so Plenum needs the digests to notice when a later write restores an old secret.
+ * Saves digests of the earlier secret values of each entry that is about to move or be deleted. Its version
+ * history stays behind, so Plenum needs the digests to notice when a later write restores an old secret.
  *
- * A permission error is ignored. The apply warns about the lost history in any case.
+ * A permission error is ignored. A pipeline may not write the digests, and a move warns in any case.
  */
-async function recordHistoryOfMovedEntries(
-  { hub }: OpenHub,
-  { changes }: Plan,
-  options: ExecuteOptions,
-): Promise<void> {
+async function recordLostHistories({ hub }: OpenHub, { changes }: Plan, options: ExecuteOptions): Promise<void> {
   const { resolved, client, signal } = options
   const moves = new Map(
     changes.flatMap(({ action, address, place }) =>
@@ -80,6 +77,14 @@ async function recordHistoryOfMovedEntries(
     return move === undefined ? [] : { ...entry, path: move.from, version: move.version - 1 }
   })
   await unlessDenied(() => recordLeftBehind({ hub, client, signal }, entries))
+  const deleted = changes.flatMap((change) => {
+    const { action, kind, address, place, cas: version } = change
+    const isEntry = kind === 'connection' || kind === 'variable' || kind === 'secret'
+    return action === 'delete' && isEntry && place?.kind !== 'surplus' && version > 1
+      ? { kind, address, version, path: deletedPath(hub, change) }
+      : []
+  })
+  await unlessDenied(() => recordDeleted({ hub, client, signal }, deleted))
 }
 
 /** Pure. */

@@ -16,6 +16,7 @@ export { readReturns } from './read.ts'
 export {
   mergeRevokedRecords,
   readRevokedRecords,
+  recordDeleted,
   recordLeftBehind,
   recordRevoked,
   type RevokedRecords,

@@ -44,7 +44,8 @@ export async function readReturns(
     if (value === undefined || !(isSecret || isRevocable)) continue
     for (const values of reading.revoked) {
       if (await values.has(entry, after, field)) revoked.add(field)
-      else if (present !== undefined && (await values.wasLeftBehind(entry, formerId, value))) leftBehind.add(field)
+      else if (present !== undefined && (await values.wasLeftBehind(entry, formerId, after, field)))
+        leftBehind.add(field)
     }
   }
   if (guardedFields(write).length + revoked.size === 0) return []

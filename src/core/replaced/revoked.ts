@@ -5,7 +5,7 @@
  *   {"format": 1, "key": "<32 random bytes>", "entries": {"connection:broker": ["<HMAC-SHA-256 of a value>"]}}
  *
  * The optional `replaced` key has the same format as `entries`. It contains the earlier secrets of entries that moved
- * without their history.
+ * without their history. Those of deleted entries are under `kind:*`, because the entry may live on under any ID.
  *
  * Invariant: a record is stored as a secret, because its digests let a reader test guesses of the values. A role may
  * read a record only if it may also read those values.
@@ -29,6 +29,7 @@ import { kvMount } from '../../vault/kv2-mount.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
+import { type Predecessor, readReplacedSecrets } from './predecessors.ts'
 
 const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
@@ -36,6 +37,8 @@ const RECORD: z.ZodType<RevokedRecord> = z.object({
   entries: z.record(z.string(), z.array(z.string())),
   replaced: z.record(z.string(), z.array(z.string())).optional(),
 })
+
+const ANY_ID = '*'
 
 interface RevokedRecord {
   readonly format: 1
@@ -113,20 +116,23 @@ export class RevokedValues {
   }
 
   /**
-   * Checks whether `value` is one of the entry's old secrets, from before a move discarded its version history.
+   * Checks whether the field has an old secret from a version history that a move or a deletion left behind.
    *
    * `formerId` is the entry's previous ID. It comes from custom metadata, so the entry's team could forge it. With
    * `teams: apart`, only that team's own digests are searched for `formerId`.
    * @throws {CommandError | VaultError}
    */
-  async wasLeftBehind(entry: EntryName, formerId: string | undefined, value: Sensitive<Json>): Promise<boolean> {
+  async wasLeftBehind(entry: EntryName, formerId: string | undefined, fields: Fields, field: string): Promise<boolean> {
     const { hub } = this.#vault
+    const value = fields.get(field)
+    if (value === undefined) return false
     for (const path of (await (this.#listed ??= this.#list())).paths) {
       const index = await this.#read(path)
       if (typeof index !== 'object') continue
       const digest = digestOf(value, index.key)
       const isOwn = hub.teams !== 'apart' || path === revokedPath(hub, entry)
       const ids = isOwn && formerId !== undefined ? [entry.id, formerId] : [entry.id]
+      if (isDistinctive(entry, fields, field)) ids.push(ANY_ID)
       if (ids.some((id) => index.replaced.get(`${entry.kind}:${id}`)?.includes(digest))) return true
     }
     return false
@@ -165,10 +171,23 @@ export function recordLeftBehind(vault: Vault, entries: readonly Versioned[]): P
   return addDigests(vault, entries, 'replaced')
 }
 
+/** Records the secrets that were replaced in entries that are about to be deleted. @throws {CommandError | VaultError} */
+export async function recordDeleted(vault: Vault, entries: readonly Predecessor[]): Promise<void> {
+  const { hub, client, signal } = vault
+  const byRecord: ValuesByRecord = new Map()
+  for (const { kind, value } of (
+    await readReplacedSecrets(kvMount(client, hub.vault.mount, { signal }), entries)
+  ).values())
+    append(byRecord, revokedPath(hub, { kind }), [`${kind}:${ANY_ID}`, value])
+  await writeDigests(vault, byRecord, 'replaced')
+}
+
+type ValuesByRecord = Map<string, (readonly [address: string, value: Sensitive<Json>])[]>
+
 async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'entries' | 'replaced'): Promise<void> {
   const { hub, client, signal } = vault
   const kv = kvMount(client, hub.vault.mount, { signal })
-  const byRecord = new Map<string, (readonly [address: string, value: Sensitive<Json>])[]>()
+  const byRecord: ValuesByRecord = new Map()
   await mapBounded(entries, client.pace, async (entry) => {
     const readable = await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 })
     const numbers = new Set(readable.map(({ version }) => version))
@@ -184,6 +203,11 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
         )
           append(byRecord, revokedPath(hub, entry), [`${entry.kind}:${entry.id}`, value])
   })
+  await writeDigests(vault, byRecord, part)
+}
+
+async function writeDigests(vault: Vault, byRecord: ValuesByRecord, part: 'entries' | 'replaced'): Promise<void> {
+  const { hub, client, signal } = vault
   for (const [path, values] of byRecord) {
     const { version, record } = await readRecord(vault, path, true)
     const key = record?.key ?? randomBytes(32).toString('base64')
