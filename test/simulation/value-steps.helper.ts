@@ -33,7 +33,9 @@ export function mustSucceed({ status }: Ran): string[] {
 export function lacking(oracle: Oracle, environment: Environment, entry: Entry, value: string | undefined): string[] {
   const values = oracle.values[environment]
   const copies = entry.paths.filter((path) => values.secret(path) !== undefined)
-  return [...new Set([entry.path, ...copies])]
+  // After an interrupted change of `teams`, the original may still be at its former path.
+  const original = copies.find((path) => values.contents.get(path)?.marks['plenum-copy-of'] === undefined) ?? entry.path
+  return [...new Set([original, ...copies])]
     .filter((path) => values.secret(path) !== value && !isHalfMoved(values.contents.get(path)?.marks))
     .map((path) => `${path} has ${values.secret(path) ?? 'no value'} instead of ${value}`)
 }
