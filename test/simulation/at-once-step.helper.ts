@@ -65,6 +65,8 @@ export const AT_ONCE_STEP: Kind = {
     const actions = await planOf(held, theirs.beside({ entry }))
     const first = actions.find(({ isPreparation }) => isPreparation !== true)
     if (first === undefined || second === undefined) return []
+    // A checkout that has another ID for the entry deletes it with --overwrite, whichever command runs first.
+    if (other === 'apply --overwrite' && context.entry([name]).id !== theirs.entry([name]).id) return actions
 
     const after: Action['after'] = async (ran, isDone) => {
       await second.after?.(ran, isDone)

@@ -8,7 +8,7 @@
 import { shellQuote } from '../../airflow/index.ts'
 import { append } from '../../base/collections/groups.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { isCopy, SHARED } from '../../hub/index.ts'
+import { isCopy, isImportedOrSynced, PROJECT, SHARED } from '../../hub/index.ts'
 import { idOf, isEntry } from './address.ts'
 import type { Actual, ActualEntry, Address, Blocked, Desired, DesiredEntry } from './plan.ts'
 
@@ -114,7 +114,11 @@ function overtaken({ path, team, copies = [] }: DesiredEntry, all: readonly Actu
  */
 function originalsOfOtherTeams(all: readonly ActualEntry[]): ActualEntry[] {
   const originals = all.filter(({ deleted, metadata }) => !deleted && !isCopy(metadata))
-  return originals.filter(({ team }) => team !== originals[0]?.team)
+  const { team, metadata: first = {} } = originals[0] ?? {}
+  // Without `teams: apart`, entries have no `team`. One project's deletion must still spare another project's entry.
+  const isUnrelated = ({ metadata }: ActualEntry): boolean =>
+    metadata[PROJECT] !== first[PROJECT] && isImportedOrSynced(metadata) !== isImportedOrSynced(first)
+  return originals.filter((one) => one.team !== team || isUnrelated(one))
 }
 
 /**
