@@ -85,8 +85,11 @@ async function retirement(session: Session, role: string, accessor: string): Pro
   if (found === undefined) return []
   const take = async (): Promise<void> => {
     await revokeTokensOf(session, [{ name: role, metadata: found.metadata }])
+    const live = await listSecretIds(client, AUTH_MOUNT, role, signal)
+    // An earlier step may have revoked the whole role.
+    if (!live.some((one) => one.accessor === accessor)) return
     await destroySecretId(client, AUTH_MOUNT, role, accessor, signal)
-    if ((await listSecretIds(client, AUTH_MOUNT, role, signal)).length === 0)
+    if (live.length === 1)
       warn(
         session.observer,
         `role ${role.slice(namePrefix(hub).length)} cannot log in, because it has no secret ID left: the restore removed all secret IDs issued after the backup`,

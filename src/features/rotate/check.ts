@@ -3,14 +3,12 @@
  * in the databases or services.
  */
 import { describeFailure } from '../../base/findings/failure.ts'
-import { mapBounded } from '../../base/concurrency/index.ts'
-import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { type Entry, titleOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, findEntry, inChangeSession, nameOf, type Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
-import { readSecretVersions } from '../../vault/index.ts'
 import { Journal } from './journal.ts'
 import { rotationOf } from './list.ts'
 import { loginStateOf, mayLockAccount, recordLogin } from './login.ts'
@@ -18,6 +16,7 @@ import { BlockedError, type Expiry, ProviderError, RejectedError } from './model
 import type { LoginCheck } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
+import { markRestored } from './restored.ts'
 
 export interface CheckOptions extends EntryOptions, PreviewOptions {
   /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
@@ -69,10 +68,7 @@ export async function checkRotatedEntries(
  */
 export async function markUntested(session: Session, names?: readonly string[]): Promise<void> {
   const entries = (await selectRotatedEntries(session, names)).map(({ declared }) => declared)
-  await mapBounded(entries, session.client.pace, async (declared) => {
-    const stored = await readSecretVersions(session.client, session.mount, declared.path, session.signal)
-    if (isLive(stored)) await recordLogin(session, declaredEntry(declared, stored), 'untested')
-  })
+  await markRestored(session, entries)
   await publishRotations(session, entries)
 }
 

@@ -1,0 +1,44 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { World } from './world.helper.ts'
+
+const KEYS = '--recipient ~/backup.pub --shares ~/shares'
+
+async function backedUp() {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const run = (line: string) =>
+    world.run({ at: world.alice, line: `${line} -e prod`, ...(line.startsWith('backup') && { as: 'admin' }) })
+  const must = async (line: string) => {
+    const { status, output } = await run(line)
+    expect(status, output).toBe(0)
+  }
+  await must('rotate warehouse --yes --after 0s')
+  await must(`backup --to ~/backups ${KEYS}`)
+  const name = readdirSync(join(world.folder, 'backups')).find((file) => file.endsWith('.snap.age'))
+  const restore = `backup restore ${name?.replace('.snap.age', '')} --replace --from ~/backups --identity ~/backup.key ${KEYS} --yes`
+  return { world, run, must, restore }
+}
+
+it.each([
+  ['apply --yes', 'moving', 'warehouse'],
+  ['rename warehouse depot --yes', 'apart', 'depot'],
+] as const)('reports a rotated login as untested if the backup predates `%s`', async (move, teams, id) => {
+  const { world, run, must, restore } = await backedUp()
+  world.alice.declaration = { ...world.alice.declaration, teams }
+  for (const line of [move, restore, move]) await must(line)
+  expect((await run('status --json')).output).toContain(`${id} has not been tested`)
+})
+
+it('reapplies the retirement of a secret ID whose role was revoked too', async () => {
+  const { must, restore } = await backedUp()
+  for (const line of [
+    'credentials renew project-trading',
+    'credentials retire project-trading --yes',
+    'revoke role:project-trading --yes',
+    restore,
+  ])
+    await must(line)
+})
