@@ -74,3 +74,43 @@ it.each(['changed', 'handed over'])('finishes a killed rename after the new ID w
     expect([await served(`trading/${old}`), await served(`${team}/${renamed}`)]).toEqual([undefined, password])
   }
 })
+
+it('keeps the entry when the pipeline hands the old ID over during an unfinished rename', async () => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const { bob } = world
+  const { declaration } = bob
+  const stored = async (path: string) => (await world.contents('prod')).get(`airflow/connections/${path}`)?.live
+  const before = await stored('trading/broker')
+  const rename = { at: bob, line: 'rename broker broker_v2 -e prod --yes' }
+  for (let write = 1; write < 9 && (await stored('trading/broker_v2')) === undefined; write += 1)
+    await world.run(rename, { cut: { write, arrives: true } })
+  const { trading, analytics } = declaration.projects
+  Object.assign(analytics?.connections ?? {}, { broker: trading?.connections?.['broker'] })
+  delete trading?.connections?.['broker']
+  bob.declaration = declaration
+  for (const run of ['first', 'second']) {
+    const { output } = await world.run({ at: bob, as: [`plenum-${world.hub}-ci`], line: 'apply -e prod --yes' })
+    expect(output, run).toContain('the rename to broker_v2 is unfinished')
+    expect([await stored('trading/broker'), await stored('analytics/broker')], run).toEqual([before, undefined])
+  }
+})
+
+it('says how to finish a rename that blocks a change of `teams`', async () => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const at = world.bob
+  const [apply, rename] = ['apply -e prod --yes --at-once', 'rename broker broker_v2 -e prod --yes']
+  const run = (teams: 'moving' | 'apart', line: string) => {
+    at.declaration = { ...at.declaration, teams }
+    return world.run({ at, line })
+  }
+  await run('moving', apply)
+  for (let write = 1; write < 9 && !(await world.contents('prod')).has('airflow/connections/broker_v2'); write += 1)
+    await world.run({ at, line: rename }, { cut: { write, arrives: true } })
+  expect((await run('apart', apply)).status).toBe(1)
+  expect((await run('apart', rename)).output).toContain('set `teams` to the value that Vault uses')
+  expect([(await run('moving', rename)).status, (await run('apart', apply)).status]).toEqual([0, 0])
+})

@@ -21,7 +21,7 @@ import type { EntryOptions, Session } from './find.ts'
 import { readInventory } from './inventory.ts'
 import { withStore } from './write.ts'
 import { marksAddedBy } from '../../hub/mark-table.ts'
-import { RENAMED_FROM, PROJECT } from '../../hub/marks.ts'
+import { RENAMED_FROM, PROJECT, RENAMING_TO } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { denied } from './refusals.ts'
 import { withLease } from '../lease/lease.ts'
@@ -172,7 +172,10 @@ export async function requireChangeable(session: Session, entry: Entry): Promise
   const path = `${mount}/data/${entry.path}`
   const may = await capabilitiesOn(client, [path], signal)
   if (may(path, 'create', 'update', 'patch') === false) throw await denied({ hub, client, signal }, entry, 'write')
-  await requireLayoutApplied(hub, client, signal)
+  // An apply cannot change the layout during an unfinished rename, so the usual hint would be a dead end.
+  const finishRename =
+    'set `teams` to the value that Vault uses, finish the rename of this entry, then change `teams` again'
+  await requireLayoutApplied(hub, client, signal, RENAMING_TO in marks ? finishRename : undefined)
   if (hub.teams === undefined || entry.declared === undefined || isLive(entry.stored)) return
   const sameId = (await readInventory({ hub, client, signal })).filter(
     ({ kind, id }) => kind === entry.kind && id === entry.id,

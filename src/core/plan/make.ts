@@ -26,14 +26,15 @@ import type {
   Shadow,
 } from './plan.ts'
 import { renamesIn } from './renamed.ts'
-import { separateTeams } from './same-id.ts'
+import { blockedHandOvers, separateTeams } from './same-id.ts'
 import { settingsVerdict } from './settings.ts'
 import { groupsOf, standInOf, withPlaces } from './team-folders.ts'
 
 export function makePlan(declared: readonly Desired[], stored: readonly Actual[], options: PlanOptions): Plan {
-  const { desired, actual, separate, blocked, handingOver } = separateTeams(declared, stored, options.overwrite)
+  const { desired, actual, separate, blocked, handingOver: late } = separateTeams(declared, stored, options.overwrite)
   const usedByOthers = new Map([...(options.usedByOthers ?? []), ...usersOf(declared)])
   const plan = planEntries(desired, actual, { ...options, usedByOthers })
+  const handingOver = [...late, ...blockedHandOvers(plan.blocked, desired, actual)]
   const addresses = new Set(declared.map(({ address }) => address))
   const plans = [plan, ...separate.map((ofTeam) => planEntries([], ofTeam, { ...options, usedByOthers }))]
   const unmanaged = [...new Set(plans.flatMap((one) => one.unmanaged))].filter((one) => !addresses.has(one))

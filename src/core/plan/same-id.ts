@@ -74,6 +74,23 @@ export function separateTeams(desired: readonly Desired[], actual: readonly Actu
   }
 }
 
+/** Returns the teams that still have an entry that another team declares, because the plan for that entry is blocked. */
+export function blockedHandOvers(
+  blocked: readonly Blocked[],
+  desired: readonly Desired[],
+  actual: readonly Actual[],
+): string[] {
+  const addresses = new Set(blocked.map(({ address }) => address))
+  const owners = new Map(
+    desired.filter(isEntry).flatMap(({ address, team }) => (addresses.has(address) ? [[address, team]] : [])),
+  )
+  return actual
+    .filter(isEntry)
+    .flatMap(({ address, team, deleted, metadata }) =>
+      team === undefined || deleted || isCopy(metadata) || (owners.get(address) ?? team) === team ? [] : team,
+    )
+}
+
 function isOutsider({ keptBy }: ActualEntry): boolean {
   return keptBy?.isOutsider === true
 }

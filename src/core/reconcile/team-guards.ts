@@ -25,11 +25,16 @@ const WHOLE_HUB = "ask the hub's operator to run `plenum apply` once, without --
  * entries to their new paths. A partial run would find nothing at those paths and create the entries again.
  * @throws {CommandError | VaultError}
  */
-export async function requireLayoutApplied(hub: Hub, client: VaultClient, signal: AbortSignal): Promise<void> {
+export async function requireLayoutApplied(
+  hub: Hub,
+  client: VaultClient,
+  signal: AbortSignal,
+  hint?: string,
+): Promise<void> {
   const { teams = 'together' } = hub
   const applied = await readLayout(client, hub, signal)
   if (applied !== undefined && applied !== teams)
-    throw wholeHubFirst(`plenum.yaml has \`teams: ${teams}\`, but Vault still uses \`teams: ${applied}\``)
+    throw wholeHubFirst(`plenum.yaml has \`teams: ${teams}\`, but Vault still uses \`teams: ${applied}\``, hint)
 }
 
 /**
@@ -73,6 +78,6 @@ export function requireNoInterruption(hub: Hub, plan: Plan): void {
   })
 }
 
-function wholeHubFirst(text: string): CommandError {
-  return new CommandError('teams-whole-hub-first', text, { hint: WHOLE_HUB })
+function wholeHubFirst(text: string, hint: string = WHOLE_HUB): CommandError {
+  return new CommandError('teams-whole-hub-first', text, { hint })
 }
