@@ -241,7 +241,8 @@ describe('a revoked secret', () => {
       new RevokedValues(vault).wasLeftBehind(
         { kind: 'connection', id: 'mine', project },
         'broker',
-        plenum.sensitive(`${CANARY}-leaked`),
+        new Map([['password', plenum.sensitive(`${CANARY}-leaked`)]]),
+        'password',
       )
     expect([await guess('shop'), await guess('yard')]).toEqual([true, false])
   })

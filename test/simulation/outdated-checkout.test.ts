@@ -52,3 +52,28 @@ it("does not write a value from the old id's history to a new id that already ex
     expect([status, stored?.live?.['password']], apply).toEqual([1, `${CANARY}third`])
   }
 })
+
+it("does not confirm one team's guess at an old password of another team's deleted entry", async () => {
+  const world = await World.create(undefined)
+  onTestFinished(() => world.close())
+  await world.setUp()
+  const at = world.alice
+  const guess = at.variables()['BROKER_PASSWORD']
+  const env = at.read('.env')
+  const apply = (password: string | undefined) => {
+    at.write('.env', `${env}\nOURS=${password}\nTHEIRS=${password}\n`)
+    return world.run({ at, line: 'apply -e dev --yes' })
+  }
+  await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
+  const { declaration } = at
+  const { trading, analytics } = declaration.projects
+  const fields = (name: string) => ({ conn_type: 'http', password: { env: name } })
+  delete trading?.connections?.['broker']
+  Object.assign(trading?.connections ?? {}, { ours: fields('OURS') })
+  Object.assign(analytics?.connections ?? {}, { theirs: fields('THEIRS') })
+  at.declaration = declaration
+  const first = await apply(`${CANARY}other`)
+  expect(first.status, first.output).toBe(0)
+  const { output } = await apply(guess)
+  expect(output.match(/(?<=! connection +)\w+/g)).toEqual(['ours'])
+})

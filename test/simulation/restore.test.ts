@@ -33,12 +33,13 @@ it.each([
 })
 
 it('reapplies the retirement of a secret ID whose role was revoked too', async () => {
-  const { must, restore } = await backedUp()
+  const { run, must, restore } = await backedUp()
   for (const line of [
     'credentials renew project-trading',
     'credentials retire project-trading --yes',
     'revoke role:project-trading --yes',
-    restore,
   ])
     await must(line)
+  const { status, output } = await run(restore)
+  expect(status, output).toBe(0)
 })

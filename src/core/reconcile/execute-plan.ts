@@ -77,10 +77,13 @@ async function recordLostHistories({ hub }: OpenHub, { changes }: Plan, options:
     return move === undefined ? [] : { ...entry, path: move.from, version: move.version - 1 }
   })
   await unlessDenied(() => recordLeftBehind({ hub, client, signal }, entries))
+  const undeclared = new Set(
+    changes.flatMap(({ action, address, place }) => (action === 'delete' && place?.kind !== 'surplus' ? address : [])),
+  )
   const deleted = changes.flatMap((change) => {
-    const { action, kind, address, place, cas: version } = change
+    const { action, kind, address, cas: version } = change
     const isEntry = kind === 'connection' || kind === 'variable' || kind === 'secret'
-    return action === 'delete' && isEntry && place?.kind !== 'surplus' && version > 1
+    return action === 'delete' && isEntry && undeclared.has(address) && version > 1
       ? { kind, address, version, path: deletedPath(hub, change) }
       : []
   })

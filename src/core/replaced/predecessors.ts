@@ -10,7 +10,7 @@ import { type EntryName, type Fields, isDistinctive } from './secrets.ts'
 
 export type Predecessor = Pick<ActualEntry, 'kind' | 'address' | 'path' | 'version'>
 
-type ReplacedSecret = Omit<Predecessor, 'path'> & { readonly value: Sensitive<Json> }
+type ReplacedSecret = Pick<Predecessor, 'address' | 'version'> & { readonly value: Sensitive<Json> }
 
 /** Returns the secrets that these entries have in an older version, but not in a newest version. @throws {VaultError} */
 export async function readReplacedSecrets(
@@ -25,7 +25,7 @@ export async function readReplacedSecrets(
     for (const { version, fields } of versions.toReversed())
       for (const { text, value } of secretsOf(entry, fields))
         if (version === newest) current.push(text)
-        else replaced.set(text, { kind, address, version, value })
+        else replaced.set(text, { address, version, value })
   }
   for (const text of current) replaced.delete(text)
   return replaced

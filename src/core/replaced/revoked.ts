@@ -16,7 +16,7 @@ import { append } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { fingerprint, type Json, type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
-import { type Hub, REVOKED_KINDS, revokedFolder, revokedPath } from '../../hub/index.ts'
+import { type Hub, PROJECT, projectNamed, REVOKED_KINDS, revokedFolder, revokedPath } from '../../hub/index.ts'
 import {
   listSecrets,
   readSecret,
@@ -30,6 +30,7 @@ import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
 import { type Predecessor, readReplacedSecrets } from './predecessors.ts'
+import { locateInHub } from '../apply/locate.ts'
 
 const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
@@ -119,7 +120,7 @@ export class RevokedValues {
    * Checks whether the field has an old secret from a version history that a move or a deletion left behind.
    *
    * `formerId` is the entry's previous ID. It comes from custom metadata, so the entry's team could forge it. With
-   * `teams: apart`, only that team's own digests are searched for `formerId`.
+   * `teams: apart`, only that team's own digests are searched for `formerId` and for deleted entries.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, fields: Fields, field: string): Promise<boolean> {
@@ -132,7 +133,7 @@ export class RevokedValues {
       const digest = digestOf(value, index.key)
       const isOwn = hub.teams !== 'apart' || path === revokedPath(hub, entry)
       const ids = isOwn && formerId !== undefined ? [entry.id, formerId] : [entry.id]
-      if (isDistinctive(entry, fields, field)) ids.push(ANY_ID)
+      if (isOwn && isDistinctive(entry, fields, field)) ids.push(ANY_ID)
       if (ids.some((id) => index.replaced.get(`${entry.kind}:${id}`)?.includes(digest))) return true
     }
     return false
@@ -175,10 +176,16 @@ export function recordLeftBehind(vault: Vault, entries: readonly Versioned[]): P
 export async function recordDeleted(vault: Vault, entries: readonly Predecessor[]): Promise<void> {
   const { hub, client, signal } = vault
   const byRecord: ValuesByRecord = new Map()
-  for (const { kind, value } of (
-    await readReplacedSecrets(kvMount(client, hub.vault.mount, { signal }), entries)
-  ).values())
-    append(byRecord, revokedPath(hub, { kind }), [`${kind}:${ANY_ID}`, value])
+  const kv = kvMount(client, hub.vault.mount, { signal })
+  await mapBounded(entries, client.pace, async (entry) => {
+    const { kind, path } = entry
+    const replaced = await readReplacedSecrets(kv, [entry])
+    if (replaced.size === 0) return
+    const { id, team } = locateInHub(hub, path) ?? {}
+    const owner = kind === 'secret' ? id?.split('/')[0] : (team ?? (await kv.readState(path)).marks[PROJECT])
+    const record = revokedPath(hub, { kind, project: projectNamed(hub, owner) })
+    for (const { value } of replaced.values()) append(byRecord, record, [`${kind}:${ANY_ID}`, value])
+  })
   await writeDigests(vault, byRecord, 'replaced')
 }
 
