@@ -102,6 +102,7 @@ export {
   isCopy,
   isMarked,
   isMarkedFor,
+  isMarkedForOther,
   isUnchangedCopy,
   MANAGED_BY,
   type MarkedSource,

@@ -102,6 +102,10 @@ export function isMarkedFor(metadata: CustomMetadata, hub: string): boolean {
   return isMarked(metadata) && metadata[HUB] === hub
 }
 
+export function isMarkedForOther(metadata: CustomMetadata, hub: string): boolean {
+  return isMarked(metadata) && !isMarkedFor(metadata, hub)
+}
+
 export function isMarked(metadata: CustomMetadata): boolean {
   return metadata[MANAGED_BY] === PLENUM
 }

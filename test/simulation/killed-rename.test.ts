@@ -1,12 +1,10 @@
 /** Sequences that the simulation found, at every point where a killed rename leaves the old ID in Vault. */
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { CANARY } from './hub.helper.ts'
-import { World } from './world.helper.ts'
+import { startWorld } from './test-world.helper.ts'
 
 it('keeps a password that an outdated checkout sets after a killed rename', async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { alice, bob, hub } = world
   const { prod } = world.vaults
   const served = async (id: string, team = 'trading') =>
@@ -39,9 +37,7 @@ it('keeps a password that an outdated checkout sets after a killed rename', asyn
 })
 
 it.each(['changed', 'handed over'])('finishes a killed rename after the new ID was %s', async (what) => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { bob: at, hub } = world
   const { prod } = world.vaults
   const served = async (path: string) => (await prod.read(hub, `airflow/connections/${path}`, prod.token))?.['password']
@@ -76,9 +72,7 @@ it.each(['changed', 'handed over'])('finishes a killed rename after the new ID w
 })
 
 it('keeps the entry when the pipeline hands the old ID over during an unfinished rename', async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { bob } = world
   const { declaration } = bob
   const stored = async (path: string) => (await world.contents('prod')).get(`airflow/connections/${path}`)?.live
@@ -98,9 +92,7 @@ it('keeps the entry when the pipeline hands the old ID over during an unfinished
 })
 
 it('says how to finish a rename that blocks a change of `teams`', async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const at = world.bob
   const [apply, rename] = ['apply -e prod --yes --at-once', 'rename broker broker_v2 -e prod --yes']
   const run = (teams: 'moving' | 'apart', line: string) => {

@@ -1,10 +1,8 @@
-import { expect, it, onTestFinished } from 'vitest'
-import { World } from './world.helper.ts'
+import { expect, it } from 'vitest'
+import { startWorld } from './test-world.helper.ts'
 
 it('refuses to renew a role whose revocation was killed before it destroyed the secret ID', async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const at = world.alice
   const revoke = { at, line: 'revoke role:project-trading -e prod --yes' }
   const { writes } = await world.run({ ...revoke, line: revoke.line.replace('trading', 'analytics') })

@@ -1,6 +1,7 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { CANARY } from './hub.helper.ts'
-import { IMPORT, World } from './world.helper.ts'
+import { IMPORT } from './world.helper.ts'
+import { startWorld } from './test-world.helper.ts'
 
 const FIELDS = { conn_type: 'http', password: { generate: {} } }
 
@@ -9,9 +10,7 @@ it.each([
   { change: 'moved to a new project', former: 'trading', owner: 'research' },
   { change: 'is no longer shared', former: 'analytics', owner: 'trading' },
 ])('gives no access back from an outdated checkout after an entry $change', async ({ former, owner }) => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { alice, bob } = world
   const { prod } = world.vaults
   const token = await prod.tokenWith([`plenum-${world.hub}-read-${former}`])
@@ -36,16 +35,13 @@ it.each([
 })
 
 it("does not write a value from the old id's history to a new id that already exists", async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const at = world.alice
   const outdated = at.read('.env')
   await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
   at.write('plenum.yaml', at.read('plenum.yaml').replace('broker:', 'broker_v2:'))
   await world.run({ at, line: 'set broker_v2 password -e dev --yes', input: `${CANARY}third` })
   at.write('.env', outdated)
-  // The first apply deletes the old id.
   for (const apply of ['first', 'second']) {
     const { status } = await world.run({ at, line: 'apply -e dev --yes' })
     const stored = (await world.contents('dev')).get('airflow/connections/trading/broker_v2')
@@ -54,9 +50,7 @@ it("does not write a value from the old id's history to a new id that already ex
 })
 
 it("does not confirm one team's guess at an old password of another team's deleted entry", async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const at = world.alice
   const guess = at.variables()['BROKER_PASSWORD']
   const env = at.read('.env')

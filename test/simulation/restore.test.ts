@@ -1,14 +1,12 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
-import { World } from './world.helper.ts'
+import { expect, it } from 'vitest'
+import { startWorld } from './test-world.helper.ts'
 
 const KEYS = '--recipient ~/backup.pub --shares ~/shares'
 
 async function backedUp() {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const run = (line: string) =>
     world.run({ at: world.alice, line: `${line} -e prod`, ...(line.startsWith('backup') && { as: 'admin' }) })
   const must = async (line: string) => {

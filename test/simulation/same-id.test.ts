@@ -1,11 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { CANARY } from './hub.helper.ts'
-import { World } from './world.helper.ts'
+import { startWorld } from './test-world.helper.ts'
 
 it("keeps a team's entry when another team's entry with its id is deleted while leaving `teams: apart`", async () => {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { alice: at, hub } = world
   const { prod } = world.vaults
   const data = { conn_type: 'http', password: `${CANARY}own` }

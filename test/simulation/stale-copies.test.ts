@@ -1,14 +1,12 @@
 /** Sequences in which `set` could succeed and leave another team with the old password. */
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { CANARY } from './hub.helper.ts'
-import { World } from './world.helper.ts'
+import { startWorld } from './test-world.helper.ts'
 
 const input = `${CANARY}new`
 
 async function start() {
-  const world = await World.create(undefined)
-  onTestFinished(() => world.close())
-  await world.setUp()
+  const world = await startWorld()
   const { prod } = world.vaults
   const copy = async (id: string) =>
     (await prod.read(world.hub, `airflow/connections/analytics/${id}`, prod.token))?.['password']

@@ -28,7 +28,7 @@ import {
 } from '../../vault/index.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
 import type { EntryOwners } from './entry-owners.ts'
-import { locate, type Located, type EntryFolder } from './locate.ts'
+import { locate, type Located, type EntryFolder, owningFolder } from './locate.ts'
 import type { ReadActualOptions } from './read-options.ts'
 import { foldFields } from './source.ts'
 import type { SourceTracker } from './sourced-fields.ts'
@@ -173,9 +173,8 @@ function beforeRecovery({ fields }: DesiredEntry, read: SecretRead): SecretRead 
   return { kind: 'deleted', version, destroyed: false, changedAt: createdAt, customMetadata }
 }
 
-function teamOf({ teams }: Hub, { kind, id, team }: Located): string | undefined {
-  if (teams !== 'apart') return undefined
-  return kind === 'secret' ? id.split('/')[0] : team
+function teamOf({ teams }: Hub, located: Located): string | undefined {
+  return teams === 'apart' ? owningFolder(located) : undefined
 }
 
 /**

@@ -55,3 +55,8 @@ const allFoldersOf = derived((hub: Hub) => entryFoldersOf(hub, teamFolders(hub))
 export function locateInHub(hub: Hub, path: string): Located | undefined {
   return locate(allFoldersOf(hub), path)
 }
+
+/** Returns the project's folder that contains the entry, or undefined in a folder that all projects share. */
+export function owningFolder({ kind, id, team }: Located): string | undefined {
+  return kind === 'secret' ? id.split('/')[0] : team
+}

@@ -16,6 +16,7 @@ import {
 import { visible } from '../../base/sensitive/index.ts'
 import type { SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
+import { owningFolder } from '../apply/locate.ts'
 
 export type Kind = DeclaredEntry['kind']
 export const KINDS: readonly Kind[] = ['connection', 'variable', 'secret']
@@ -38,8 +39,8 @@ export function declaredEntry(declared: DeclaredEntry, stored: SecretVersions | 
 export function undeclaredEntry(hub: Hub, path: string, stored: SecretVersions): Entry[] {
   const located = locateInHub(hub, path)
   if (located === undefined || isCopy(stored.customMetadata) || stored.currentVersion === 0) return []
-  const { kind, id, team } = located
-  const project = projectNamed(hub, kind === 'secret' ? id.split('/')[0] : (team ?? stored.customMetadata[PROJECT]))
+  const { kind, id } = located
+  const project = projectNamed(hub, owningFolder(located) ?? stored.customMetadata[PROJECT])
   const entry = { kind, id, path, project, declared: undefined, stored }
   if (project === undefined) return [entry]
   if (kind === 'secret') return [{ ...entry, id: id.replace(/^[^/]+/, project) }]

@@ -6,7 +6,16 @@
  * response is lost, the files keep the change, so that the next apply completes it.
  */
 import { capabilitiesOn } from '../apply/index.ts'
-import { accessOf, type CustomMetadata, HUB, type Hub, isCopy, isMarked, isMarkedFor, SOURCE } from '../../hub/index.ts'
+import {
+  accessOf,
+  type CustomMetadata,
+  HUB,
+  type Hub,
+  isCopy,
+  isMarked,
+  isMarkedForOther,
+  SOURCE,
+} from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isLostAnswer, VaultError } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -163,7 +172,7 @@ function requireRoomForMarks(entry: Entry, action: EntryReview['action']): void 
 export async function requireChangeable(session: Session, entry: Entry): Promise<void> {
   const { hub, client, mount, signal } = session
   const marks = entry.stored?.customMetadata ?? {}
-  if (isMarked(marks) && !isMarkedFor(marks, hub.name))
+  if (isMarkedForOther(marks, hub.name))
     throw new CommandError('entry-decided-elsewhere', `${titleOf(entry)} belongs to hub ${visible(marks[HUB] ?? '')}`, {
       hint: 'change the entry from the hub that manages it',
     })

@@ -3,7 +3,7 @@ import { UNKNOWN_KEYS } from '../../airflow/index.ts'
 import type { ChangeRecord } from '../../hub/change-records.ts'
 import { readSummaryRecord, summarize } from '../../hub/connection-summary.ts'
 import type { IndexedVersion } from '../../hub/entry-index.ts'
-import { isMarked, isMarkedFor } from '../../hub/index.ts'
+import { isMarkedForOther } from '../../hub/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { unlessDenied } from '../apply/index.ts'
@@ -47,7 +47,7 @@ export async function newestOf(
   // A connection that Airflow cannot read may have no summary.
   const lacksSummary = kind === 'connection' && row.connection === undefined && typeof row.loss !== 'string'
   const isDue = lacksSummary || (row.loss === undefined && !row.isMarked)
-  if (state !== 'kept' || !isDue || (isMarked(marks) && !isMarkedFor(marks, hub.name))) return row
+  if (state !== 'kept' || !isDue || isMarkedForOther(marks, hub.name)) return row
   const read = await unlessDenied(() => readSecret(client, mount, path, { version, signal }))
   if (read === 'hidden' || read.kind !== 'found') return row
   const connection = kind === 'connection' ? summarize(read.data) : undefined

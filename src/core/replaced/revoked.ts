@@ -30,7 +30,7 @@ import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
 import { type Predecessor, readReplacedSecrets } from './predecessors.ts'
-import { locateInHub } from '../apply/locate.ts'
+import { locateInHub, owningFolder } from '../apply/locate.ts'
 
 const RECORD: z.ZodType<RevokedRecord> = z.object({
   format: z.literal(1),
@@ -181,8 +181,8 @@ export async function recordDeleted(vault: Vault, entries: readonly Predecessor[
     const { kind, path } = entry
     const replaced = await readReplacedSecrets(kv, [entry])
     if (replaced.size === 0) return
-    const { id, team } = locateInHub(hub, path) ?? {}
-    const owner = kind === 'secret' ? id?.split('/')[0] : (team ?? (await kv.readState(path)).marks[PROJECT])
+    const located = locateInHub(hub, path)
+    const owner = (located && owningFolder(located)) ?? (await kv.readState(path)).marks[PROJECT]
     const record = revokedPath(hub, { kind, project: projectNamed(hub, owner) })
     for (const { value } of replaced.values()) append(byRecord, record, [`${kind}:${ANY_ID}`, value])
   })

@@ -1,6 +1,6 @@
 /** Reads one entry from both Vaults and plans its promotion. Writes nothing. */
 import { ApplyError } from '../../core/apply/index.ts'
-import { fieldsOf, HubReferenceError, interruptedHistory, isCopy, isMarked, isMarkedFor } from '../../hub/index.ts'
+import { fieldsOf, HubReferenceError, interruptedHistory, isCopy, isMarkedForOther } from '../../hub/index.ts'
 import { canonicalJson } from '../../base/sensitive/index.ts'
 import { readVersions, type SecretData } from '../../vault/index.ts'
 import { type Changes, differences, type Values } from '../../core/entries/content.ts'
@@ -158,7 +158,7 @@ function promotionSkipReason(
 }
 
 function isOfOtherHub({ stored }: Entry, { hub }: Side): boolean {
-  return stored !== undefined && isMarked(stored.customMetadata) && !isMarkedFor(stored.customMetadata, hub.name)
+  return stored !== undefined && isMarkedForOther(stored.customMetadata, hub.name)
 }
 
 /**

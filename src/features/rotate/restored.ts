@@ -3,7 +3,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { entryFoldersOf } from '../../core/apply/locate.ts'
 import { declaredEntry, isLive, undeclaredEntry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { type DeclaredEntry, isCopy, isMarked, isMarkedFor, readLoginMark } from '../../hub/index.ts'
+import { type DeclaredEntry, isCopy, isMarked, isMarkedForOther, readLoginMark } from '../../hub/index.ts'
 import { listAllSecrets, readSecretVersions } from '../../vault/index.ts'
 import { recordLogin } from './login.ts'
 
@@ -32,7 +32,7 @@ async function markAtFormerPaths(session: Session, entries: readonly DeclaredEnt
       const stored = await readSecretVersions(client, mount, path, signal)
       if (stored === undefined || !isLive(stored)) return
       const marks = stored.customMetadata
-      if (isMarked(marks) && !isMarkedFor(marks, hub.name)) return
+      if (isMarkedForOther(marks, hub.name)) return
       if (readLoginMark(marks) === undefined && !(isMarked(marks) && ids.some((id) => path.endsWith(`/${id}`)))) return
       for (const entry of undeclaredEntry(hub, path, stored)) await recordLogin(session, entry, 'untested')
     })

@@ -10,7 +10,7 @@
  * `airflow-wins`. If the author of a version is uncertain, sync first reads the version (the `look` decision) or leaves
  * it unchanged.
  */
-import { HUB, isMarked, isMarkedFor, SOURCE, writtenVersion } from '../../../hub/index.ts'
+import { HUB, isMarked, isMarkedForOther, SOURCE, writtenVersion } from '../../../hub/index.ts'
 import { type Digest, GONE } from './record.ts'
 import type { VaultObject } from './vault-object.ts'
 
@@ -110,7 +110,7 @@ export function decide(situation: Situation): Decision {
   if (row.kind === 'unusable') return NOTHING
   if (isDeclaredElsewhere) return row.kind === 'present' ? { kind: 'leave', why: 'declared' } : NOTHING
   if (object.kind === 'absent') return row.kind === 'present' ? { kind: 'create' } : NOTHING
-  if (isMarked(object.custom) && !isMarkedFor(object.custom, hub)) {
+  if (isMarkedForOther(object.custom, hub)) {
     return row.kind === 'present' ? { kind: 'leave', why: 'other-hub' } : NOTHING
   }
   if (object.version === 0) return row.kind === 'present' ? { kind: 'create' } : NOTHING
