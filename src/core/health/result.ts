@@ -1,0 +1,23 @@
+/** The result of a health check. `status`, `verify`, `why`, `monitor` and the web UI are views of these results. */
+
+/** A `warning` is a check that passed, with advice. */
+export type CheckState = 'ok' | 'warning' | 'problem' | 'not-checked'
+
+export interface CheckResult {
+  /** Names the check, such as `airflow-lookup` or `role-files`. */
+  readonly code: string
+  readonly state: CheckState
+  /** The entry (`connection:orders`), role, file or address. Null for the whole hub. */
+  readonly subject: string | null
+  /** Where the result was observed, such as `this machine` or `container scheduler`. Null if nothing was observed. */
+  readonly evidence: string | null
+  readonly message: string
+  readonly hint: string | null
+}
+
+export const THIS_MACHINE = 'this machine'
+
+/** With `strict`, a check that could not run is a failure too. */
+export function passes(results: readonly Pick<CheckResult, 'state'>[], strict = false): boolean {
+  return results.every(({ state }) => state !== 'problem' && !(strict && state === 'not-checked'))
+}
