@@ -1,0 +1,56 @@
+/** An Airflow in Docker Compose. Its containers only sleep, because a lookup needs no running component. */
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished } from 'vitest'
+import { run } from '../airflow/airflow.helper.ts'
+import { BACKEND, ROLE_FOLDER, Site } from './site.helper.ts'
+
+export const MOUNTED = `${ROLE_FOLDER}/container`
+
+export const WIRED = {
+  AIRFLOW__SECRETS__BACKEND: BACKEND,
+  AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: 'cat /run/plenum/backend_kwargs.json',
+}
+
+export class ComposeSite extends Site {
+  async deploy(): Promise<void> {
+    const docker = Object.entries(process.env).filter(([name]) => name.startsWith('DOCKER_'))
+    Object.assign(this.env, { DOCKER_CONFIG: join(homedir(), '.docker') }, Object.fromEntries(docker))
+    await this.start({ containers: true, airflow_location: { compose: {} } })
+    this.declare()
+    onTestFinished(() => this.compose('down', '-v', '-t', '0'))
+  }
+
+  /** Writes the compose file. Each argument changes a correct service, and the scheduler runs the tasks. */
+  declare(scheduler: object = {}, others: Record<string, object> = {}): void {
+    const services = Object.entries({ ...others, scheduler }).map(([name, changes]) => [
+      name,
+      {
+        image: 'apache/airflow:3.3.2',
+        entrypoint: ['bash', '-c'],
+        command: [`sleep 900; airflow ${name}`],
+        environment: WIRED,
+        volumes: [`./${MOUNTED}:/run/plenum:ro`],
+        extra_hosts: ['host.docker.internal:host-gateway'],
+        ...changes,
+      },
+    ])
+    this.write('compose.yaml', { services: Object.fromEntries(services) })
+  }
+
+  up(...services: Parameters<ComposeSite['declare']>): Promise<void> {
+    this.declare(...services)
+    return this.compose('up', '-d')
+  }
+
+  async compose(...args: string[]): Promise<void> {
+    const { status, errors } = await run('docker', ['compose', ...args], this)
+    expect(status, errors).toBe(0)
+  }
+
+  async python(input: string): Promise<string> {
+    const args = ['compose', 'exec', '-T', 'scheduler', 'python', '-']
+    const { out, errors } = await run('docker', args, { cwd: this.cwd, env: this.env, input })
+    return out + errors
+  }
+}
