@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 
@@ -13,7 +13,11 @@ const USAGE = join(import.meta.dirname, 'usage.mjs')
  * Half of the entries are connections with a generated password, and half are variables.
  * The project `p0` also has a service secret. With `hasProjectFiles`, each project is in a file of its own.
  */
-export function generatedHub({ address, token }, entries, { projectCount = 50, hasProjectFiles = false } = {}) {
+export function generatedHub(
+  { address, token },
+  entries,
+  { projectCount = 50, hasProjectFiles = false, environment = `{ vault: { address: "${address}" } }` } = {},
+) {
   const root = mkdtempSync(join(tmpdir(), 'plenum-bench-hub-'))
   const [folder, home, usage] = ['hub', 'home', 'usage'].map((name) => join(root, name))
   for (const path of [folder, home]) mkdirSync(path)
@@ -27,9 +31,18 @@ export function generatedHub({ address, token }, entries, { projectCount = 50, h
   })
   writeFileSync(
     join(folder, 'plenum.yaml'),
-    `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${address}" } }\nprojects:\n${declarations.join('\n')}\n`,
+    `version: 1\nhub: bench\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: ${environment}\nprojects:\n${declarations.join('\n')}\n`,
   )
-  const env = { PATH: process.env.PATH, HOME: home, VAULT_ADDR: address, VAULT_TOKEN: token, BENCH_USAGE: usage }
+  const { PATH, DOCKER_HOST, DOCKER_CONFIG = join(homedir(), '.docker') } = process.env
+  const env = {
+    PATH,
+    DOCKER_HOST,
+    DOCKER_CONFIG,
+    HOME: home,
+    VAULT_ADDR: address,
+    VAULT_TOKEN: token,
+    BENCH_USAGE: usage,
+  }
   /** Runs a program, and returns its duration in seconds. */
   const run = async (program, ...args) => {
     const began = performance.now()

@@ -12,6 +12,7 @@ import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
 import { commands } from './commands.mjs'
 import { doctor } from './doctor.mjs'
+import { health } from './health.mjs'
 import { page } from './page.mjs'
 import { project } from './project.mjs'
 import { promoting } from './promote.mjs'
@@ -24,6 +25,7 @@ import { testing } from './testing.mjs'
 /** The parts, in the order in which they run. */
 const PARTS = {
   commands,
+  health,
   serving,
   bulk,
   project,
