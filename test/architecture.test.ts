@@ -70,12 +70,13 @@ const TABLE = parseTable({
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
     'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
-  'core/cluster': 'core/runtime server/hcl node:fs node:net node:path node:tls yaml zod',
+  'core/cluster': 'base/system core/runtime server/hcl vault node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
-    'airflow base/system core/apply core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
+    'airflow base/system core/apply core/audit-log core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
+  'core/health': 'hub',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
@@ -85,6 +86,7 @@ const TABLE = parseTable({
     'base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
   'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
+  'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
     'airflow base/system core/apply core/plan core/records core/store hub server server/storage vault node:async_hooks node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
@@ -113,12 +115,12 @@ const TABLE = parseTable({
   'features/init': 'features/doctor features/import',
   'features/lifecycle': 'features/publish',
   'features/lifecycle/cli': 'features/entries/cli features/rotate',
-  'features/monitor': 'features/access features/cluster features/credentials features/rotate features/sync',
-  'features/monitor/model': 'core/audit-log core/verify hub node:crypto yaml',
+  'features/monitor': 'features/access features/sync',
+  'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml',
   'features/promote': 'features/publish',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
-  'features/rotate/model': 'airflow/db base/system core/audit-log node:crypto zod',
+  'features/rotate/model': 'airflow/db base/system core/audit-log core/rotation node:crypto',
   'features/server/cli': 'testing',
   'features/services/cli': 'features/lifecycle/cli',
   'features/sync': 'features/import',

@@ -17,7 +17,8 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { type FoundCluster, readNodeStates, type NodeState, openNode, putIntoService } from '../cluster/index.ts'
+import { type FoundCluster, readNodeStates, type NodeState, openNode } from '../../core/cluster/nodes.ts'
+import { putIntoService } from '../cluster/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Fetched } from './find.ts'
 import { wrongShares } from './keys.ts'

@@ -7,17 +7,15 @@
  * - The nodes' current data has been backed up.
  */
 import { type InitialKeys, sealStatus, staticToken } from '../../vault/index.ts'
+import { awaitVoters, submitShares, putIntoService } from '../cluster/index.ts'
 import {
-  awaitVoters,
   findCluster,
   type FoundCluster,
-  submitShares,
   readNodeStates,
   openNode,
   problemsOfNodes,
-  putIntoService,
   throwIfProblems,
-} from '../cluster/index.ts'
+} from '../../core/cluster/nodes.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'

@@ -10,7 +10,7 @@ import { requireStoreConsent } from '../../core/runtime/store-location.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { openNode } from '../cluster/index.ts'
+import { openNode } from '../../core/cluster/nodes.ts'
 
 /** The result of a query. If the query failed, `unknown` contains the reason. */
 export type VaultQueryResult<T> = { readonly value: T } | { readonly value?: undefined; readonly unknown: string }

@@ -16,7 +16,8 @@ import {
   type VaultClient,
   VaultError,
 } from '../../vault/index.ts'
-import { explainWrongShares, type FoundCluster, openNode, putIntoService, startNode } from '../cluster/index.ts'
+import { explainWrongShares, putIntoService, startNode } from '../cluster/index.ts'
+import { type FoundCluster, openNode } from '../../core/cluster/nodes.ts'
 import { readText } from '../../core/cluster/folder.ts'
 import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
 import type { Session } from '../../core/entries/find.ts'

@@ -1,17 +1,7 @@
 /** The parts of `cluster` that other features use. */
 export { planComposeService, writeClusterFiles } from './configure.ts'
 export { explainMissingProgram, findProgram, serverTitle } from './find-program.ts'
-export { memberProblems } from './keys/health.ts'
 export { awaitVoters } from './keys/init.ts'
 export { openKeyFiles } from './keys/key-files.ts'
-export {
-  findCluster,
-  type FoundCluster,
-  readNodeStates,
-  type NodeState,
-  openNode,
-  problemsOfNodes,
-  throwIfProblems,
-} from './keys/nodes.ts'
 export { explainWrongShares, submitShares, putIntoService } from './keys/unseal.ts'
 export { startNode } from './node-process.ts'

@@ -4,7 +4,8 @@
  */
 import { describeFailure, usageError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type CredentialOptions, renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
+import type { CredentialOptions } from '../../core/credentials/holdings.ts'
+import { renewCredentials, type RenewedCredentials } from '../credentials/index.ts'
 import { readClusterFolder, requireClusterFolder } from '../../core/cluster/folder.ts'
 import { type CertificateOptions, type RenewedCertificates, renewCertificates } from './renew-certificates.ts'
 

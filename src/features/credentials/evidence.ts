@@ -10,7 +10,7 @@
  */
 import type { SecretIdInfo } from '../../vault/index.ts'
 import type { AirflowProcess } from './processes.ts'
-import type { Uses } from './uses.ts'
+import type { Uses } from '../../core/credentials/uses.ts'
 
 export function processGap(
   processes: readonly AirflowProcess[],

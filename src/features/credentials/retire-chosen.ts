@@ -17,9 +17,9 @@ import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../.
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { AUTH_MOUNT, isConfined } from '../../hub/index.ts'
 import { destroySecretId } from '../../vault/index.ts'
-import { type CredentialOptions, readHoldings } from './list.ts'
-import { lockoutRisk } from './lockout.ts'
-import { readUses } from './uses.ts'
+import { type CredentialOptions, readHoldings } from '../../core/credentials/holdings.ts'
+import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
+import { readUses } from '../../core/credentials/uses.ts'
 
 /** Selects secret IDs. A secret ID must match every field that is set. */
 export interface SecretIdChoice {

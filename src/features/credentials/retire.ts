@@ -28,11 +28,11 @@ import {
   isUndelivered,
   readHoldings,
   unlessRoleGone,
-} from './list.ts'
-import { lockoutRisk } from './lockout.ts'
+} from '../../core/credentials/holdings.ts'
+import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
 import { airflowProcesses } from './processes.ts'
 import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
-import { readUses, type Uses } from './uses.ts'
+import { readUses, type Uses } from '../../core/credentials/uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 
 export interface EvidenceOptions extends CredentialOptions, PreviewOptions {

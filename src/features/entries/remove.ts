@@ -48,7 +48,8 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   const { declared, stored } = entry
   if (declared === undefined && !isLive(stored)) throw entryMissingError(session, entry)
   await requireChangeable(session, entry)
-  if (declared?.rotate !== undefined) await (await import('../rotate/index.ts')).Journal.requireFinished(session, entry)
+  if (declared?.rotate !== undefined)
+    await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, entry)
   const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
   if (users.length > 0)
     throw new CommandError('entry-in-use', `${titleOf(entry)} is referenced by ${users.join(', ')}`, {

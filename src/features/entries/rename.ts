@@ -88,7 +88,7 @@ export function renameEntry(
     )
     const { target, present, newer } = await targetOf(session, found, newName, history)
     if ((found.declared ?? target.declared)?.rotate !== undefined)
-      await (await import('../rotate/index.ts')).Journal.requireFinished(session, found)
+      await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, found)
     const declared = renamed(target, found.id).copies ?? []
     const stored = await withStoredCopies(session, { ...found, copies: declared })
     const entry = { ...found, copies: [...new Set([...declared, ...(stored.copies ?? [])])] }

@@ -38,7 +38,7 @@ export function restoreEntry(
     const entry = await findEntry(session, name)
     const restored = await restoreVersion(session, entry, version, options)
     if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
-    const { checkRotatedEntries, Journal } = await import('../rotate/index.ts')
+    const { checkRotatedEntries, Journal } = await import('../../core/rotation/journal.ts')
     if ((await Journal.peek(session, entry))?.open)
       warn(
         session.observer,

@@ -15,7 +15,7 @@ import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { isHeartbeat } from '../../core/audit-log/writers.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { Checked } from './model/metrics.ts'
+import type { Checked } from '../../core/health/metrics.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 interface AuditCheckOptions {

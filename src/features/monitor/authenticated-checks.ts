@@ -8,12 +8,12 @@ import { findOutdatedSettings } from '../../core/credentials/outdated-settings.t
 import { commandLineFor } from '../../core/runtime/open-hub.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { accessOf, type Hub, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
-import { type MetricName, type Sample, sample, type Checked } from './model/metrics.ts'
+import { type MetricName, type Sample, sample, type Checked } from '../../core/health/metrics.ts'
 import { readRaftMembers } from '../../vault/index.ts'
 import { readLastReview } from '../access/index.ts'
-import { memberProblems } from '../cluster/index.ts'
+import { memberProblems } from '../../core/cluster/members.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { credentialsIn, type ListedCredential } from '../credentials/index.ts'
+import { credentialsIn, type ListedCredential } from '../../core/credentials/inventory.ts'
 import { isRaft, nodesOf } from './unauthenticated-checks.ts'
 
 export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)

@@ -10,7 +10,7 @@ import { expiryDate } from '../../core/reconcile/expiry.ts'
 import { accessOf } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { byProject, accessDeniedGap } from './authenticated-checks.ts'
-import type { Checked } from './model/metrics.ts'
+import type { Checked } from '../../core/health/metrics.ts'
 
 /** The state of the declared entries, determined from their version metadata without reading any values. */
 export interface EntryStates {

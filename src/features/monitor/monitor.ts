@@ -8,7 +8,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Firing, firingOf } from './model/alerts.ts'
 import { type CheckName, CHECKS } from './model/checks.ts'
-import { metricsText, type Sample, sample, type Checked } from './model/metrics.ts'
+import { metricsText, type Sample, sample, type Checked } from '../../core/health/metrics.ts'
 import { lookupSelf } from '../../vault/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { describeFailure } from '../../base/findings/failure.ts'

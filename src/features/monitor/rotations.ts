@@ -3,9 +3,10 @@
  * that are untested, or that their database or service rejected. Reads no secrets.
  */
 import { nameOf, type Session } from '../../core/entries/find.ts'
-import { expiringFix, orphanFix, type Rotation, rotationsIn, staleFix, untestedFix } from '../rotate/index.ts'
+import { expiringFix, orphanFix, staleFix, untestedFix } from '../../core/rotation/hints.ts'
+import { type Rotation, rotationsIn } from '../../core/rotation/list.ts'
 import { secondsUntil } from './authenticated-checks.ts'
-import { type Checked, type Sample, sample } from './model/metrics.ts'
+import { type Checked, type Sample, sample } from '../../core/health/metrics.ts'
 
 export async function checkRotations(session: Session): Promise<Checked> {
   return { samples: (await rotationsIn(session)).flatMap((rotation) => samplesOf(session, rotation)) }

@@ -17,11 +17,11 @@ import { hasStore, requireStoreConsent } from '../../core/runtime/store-location
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { isConfined, ownFolder } from '../../hub/index.ts'
 import { readMounts } from '../../vault/index.ts'
-import type { NodeState } from '../cluster/index.ts'
+import type { NodeState } from '../../core/cluster/nodes.ts'
 import { readEntryStates } from './drift.ts'
 import { checkBackup, checkCredentials, checkMembers, secondsUntil } from './authenticated-checks.ts'
 import { firingOf } from './model/alerts.ts'
-import type { MetricName, Sample } from './model/metrics.ts'
+import type { MetricName, Sample } from '../../core/health/metrics.ts'
 import {
   alertFindings,
   BACK_UP,

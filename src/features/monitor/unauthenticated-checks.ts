@@ -1,7 +1,7 @@
 /** The monitor's checks that need no login: the seal status of each node, and the state of a running sync. */
 import type { Problem } from '../../base/findings/failure.ts'
-import { sample, type Checked } from './model/metrics.ts'
-import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../cluster/index.ts'
+import { sample, type Checked } from '../../core/health/metrics.ts'
+import { findCluster, readNodeStates, type NodeState, problemsOfNodes } from '../../core/cluster/nodes.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'

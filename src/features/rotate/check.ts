@@ -9,14 +9,15 @@ import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
-import { Journal } from './journal.ts'
-import { rotationOf } from './list.ts'
-import { loginStateOf, mayLockAccount, recordLogin } from './login.ts'
+import { Journal } from '../../core/rotation/journal.ts'
+import { rotationOf } from '../../core/rotation/list.ts'
+import { loginStateOf, mayLockAccount, recordLogin } from '../../core/rotation/login.ts'
 import { BlockedError, type Expiry, ProviderError, RejectedError } from './model/rotator.ts'
 import type { LoginCheck } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
 import { markRestored } from './restored.ts'
+import { expiringFix, staleFix, untestedFix } from '../../core/rotation/hints.ts'
 
 export interface CheckOptions extends EntryOptions, PreviewOptions {
   /** The entries to check, each as an id or as `kind:id`. Defaults to every entry with a rotation rule. */
@@ -148,33 +149,6 @@ async function checkExpiry(session: Session, { entry, rule }: Subject, { at, set
     reason: `its password expires on ${new Date(at).toISOString().slice(0, 10)} (${setting})${isPlanned ? ', before the next rotation' : ''}`,
     fix: expiringFix(nameOf(session, entry)),
   }
-}
-
-export function expiringFix(name: string): string {
-  return `extend or remove the password expiry in the database, then run \`plenum rotate --check ${name}\``
-}
-
-/**
- * Returns the hint for an entry whose current value was rejected by its database or service. For a database, the hint
- * suggests rotating only if the rule has an `admin`. Without one, the rotation would have to log in with the rejected
- * password.
- */
-export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
-  const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
-  const check = `run \`plenum rotate --check ${name}\``
-  if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
-  const fix =
-    admin === undefined
-      ? `${store}. If no one knows the password, set a new one in the database and store it in Vault`
-      : `run \`plenum rotate ${name}\`, or ${store}`
-  const block = by === 'postgres' ? 'extend VALID UNTIL if it has passed' : 'unlock the account if it is locked'
-  return `${block}, then ${fix}. Finally, ${check}`
-}
-
-export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): string {
-  return by === 'hand'
-    ? `check that the value works, then run \`plenum rotate --check ${name} --tested\``
-    : `run \`plenum rotate --check ${name}\``
 }
 
 function byHand({ stored }: Entry, name: string): Result {

@@ -1,41 +1,9 @@
 /** The option and result types of the rotation operations. */
 import type { LoginState, RotationRule } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import type { Kind } from '../../core/entries/entry.ts'
 import type { EntryOptions } from '../../core/entries/find.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import type { Stage } from './model/record.ts'
-
-export interface Rotation {
-  readonly kind: Kind
-  readonly id: string
-  readonly project: string
-  readonly by: RotationRule['by']
-  /** When the entry was last rotated, in ISO 8601. Null if it has never been rotated. */
-  readonly rotatedAt: string | null
-  /** When the next rotation is due, in ISO 8601. Null if the rule has no `every` or Vault has no value. */
-  readonly dueAt: string | null
-  readonly isDue: boolean
-  /** The next stage of an unfinished rotation. */
-  readonly stage: Stage | null
-  /**
-   * Whether the rotation has stalled. A stalled rotation is unfinished, but appears to be neither running nor waiting
-   * for anything.
-   */
-  readonly isStopped: boolean
-  /**
-   * Whether the database or service accepted the current value in Vault. Null if there is nothing to test against, or
-   * if the entry was never rotated or tested.
-   */
-  readonly login: LoginState | null
-  /**
-   * What is missing. `value` means that Vault has no value for the entry. `rule` means that the entry's rotation rule
-   * was deleted during a rotation.
-   */
-  readonly lacks: 'value' | 'rule' | null
-  /** When Vault will delete the value because of `delete_version_after`, in ISO 8601. */
-  readonly expiresAt?: string
-}
+import type { Rotation } from '../../core/rotation/list.ts'
 
 /** The result of testing an entry against its database or service. */
 export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | 'by'> {

@@ -13,9 +13,9 @@ import { type DeclaredEntry, type RotationRule, vaultNameOf } from '../../hub/in
 import { readSecretVersions } from '../../vault/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import { Journal } from './journal.ts'
-import { rotationOf } from './list.ts'
-import { NEVER_ROTATED, type RotationRecord } from './model/record.ts'
+import { Journal } from '../../core/rotation/journal.ts'
+import { rotationOf } from '../../core/rotation/list.ts'
+import { NEVER_ROTATED, type RotationRecord } from '../../core/rotation/record.ts'
 
 /** Returns an entry's rotation data for the index, or undefined if it has no rotation rule. @throws {VaultError} */
 export async function indexedRotation(

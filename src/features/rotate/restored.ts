@@ -5,7 +5,7 @@ import { declaredEntry, isLive, undeclaredEntry } from '../../core/entries/entry
 import type { Session } from '../../core/entries/find.ts'
 import { type DeclaredEntry, isCopy, isMarked, isMarkedForOther, readLoginMark } from '../../hub/index.ts'
 import { listAllSecrets, readSecretVersions } from '../../vault/index.ts'
-import { recordLogin } from './login.ts'
+import { recordLogin } from '../../core/rotation/login.ts'
 
 /** @throws {CommandError | VaultError} */
 export async function markRestored(session: Session, entries: readonly DeclaredEntry[]): Promise<void> {

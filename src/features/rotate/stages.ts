@@ -15,15 +15,14 @@ import { nameOf, type Session } from '../../core/entries/find.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { Preview } from '../../core/runtime/preview.ts'
-import { isHolderActive, type Journal } from './journal.ts'
-import { recordLogin } from './login.ts'
+import { isHolderActive, type Journal } from '../../core/rotation/journal.ts'
+import { recordLogin } from '../../core/rotation/login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
-import { type OpenRotation, ruleText, type Stage, STAGES } from './model/record.ts'
+import { type OpenRotation, ruleText, type Stage, STAGES, type Change } from '../../core/rotation/record.ts'
 import { fittingValue, widened } from './model/password-policy.ts'
 import {
-  type Change,
   type PasswordPolicy,
   type Preflight,
   ProviderError,

@@ -10,7 +10,7 @@ import type { Session } from '../../core/entries/find.ts'
 import type { RotateOptions } from './outcome.ts'
 import { plural } from '../../base/text/plural.ts'
 import { Readers } from './model/readers.ts'
-import type { OpenRotation } from './model/record.ts'
+import type { OpenRotation } from '../../core/rotation/record.ts'
 
 interface Waiting {
   readonly open: OpenRotation

@@ -15,8 +15,8 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
 import { suggestDeclaration } from './declaration.ts'
-import type { Written } from './model/record.ts'
-import { type Change, type Credential, type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
+import { type Written, type Change, type Credential } from '../../core/rotation/record.ts'
+import { type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
 import { denied } from '../../core/entries/refusals.ts'
 
 export interface Subject {

@@ -14,7 +14,7 @@ import {
   silent,
 } from '../../../src/features/index.ts'
 import { issueDevPair } from '../../../src/base/system/issue-certificate.ts'
-import { readUses } from '../../../src/features/credentials/uses.ts'
+import { readUses } from '../../../src/core/credentials/uses.ts'
 import { warnOfExpiringCredentials } from '../../../src/core/credentials/expiry-warnings.ts'
 import { generateSecretId } from '../../../src/vault/index.ts'
 import { hubFolder } from '../../airflow/hub.helper.ts'

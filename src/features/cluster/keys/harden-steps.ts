@@ -30,7 +30,7 @@ import { passwordSignInStep } from '../../../core/people/person.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
 import { auditProblems } from './health.ts'
-import { type FoundCluster, throwIfProblems } from './nodes.ts'
+import { type FoundCluster, throwIfProblems } from '../../../core/cluster/nodes.ts'
 import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
 
 export interface Hardening extends FoundCluster {

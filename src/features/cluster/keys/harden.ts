@@ -41,7 +41,7 @@ import {
   readNodeStates,
   problemsOfNodes,
   throwIfProblems,
-} from './nodes.ts'
+} from '../../../core/cluster/nodes.ts'
 import { lookupClusterToken, currentTokens } from './root-token.ts'
 import { passwordSession, startPasswordSession } from '../../../core/runtime/new-session.ts'
 import { withClient } from '../../../vault/with-client.ts'

@@ -33,7 +33,7 @@ import {
   problemsOfNodes,
   throwIfProblems,
   watchNodes,
-} from './nodes.ts'
+} from '../../../core/cluster/nodes.ts'
 import { putIntoService } from './unseal.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { tokensFor } from '../../../core/runtime/connect.ts'

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { PeerCertificate } from 'node:tls'
 import { readIfExists } from '../../../core/cluster/folder.ts'
 import { hasSameCa } from '../node-certificates.ts'
-import { type FoundCluster, hasBadCertificate, type NodeState, readNodeStates } from './nodes.ts'
+import { type FoundCluster, hasBadCertificate, type NodeState, readNodeStates } from '../../../core/cluster/nodes.ts'
 
 /**
  * Like `readNodeStates`, but if a node's certificate is rejected, retries that node with `ca.pem.before` as the trusted

@@ -27,7 +27,7 @@ import {
   readNodeStates,
   openNode,
   problemsOfNodes,
-} from './nodes.ts'
+} from '../../../core/cluster/nodes.ts'
 import { explainWrongShares, type ShareOptions, sharesFrom } from './unseal.ts'
 import { loginSource, tokensFor } from '../../../core/runtime/connect.ts'
 import { isLoginExpired } from '../../../core/runtime/session-tokens.ts'

@@ -20,7 +20,8 @@ import { acceptedCertificate } from '../../../core/cluster/served-certificate.ts
 import { isDeclared, openClient } from '../../../core/runtime/endpoint.ts'
 import { describeFailure, type Problem } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
-import { lockedProblem, readHoldings, readLockedRoles } from '../../credentials/index.ts'
+import { lockedProblem, readLockedRoles } from '../../../core/credentials/locked-roles.ts'
+import { readHoldings } from '../../../core/credentials/holdings.ts'
 import { type ClusterDetails, checkClusterHealth, type SeenNode, stalledProblems, type Verdict } from './health.ts'
 import {
   type NodesOptions,
@@ -29,7 +30,7 @@ import {
   hasBadCertificate,
   type NodeState,
   problemsOfNodes,
-} from './nodes.ts'
+} from '../../../core/cluster/nodes.ts'
 import { isOfOldCa, readStatesWithOldCa } from './old-ca.ts'
 import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'

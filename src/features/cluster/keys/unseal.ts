@@ -21,7 +21,7 @@ import {
   problemsOfNodes,
   throwIfProblems,
   watchNodes,
-} from './nodes.ts'
+} from '../../../core/cluster/nodes.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 /** Supplies key shares. Called at most once, with the number of shares that are still needed. */

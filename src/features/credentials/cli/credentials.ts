@@ -1,7 +1,7 @@
 /** `plenum credentials`: lists, renews and retires credentials, or writes a scheduled job that renews them. */
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { listCredentials } from '../inventory.ts'
-import { lockedProblem } from '../lockout.ts'
+import { listCredentials } from '../../../core/credentials/inventory.ts'
+import { lockedProblem } from '../../../core/credentials/locked-roles.ts'
 import { renewCredentials } from '../renew.ts'
 import { retireCredentials } from '../retire.ts'
 import { retireSecretIds } from '../retire-chosen.ts'

@@ -1,7 +1,7 @@
 /** Formats credentials and renewal results as text. */
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
-import type { ListedCredential } from '../inventory.ts'
+import type { ListedCredential } from '../../../core/credentials/inventory.ts'
 import type { RenewedCredentials } from '../renew.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ageOf } from '../../../terminal/age.ts'

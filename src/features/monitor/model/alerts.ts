@@ -3,7 +3,7 @@
  * same table. Pure.
  */
 import type { Labels } from '../../../base/text/exposition.ts'
-import type { MetricName, Sample } from './metrics.ts'
+import type { MetricName, Sample } from '../../../core/health/metrics.ts'
 
 export interface Alert {
   readonly name: string

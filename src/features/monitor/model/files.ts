@@ -4,7 +4,7 @@ import { stringify } from 'yaml'
 import type { Project } from '../../../hub/index.ts'
 import { type Alert, ALERTS } from './alerts.ts'
 import { labelsText } from '../../../base/text/exposition.ts'
-import { METRICS, type Scope } from './metrics.ts'
+import { METRICS, type Scope } from '../../../core/health/metrics.ts'
 
 const nameOf = ({ hub, environment }: Scope): string => `plenum-${hub}-${environment}`
 

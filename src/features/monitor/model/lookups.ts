@@ -17,7 +17,7 @@ import {
   readersOf,
 } from '../../../hub/index.ts'
 import { NONEXISTENT_ENTRY } from '../../../core/verify/checks.ts'
-import { type Sample, sample } from './metrics.ts'
+import { type Sample, sample } from '../../../core/health/metrics.ts'
 
 /** Returns a function that maps an audit record to the metric samples that it increments. */
 export function createLookupClassifier(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {

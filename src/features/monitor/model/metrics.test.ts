@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { firingOf } from './alerts.ts'
 import { rulesText } from './files.ts'
-import { METRICS, metricsText, sample } from './metrics.ts'
+import { METRICS, metricsText, sample } from '../../../core/health/metrics.ts'
 
 const scope = { hub: 'h', environment: 'e' }
 const page = (name: string): string => readFileSync(new URL(`../../../../docs/${name}.md`, import.meta.url), 'utf8')

@@ -1,7 +1,8 @@
 /** Formats the output of `plenum rotate`. */
 import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
-import type { LoginCheck, Rotated, Rotation } from '../outcome.ts'
+import type { LoginCheck, Rotated } from '../outcome.ts'
+import type { Rotation } from '../../../core/rotation/list.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 

@@ -6,7 +6,8 @@
  */
 import { codeOf, type ServerDsn, type Session } from '../../../airflow/db/index.ts'
 import { type DatabaseServer, failureIn, run } from './database-server.ts'
-import { type Change, type Credential, ProviderError, UnchangedError } from './rotator.ts'
+import type { Change, Credential } from '../../../core/rotation/record.ts'
+import { ProviderError, UnchangedError } from './rotator.ts'
 
 /**
  * Sets the new password and tests it.

@@ -3,7 +3,8 @@
  * reads the secret from standard input. Its output is discarded, because the output could contain the secret in any
  * encoding.
  */
-import { type Credential, ProviderError, RejectedError, type Rotator } from './rotator.ts'
+import type { Credential } from '../../../core/rotation/record.ts'
+import { ProviderError, RejectedError, type Rotator } from './rotator.ts'
 import { run } from '../../../base/system/run.ts'
 
 const TIMEOUT_MS = 120_000

@@ -11,7 +11,8 @@ import {
   type Session,
 } from '../../../airflow/db/index.ts'
 import type { Dialect } from './dialect.ts'
-import { BlockedError, type Credential, ProviderError, RejectedError } from './rotator.ts'
+import { BlockedError, ProviderError, RejectedError } from './rotator.ts'
+import type { Credential } from '../../../core/rotation/record.ts'
 
 /**
  * The maximum number of attempts to get a fresh server connection. A pooler such as PgBouncer hands out its idle

@@ -14,7 +14,8 @@ import { changePassword, disablePassword } from './change-password.ts'
 import { DatabaseServer, run } from './database-server.ts'
 import { MYSQL } from './mysql.ts'
 import { POSTGRES } from './postgres.ts'
-import { type Change, type Credential, type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
+import type { Change, Credential } from '../../../core/rotation/record.ts'
+import { type Intent, type Preflight, ProviderError, type Rotator } from './rotator.ts'
 
 /** A connection's fields, keyed by their dotted names. */
 export type Connection = ReadonlyMap<string, Sensitive<string>>

@@ -5,7 +5,7 @@
  * token and batch tokens have no accessor.
  */
 import type { AuditRecord } from '../../../core/audit-log/index.ts'
-import type { Written } from './record.ts'
+import type { Written } from '../../../core/rotation/record.ts'
 
 export class Readers {
   readonly #written: ReadonlyMap<string, Written>

@@ -2,18 +2,7 @@
  * The interface between a rotation and its provider. Here, "provider" means the database or service that accepts the
  * credential, not an Airflow provider. Every method may be called again after an interruption.
  */
-import type { Sensitive } from '../../../base/sensitive/index.ts'
-
-export interface Credential {
-  /** The database user name. Empty if the value is not a database password. */
-  readonly login: string
-  readonly value: Sensitive<string>
-}
-
-export interface Change {
-  readonly old: Credential
-  readonly next: Credential
-}
+import type { Change, Credential } from '../../../core/rotation/record.ts'
 
 /** A password policy. Each field is a minimum number of characters. */
 export interface PasswordPolicy {

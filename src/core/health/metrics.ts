@@ -4,7 +4,7 @@
  * Invariant: every label value is a constant or comes from the hub's configuration. A Vault client therefore cannot
  * create new time series by requesting arbitrary paths.
  */
-import { type Labels, metricText } from '../../../base/text/exposition.ts'
+import { type Labels, metricText } from '../../base/text/exposition.ts'
 
 export const METRICS = {
   plenum_check_ok: 'Whether the check was able to run',

@@ -7,11 +7,11 @@
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { Problem } from '../../base/findings/failure.ts'
-import { unlessDenied } from '../../core/apply/index.ts'
-import { readLockout, unlockCommand } from '../../core/credentials/lockout.ts'
-import { rolesWithSecretIds } from '../../core/credentials/secret-ids.ts'
-import type { Endpoint } from '../../core/runtime/endpoint.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { readLockout, unlockCommand } from './lockout.ts'
+import { rolesWithSecretIds } from './secret-ids.ts'
+import type { Endpoint } from '../runtime/endpoint.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
 import { AUTH_MOUNT } from '../../hub/index.ts'
 import { disableLockoutCommand, listLockedOut, readRoleId, type VaultClient } from '../../vault/index.ts'
 

@@ -1,17 +1,47 @@
 /** Reports the due date and rotation state of each entry that has a rotation rule. Reads no values. */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import type { RotationRule } from '../../hub/index.ts'
+import type { LoginState, RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
-import { declaredEntry, type Entry, expiresAt, isLive, versionOf } from '../../core/entries/entry.ts'
-import { type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
-import { firstWrite } from '../../core/entries/writers.ts'
-import { warnOfExpiry } from '../../core/reconcile/expiry.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { declaredEntry, type Entry, expiresAt, isLive, type Kind, versionOf } from '../entries/entry.ts'
+import { type EntryOptions, inSession, type Session } from '../entries/find.ts'
+import { firstWrite } from '../entries/writers.ts'
+import { warnOfExpiry } from '../reconcile/expiry.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
 import { isHolderActive, isRunningHere, Journal } from './journal.ts'
 import { loginStateOf } from './login.ts'
-import type { Rotation } from './outcome.ts'
 import { isoOrNull } from '../../base/text/time.ts'
-import { parseRuleText, type RotationRecord, ruleText } from './model/record.ts'
+import { parseRuleText, type RotationRecord, ruleText, type Stage } from './record.ts'
+
+export interface Rotation {
+  readonly kind: Kind
+  readonly id: string
+  readonly project: string
+  readonly by: RotationRule['by']
+  /** When the entry was last rotated, in ISO 8601. Null if it has never been rotated. */
+  readonly rotatedAt: string | null
+  /** When the next rotation is due, in ISO 8601. Null if the rule has no `every` or Vault has no value. */
+  readonly dueAt: string | null
+  readonly isDue: boolean
+  /** The next stage of an unfinished rotation. */
+  readonly stage: Stage | null
+  /**
+   * Whether the rotation has stalled. A stalled rotation is unfinished, but appears to be neither running nor waiting
+   * for anything.
+   */
+  readonly isStopped: boolean
+  /**
+   * Whether the database or service accepted the current value in Vault. Null if there is nothing to test against, or
+   * if the entry was never rotated or tested.
+   */
+  readonly login: LoginState | null
+  /**
+   * What is missing. `value` means that Vault has no value for the entry. `rule` means that the entry's rotation rule
+   * was deleted during a rotation.
+   */
+  readonly lacks: 'value' | 'rule' | null
+  /** When Vault will delete the value because of `delete_version_after`, in ISO 8601. */
+  readonly expiresAt?: string
+}
 
 /** @throws {CommandError | VaultError} */
 export function listRotations(hub: OpenHub, options: EntryOptions): Promise<Rotation[]> {
@@ -56,10 +86,6 @@ export async function orphansIn(session: Session): Promise<Rotation[]> {
     login: null,
     lacks: 'rule',
   }))
-}
-
-export function orphanFix(name: string): string {
-  return `the rotation rule was removed: declare it again and run \`plenum rotate ${name}\`, or revoke the old value yourself and run \`plenum rotate ${name} --abandon\``
 }
 
 /**

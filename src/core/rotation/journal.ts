@@ -9,17 +9,23 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { unlessDenied } from '../../core/apply/index.ts'
+import { unlessDenied } from '../apply/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { listAllSecrets, readSecret, readSecretVersions, VaultError, writeSecret } from '../../vault/index.ts'
-import { type Entry, KINDS, titleOf } from '../../core/entries/entry.ts'
-import { nameOf, type Session } from '../../core/entries/find.ts'
+import { type Entry, KINDS, titleOf } from '../entries/entry.ts'
+import { nameOf, type Session } from '../entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { warn } from '../../core/runtime/observer.ts'
-import { isAlive } from '../../core/runtime/server-file.ts'
-import { type Holder, NEVER_ROTATED, type OpenRotation, parseRecord, type RotationRecord } from './model/record.ts'
-import type { Change } from './model/rotator.ts'
+import { warn } from '../runtime/observer.ts'
+import { isAlive } from '../runtime/server-file.ts'
+import {
+  type Holder,
+  NEVER_ROTATED,
+  type OpenRotation,
+  parseRecord,
+  type RotationRecord,
+  type Change,
+} from './record.ts'
 
 const LEASE_MS = 600_000
 /** The ids of the runs in this process that currently hold a rotation's lock. */

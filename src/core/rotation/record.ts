@@ -5,6 +5,18 @@
  * stored separately.
  */
 import * as z from 'zod'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+
+export interface Credential {
+  /** The database user name. Empty if the value is not a database password. */
+  readonly login: string
+  readonly value: Sensitive<string>
+}
+
+export interface Change {
+  readonly old: Credential
+  readonly next: Credential
+}
 
 /**
  * The stages of a rotation. Each stage is idempotent, so an interrupted rotation resumes by repeating its last saved

@@ -4,11 +4,11 @@
  * plaintext. The serial number therefore appears in the audit record of every request made with those tokens.
  */
 import { namePrefix } from '../../hub/index.ts'
-import { readHubLogs } from '../../core/audit-log/find.ts'
-import { SERIAL } from '../../core/credentials/credentials.ts'
-import { warn } from '../../core/runtime/observer.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { CredentialOptions } from './list.ts'
+import { readHubLogs } from '../audit-log/find.ts'
+import { SERIAL } from './credentials.ts'
+import { warn } from '../runtime/observer.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import type { CredentialOptions } from './holdings.ts'
 
 export interface Use {
   /** The time of the last use in Unix ms, by the server's clock. */

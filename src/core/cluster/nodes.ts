@@ -8,20 +8,14 @@ import {
   type TokenProvider,
   VaultClient,
   VaultError,
-} from '../../../vault/index.ts'
-import {
-  type ClusterFolder,
-  clusterPath,
-  describesCluster,
-  readClusterFolder,
-  requireClusterFolder,
-} from '../../../core/cluster/folder.ts'
-import { type Endpoint, endpointOf, isDeclared } from '../../../core/runtime/endpoint.ts'
-import { type Problem, ProblemsError, usageError } from '../../../base/findings/failure.ts'
-import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
-import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
-import { waitUntil } from '../../../base/system/wait-until.ts'
-import { withClient } from '../../../vault/with-client.ts'
+} from '../../vault/index.ts'
+import { type ClusterFolder, clusterPath, describesCluster, readClusterFolder, requireClusterFolder } from './folder.ts'
+import { type Endpoint, endpointOf, isDeclared } from '../runtime/endpoint.ts'
+import { type Problem, ProblemsError, usageError } from '../../base/findings/failure.ts'
+import { type OperationOptions, warn } from '../runtime/observer.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface NodesOptions extends OperationOptions {
   /**

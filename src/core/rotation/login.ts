@@ -3,10 +3,10 @@
  * value itself is not read.
  */
 import { type LoginState, loginMark, readLoginMark, type RotationRule } from '../../hub/index.ts'
-import { type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
-import type { Session } from '../../core/entries/find.ts'
-import { withStore } from '../../core/entries/write.ts'
-import { requireUnchanged, writeMarks } from '../../core/store/index.ts'
+import { type Entry, isLive, versionOf } from '../entries/entry.ts'
+import type { Session } from '../entries/find.ts'
+import { withStore } from '../entries/write.ts'
+import { requireUnchanged, writeMarks } from '../store/index.ts'
 
 /**
  * Returns the recorded result of testing an entry's value. Returns null if there is no database or service to test

@@ -1,0 +1,27 @@
+/** The result of a health check. `status`, `verify`, `why`, `monitor` and the web UI are views of these results. */
+
+/** A `warning` is a check that passed, with advice. */
+export type CheckState = 'ok' | 'warning' | 'problem' | 'not-checked'
+
+export interface CheckResult {
+  /** Names the check, such as `airflow-lookup` or `role-files`. */
+  readonly code: string
+  readonly state: CheckState
+  /** The entry (`connection:orders`), role, file or address. Null for the whole hub. */
+  readonly subject: string | null
+  /** Where the result was observed, such as `this machine` or `container scheduler`. Null if nothing was observed. */
+  readonly evidence: string | null
+  readonly message: string
+  readonly hint: string | null
+  /** Set if the command never runs this check. The hint names a command that does. */
+  readonly omitted?: true
+  /** When a stored result was observed, in ISO 8601. */
+  readonly checkedAt?: string
+}
+
+export const THIS_MACHINE = 'this machine'
+
+/** With `strict`, a check that could not run is a failure too. */
+export function passes(results: readonly Pick<CheckResult, 'state' | 'omitted'>[], strict = false): boolean {
+  return results.every(({ state, omitted }) => state !== 'problem' && !(strict && state === 'not-checked' && !omitted))
+}
