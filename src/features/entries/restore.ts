@@ -38,7 +38,8 @@ export function restoreEntry(
     const entry = await findEntry(session, name)
     const restored = await restoreVersion(session, entry, version, options)
     if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
-    const { checkRotatedEntries, Journal } = await import('../../core/rotation/journal.ts')
+    const { Journal } = await import('../../core/rotation/journal.ts')
+    const { checkRotatedEntries } = await import('../rotate/index.ts')
     if ((await Journal.peek(session, entry))?.open)
       warn(
         session.observer,
