@@ -15,6 +15,8 @@ import { type Container, parsePodTemplate, type Pod, type Workload } from './wor
 export interface AirflowWorkload {
   /** The workload's name, or `workload/container` if several of the pod's containers run Airflow. */
   readonly name: string
+  /** The Deployment or StatefulSet, as `Kind/name`. */
+  readonly controller: string
   /** One of `COMPONENTS`, `task` for a pod template, or `UNKNOWN`. */
   readonly component: string
   /** The Helm release that the workload belongs to. */
@@ -89,6 +91,7 @@ export async function airflowWorkloads(
       const isFirst = index === 0
       found.push({
         name: mains.length === 1 ? metadata.name : `${metadata.name}/${main.name}`,
+        controller: `${workload.kind}/${metadata.name}`,
         component: componentOf(main) ?? (isLabelled && isFirst ? label : UNKNOWN),
         release,
         isOfChart: tier === 'airflow' && 'release' in metadata.labels,

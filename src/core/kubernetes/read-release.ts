@@ -1,21 +1,14 @@
-/** Reads the workloads of a release, decides which role each should use, and checks its settings for that role. */
+/** Checks the settings of each workload in a release against the role that it should use. */
 import { AirflowDatabaseError } from '../../airflow/db/errors.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { accessOf, admitsAccount, type HubRole, readersOf, serviceAccountsOf, vaultNameOf } from '../../hub/index.ts'
+import { accessOf, admitsAccount, type HubRole, readersOf } from '../../hub/index.ts'
 import type { AirflowEndpoint } from '../credentials/airflow-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import {
-  type AirflowWorkload,
-  airflowWorkloads,
-  executorOfScheduler,
-  taskPodsOf,
-  UNKNOWN,
-} from './airflow-processes.ts'
-import type { ReadData } from './container-view.ts'
+import { type AirflowWorkload, executorOfScheduler, taskPodsOf, UNKNOWN } from './airflow-processes.ts'
 import { exposedVariables } from './exposed-variables.ts'
-import { centralPodRole } from './hub-pods.ts'
+import { findRelease, wantedRole } from './find-release.ts'
 import type { Kubectl } from './kubectl.ts'
-import { resolveReleaseName, type ReleaseOptions } from './release.ts'
+import type { ReleaseOptions } from './release.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 import { hiddenOption, ifNotAirflow, initHint, type StoredOption, updateHint } from './workload-advice.ts'
 import {
@@ -27,7 +20,6 @@ import {
   settingsOfRole,
   settingsProblems,
 } from './workload-settings.ts'
-import { findData, readWorkloads } from './workloads.ts'
 
 export interface CheckedWorkload extends AirflowWorkload {
   /** The role that the workload should use. */
@@ -54,12 +46,6 @@ interface Roles {
   readonly stored: StoredOption
 }
 
-/**
- * These components serve all teams, so they must never use a team's role. They would expose that team's entries to the
- * other teams.
- */
-const CENTRAL: ReadonlySet<string> = new Set(['api-server', 'webserver', 'scheduler', 'flower', 'task'])
-
 /** Reads a release's workloads and checks each one. @throws {CommandError} if the workloads cannot be listed. */
 export async function readRelease(
   hub: OpenHub,
@@ -68,31 +54,9 @@ export async function readRelease(
   options: ReleaseOptions,
   stored: StoredOption,
 ): Promise<DeployedRelease> {
-  const { name: usual, namespace } = resolveReleaseName(hub, options)
+  const { name, namespace, others, workloads: own, readData } = await findRelease(hub, kubectl, options)
   const all = readersOf(accessOf(hub.hub, hub.target)).map((role) => settingsOfRole(hub, role, endpoint))
-  const ofTeams = all.flatMap(({ role: { purpose, login } }) =>
-    purpose.kind === 'team' && login ? serviceAccountsOf(login) : [],
-  )
   const roles = { all, home: namespace, stored }
-  const found: AirflowWorkload[] = []
-  const readHere = dataReader(kubectl, namespace)
-  for (const where of new Set([
-    namespace,
-    ...ofTeams.map((one) => one.namespace).filter((one) => !one.includes('*')),
-  ])) {
-    const read = where === namespace ? readHere : dataReader(kubectl, where)
-    found.push(...(await airflowWorkloads((await readWorkloads(kubectl, where)).reveal(), where, read)))
-  }
-  const isHere = ({ account }: AirflowWorkload): boolean => account.namespace === namespace
-  const recognised = found.filter((one) => isHere(one) && one.component !== UNKNOWN)
-  const releases = [...new Set(recognised.flatMap(({ release }) => release ?? []))]
-  const name = options.release ?? (releases.length === 1 ? releases[0] : undefined) ?? usual
-  const others = releases.filter((one) => one !== name)
-  const own = found
-    // A team's workers may be deployed outside the release.
-    .filter((one) => (isHere(one) && !others.some((other) => other === one.release)) || teamOfAccount(one, roles))
-    // Flower reads only Airflow's own options.
-    .filter(({ component }) => component !== 'flower' || hub.hub.airflow.options.size > 0)
   const workloads = await Promise.all(own.map((one) => check(hub, one, roles)))
   const release = { name, namespace, workloads, others }
   const scheduler = workloads.find(({ component }) => component === 'scheduler')
@@ -104,7 +68,7 @@ export async function readRelease(
     const file = await scheduler.main.file('/opt/airflow/config/airflow_local_settings.py')
     const known = { ...release, executor, localSettings: file.kind === 'text' ? file.text : '' }
     if (!executor.includes('Kubernetes')) return known
-    const tasks = await taskPodsOf(scheduler, readHere)
+    const tasks = await taskPodsOf(scheduler, readData)
     return { ...known, workloads: tasks ? [...workloads, await check(hub, tasks, roles)] : withProblem(NO_TEMPLATE) }
   } catch (error) {
     return { ...release, executor: '', localSettings: '', workloads: withProblem(unchecked(error)) }
@@ -119,11 +83,17 @@ const NO_TEMPLATE: ReleaseProblem = {
 
 async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Promise<CheckedWorkload> {
   const { all } = roles
-  let wanted = wantedRole(hub, workload, undefined, roles)
+  const settingsFor = (named?: RoleSettings): RoleSettings => {
+    const { name } = wantedRole(hub, workload, named?.role, roles.home)
+    const settings = all.find(({ role }) => role.name === name)
+    if (settings === undefined) throw new Error(`role ${name} is missing from the list of Airflow's roles`)
+    return settings
+  }
+  let wanted = settingsFor()
   const hidden: OverriddenOptionProblem = (option, given) => hiddenOption(workload, option, given, roles.stored)
   const problems: ReleaseProblem[] = []
   try {
-    wanted = wantedRole(hub, workload, await namedRole(workload.main, all), roles)
+    wanted = settingsFor(await namedRole(workload.main, all))
     problems.push(...(await settingsProblems(workload.main, wanted, all, hidden)))
     const hasError = problems.some(({ severity }) => severity === 'error')
     for (const init of !hasError && hub.hub.airflow.options.size > 0 ? workload.inits : [])
@@ -169,56 +139,6 @@ async function checkInit(
           hint: ifNotAirflow(hint, view),
         },
       ]
-}
-
-/**
- * Returns the role that a workload should use. To identify the workload's team, tries its queue first, then its
- * settings, then its service account.
- */
-function wantedRole(
-  hub: OpenHub,
-  workload: AirflowWorkload,
-  named: RoleSettings | undefined,
-  roles: Roles,
-): RoleSettings {
-  const { all } = roles
-  const ofQueue = all.find(
-    ({ role: { purpose } }) =>
-      purpose.kind === 'team' && workload.queues.includes(vaultNameOf(hub.hub, purpose.project)),
-  )
-  const team = ofQueue ?? (named?.role.purpose.kind === 'team' ? named : teamOfAccount(workload, roles))
-  // During a migration (`teams: moving`), a workload may still use the `airflow` role, which reads every team's
-  // entries.
-  if (named?.role.purpose.kind === 'airflow') return named
-  if (team !== undefined && !CENTRAL.has(workload.component)) return team
-  const central = all.find(({ role }) => role.name === centralPodRole(hub).name)
-  if (central === undefined) throw new Error("the role for non-team pods is missing from the list of Airflow's roles")
-  return central
-}
-
-/**
- * Returns the team role that accepts the workload's service account.
- *
- * In the release's namespace (`home`), only an exact account name counts as a match. A wildcard pattern could also
- * match non-team workloads in that namespace, such as the scheduler.
- */
-function teamOfAccount({ account }: AirflowWorkload, { all, home }: Roles): RoleSettings | undefined {
-  return all.find(
-    ({ role: { purpose, login } }) =>
-      purpose.kind === 'team' &&
-      login !== undefined &&
-      admitsAccount(login, account) &&
-      serviceAccountsOf(login).some(({ name }) => name === account.name || account.namespace !== home),
-  )
-}
-
-function dataReader(kubectl: Kubectl, namespace: string): ReadData {
-  const read = new Map<string, ReturnType<ReadData>>()
-  return (kind, name) => {
-    const data = read.get(`${kind}/${name}`) ?? findData(kubectl, namespace, kind, name)
-    read.set(`${kind}/${name}`, data)
-    return data
-  }
 }
 
 function unchecked(error: unknown): ReleaseProblem {

@@ -54,8 +54,10 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
 
 const KWARGS = 'secrets.backend_kwargs'
 
+type RoleKwargs = Pick<RoleSettings, 'role' | 'kwargs'>
+
 /** Returns the role in `all` that the container is configured to use, if any. */
-export async function namedRole(view: ContainerView, all: readonly RoleSettings[]): Promise<RoleSettings | undefined> {
+export async function namedRole<T extends RoleKwargs>(view: ContainerView, all: readonly T[]): Promise<T | undefined> {
   const found = await readKwargs(view, await view.option(KWARGS))
   return 'kwargs' in found ? roleOfKwargs(found.kwargs, all) : undefined
 }
@@ -64,10 +66,11 @@ export async function namedRole(view: ContainerView, all: readonly RoleSettings[
  * Identifies the Vault role from the backend kwargs. AppRole kwargs contain no role name, so they are matched by
  * `connections_path`.
  */
-function roleOfKwargs(kwargs: Kwargs, all: readonly RoleSettings[]): RoleSettings | undefined {
+function roleOfKwargs<T extends RoleKwargs>(kwargs: Kwargs, all: readonly T[]): T | undefined {
   const name = kwargs['kubernetes_role'] ?? kwargs['jwt_role']
+  const paths = (given: Kwargs): Json => [given['connections_path'] ?? []].flat()
   return name === undefined
-    ? all.find((one) => isSameJson(one.kwargs['connections_path'], kwargs['connections_path']))
+    ? all.find((one) => isSameJson(paths(one.kwargs), paths(kwargs)))
     : all.find(({ role }) => role.name === name)
 }
 

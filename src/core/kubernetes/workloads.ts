@@ -174,7 +174,8 @@ export async function findData(
   })
 }
 
-function parsed<T>(schema: z.ZodType<T>, json: string): T {
+/** Parses kubectl's JSON output. @throws {CommandError} */
+export function parsed<T>(schema: z.ZodType<T>, json: string): T {
   const { data } = schema.safeParse(parseRecord(json))
   if (data === undefined)
     throw new CommandError('kubectl-failed', 'kubectl printed something other than the expected JSON')

@@ -1,0 +1,133 @@
+/** Runs Python in a short-lived copy of a KubernetesExecutor task pod. */
+import { randomBytes } from 'node:crypto'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import type { Kubectl } from '../kubernetes/kubectl.ts'
+import { lastWarning, type PodStatus, readPods } from '../kubernetes/pod-status.ts'
+import { execPython, PERMISSIONS, type PodContainer, requestObstacle } from './pod-exec.ts'
+import type { TaskPod } from './task-pod-template.ts'
+import type { Obstacle, PythonRun, RunLimits } from './workload.ts'
+
+const NAME = 'plenum-probe'
+const START_MS = 120_000
+const REQUEST_MS = 45_000
+const FIX_TEMPLATE = "tasks may fail in the same way: check the executor's pod template"
+
+/** Succeeds once the image's entry point, which may install packages or export settings, has started the sleep. */
+const IS_SLEEPING = `import glob, sys; sys.exit(not any(open(f, "rb").read().split(b"\\0")[3:] == [b"${NAME}", b""] for f in glob.glob("/proc/[0-9]*/cmdline")))`
+
+export async function runInTaskPod(
+  kubectl: Kubectl,
+  template: Sensitive<TaskPod>,
+  program: Sensitive<string>,
+  limits: RunLimits,
+): Promise<PythonRun> {
+  const {
+    metadata: { namespace },
+    spec,
+  } = template.reveal()
+  const pod = `${NAME}-${randomBytes(5).toString('hex')}`
+  const target = { namespace, pod, container: spec.containers[0].name }
+  const remove = ['delete', `pod/${pod}`, `--namespace=${namespace}`, '--ignore-not-found', '--wait=false']
+  const failed = (failure: Obstacle): PythonRun => ({ stdout: sensitive(''), failure })
+  // Test the permission first, so as not to create a pod that cannot be deleted.
+  const refusal = await kubectl.run(remove).then(() => undefined, requestObstacle)
+  if (refusal !== undefined) return failed(refusal)
+  const seconds = Math.ceil((START_MS + limits.timeoutMs) / 1000)
+  let result: PythonRun
+  let isLeft: boolean
+  try {
+    const obstacle =
+      (await create(kubectl, JSON.stringify(sleepingPod(template.reveal(), pod, seconds)))) ??
+      (await awaitStart(kubectl, target, limits.signal).catch(requestObstacle))
+    result = obstacle ? failed(obstacle) : await execPython(kubectl, target, program, limits)
+  } finally {
+    isLeft = (await kubectl.attempt(remove, { timeoutMs: REQUEST_MS })).failure !== undefined
+  }
+  if (!isLeft) return result
+  const message = [result.failure?.message, `could not delete pod ${pod}`].filter(Boolean).join('; ')
+  return { ...result, failure: { cause: 'failed', message, hint: `run \`kubectl -n ${namespace} delete pod ${pod}\`` } }
+}
+
+/** Returns the task's pod, changed to sleep and to stop after `seconds` even if nobody deletes it. */
+function sleepingPod({ metadata, spec }: TaskPod, name: string, seconds: number): object {
+  const [task, ...sidecars] = spec.containers
+  // A scheduler watches pods by `airflow-worker`, and adopts those that are not marked as done. The other labels stay,
+  // because network policies and sidecar injectors select by them.
+  const labels = { ...metadata.labels, 'airflow-worker': undefined, airflow_executor_done: 'True', [NAME]: 'true' }
+  const sleeping = {
+    ...task,
+    args: ['python', '-c', `import time; time.sleep(${seconds})`, NAME],
+    readinessProbe: { exec: { command: ['python', '-ISc', IS_SLEEPING] }, periodSeconds: 2, timeoutSeconds: 10 },
+    livenessProbe: undefined,
+    startupProbe: undefined,
+  }
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, name, labels },
+    spec: {
+      ...spec,
+      containers: [sleeping, ...sidecars],
+      restartPolicy: 'Never',
+      activeDeadlineSeconds: seconds,
+      terminationGracePeriodSeconds: 1,
+    },
+  }
+}
+
+/** Takes no signal: an abandoned request could create the pod after its deletion. */
+async function create(kubectl: Kubectl, input: string): Promise<Obstacle | undefined> {
+  const args = ['create', '--filename=-', '--validate=false']
+  const { failure, stderr } = await kubectl.attempt(args, { input, timeoutMs: REQUEST_MS })
+  if (failure === undefined) return undefined
+  if (stderr.includes('cannot create resource'))
+    return { cause: 'no-access', message: 'no permission to create a task pod', hint: PERMISSIONS }
+  const error = withoutValues(stderr, input).replaceAll(/^Warning: .*|error when creating "STDIN": /gm, '')
+  const message = `could not create a task pod: ${error.replaceAll(/\s+/g, ' ').trim() || `kubectl ${failure}`}`
+  return { cause: 'failed', message, hint: FIX_TEMPLATE }
+}
+
+/**
+ * Hides the manifest's variables, commands and annotations, which an admission error may quote. Works word by word,
+ * because the error may escape the punctuation in a value.
+ */
+function withoutValues(error: string, manifest: string): string {
+  const word = /[\p{L}\p{N}]+/gu
+  const hidden = new Set<string>()
+  JSON.parse(manifest, (key, value: unknown) => {
+    if (['value', 'command', 'args', 'annotations'].includes(key))
+      for (const text of typeof value === 'object' ? Object.values(value ?? {}) : [value])
+        for (const [one] of String(text).matchAll(word)) hidden.add(one)
+    return value
+  })
+  return error
+    .replaceAll(/\\(?:u[\da-f]{4}|[nrt])/g, ' ')
+    .replaceAll(word, (one) => (one.length > 3 && hidden.has(one) ? '***' : one))
+}
+
+async function awaitStart(
+  kubectl: Kubectl,
+  { namespace, pod, container }: PodContainer,
+  signal: AbortSignal,
+): Promise<Obstacle | undefined> {
+  // Sidecars count too, because an agent or a proxy may be the route to Vault.
+  const isReady = ({ running }: PodStatus): boolean =>
+    running.has(container) && [...running.values()].every((one) => one.isReady)
+  const [status] = await waitUntil(
+    { waitMs: START_MS, intervalMs: 1000, signal },
+    () => readPods(kubectl, namespace, `metadata.name=${pod}`),
+    ([one]) => one === undefined || one.isOver || one.isStuck || isReady(one),
+  )
+  if (status !== undefined && isReady(status)) return undefined
+  if (status === undefined || status.isOver || status.isStuck)
+    return {
+      cause: 'failed',
+      message: `the task pod did not start: ${status?.state ?? 'it was deleted'}`,
+      hint: FIX_TEMPLATE,
+    }
+  const state = status.running.has(container) ? 'its entry point or a sidecar is not ready' : status.state
+  const warning = await lastWarning(kubectl, namespace, pod).catch((error: unknown) => requestObstacle(error).message)
+  const message = `the task pod did not start within ${START_MS / 1000} seconds: ${state}${warning ? ` (${warning})` : ''}`
+  return { cause: 'timeout', message, hint: FIX_TEMPLATE }
+}
