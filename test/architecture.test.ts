@@ -93,7 +93,8 @@ const TABLE = parseTable({
     'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
   'core/verify': 'airflow hub vault',
-  'core/workloads': 'airflow/db base/system core/kubernetes core/runtime hub node:crypto zod',
+  'core/workloads':
+    'airflow airflow/db base/system core/kubernetes core/runtime hub node:crypto node:fs node:os node:path zod',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
   'features/access/model': 'core/access core/audit-log server/policy',
   'features/adopt': 'features/cluster features/doctor features/import features/uses',

@@ -3,6 +3,7 @@
  * describes the hub as users write it in plenum.yaml, and is not used after loading.
  */
 import type { AgentRule } from './agent-schema.ts'
+import type { AirflowLocation } from './location-schema.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
 
@@ -138,6 +139,7 @@ export interface BrokenReference {
 export type VaultTarget =
   | {
       readonly kind: 'embedded'
+      readonly airflowLocation?: AirflowLocation | undefined
       readonly agent?: AgentRule | undefined
       /** True if Airflow runs in containers, which mount a credential folder. */
       readonly containers?: boolean | undefined
@@ -146,6 +148,7 @@ export type VaultTarget =
     }
   | {
       readonly kind: 'remote'
+      readonly airflowLocation?: AirflowLocation | undefined
       readonly agent?: AgentRule | undefined
       readonly containers?: boolean | undefined
       readonly address: string

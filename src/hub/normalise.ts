@@ -68,13 +68,14 @@ const TEXT_FIELDS = ['description', 'host', 'login', 'password', 'schema'] as co
 export function normalise(written: WrittenHub, document: HubDocument, file: string, environment: string): Draft {
   const folder = dirname(file)
   const environments = Object.entries(written.environments).map(
-    ([name, { vault, listen, containers, agent }]) =>
+    ([name, { vault, listen, containers, agent, airflow_location: airflowLocation }]) =>
       [
         name,
         {
           ...(vault === 'embedded' ? ({ kind: 'embedded', listen } as const) : remote(name, vault, folder)),
           ...(containers && { containers }),
           ...(agent && { agent }),
+          ...(airflowLocation && { airflowLocation }),
         },
       ] as const,
   )

@@ -11,6 +11,7 @@ import { AGENT, AGENT_KEYS } from './agent-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'
 import { DIFFERENCES } from './differences-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
+import { LOCATION, LOCATION_KEYS } from './location-schema.ts'
 import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
 import { PLATFORM_LOGIN, PLATFORM_LOGIN_KEYS } from './platform-login-schema.ts'
 import { parsePort, PORT_RANGE } from './port.ts'
@@ -312,6 +313,10 @@ const environment = z
       description:
         'Set to true if Airflow runs in containers. `plenum up` then writes a folder with Vault credentials for the containers to mount.',
     }),
+    airflow_location: LOCATION.optional().meta({
+      description:
+        'Where Airflow runs, so that `plenum verify`, `why` and `test` can ask it. Set one of python, compose, kubernetes and command.',
+    }),
     agent: AGENT.optional().meta({
       description: 'Makes Airflow read through `plenum agent`, which keeps serving secrets during a Vault outage.',
     }),
@@ -446,6 +451,7 @@ export type MappingKind =
   | 'vault'
   | 'environment'
   | 'agent'
+  | keyof typeof LOCATION_KEYS
   | 'target'
   | 'auth'
   | 'approle'
@@ -462,6 +468,7 @@ export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   vault: Object.keys(VAULT_DEFAULTS),
   environment: Object.keys(environment.shape),
   agent: AGENT_KEYS,
+  ...LOCATION_KEYS,
   target: Object.keys(vaultTarget.shape),
   auth: Object.keys(auth.shape),
   approle: ['mount', 'role_id', 'secret_id'],

@@ -11,6 +11,7 @@ const STRING_KEYS: readonly (readonly [above: readonly string[], keys: ReadonlyS
 
 export function isStringKey(path: DocPath): boolean {
   if (path[0] === 'environments' && path[2] === 'overrides') return isStringKey(['projects', ...path.slice(3)])
+  if (path[0] === 'environments' && path[2] === 'airflow_location') return true
   const last = path.at(-1) ?? ''
   return STRING_KEYS.some(
     ([above, keys]) =>

@@ -3,6 +3,7 @@
  * them to a `Hub`, and no later step uses them.
  */
 import type { AgentRule } from './agent-schema.ts'
+import type { AirflowLocation } from './location-schema.ts'
 import type { AllowList, Hub, Pipeline } from './hub.ts'
 import type { Json } from '../base/sensitive/index.ts'
 import type { FileEncoding, LastNewline } from './file-text.ts'
@@ -112,6 +113,7 @@ export interface WrittenEnvironment {
   readonly vault: 'embedded' | WrittenVaultTarget
   readonly listen?: string | undefined
   readonly containers?: boolean | undefined
+  readonly airflow_location?: AirflowLocation | undefined
   readonly agent?: AgentRule | undefined
   readonly env_files?: readonly string[] | undefined
   /** Validated by `overrides.ts`. */

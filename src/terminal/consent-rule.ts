@@ -46,12 +46,25 @@ const CI_VARIABLES = [
 
 export function consentRule(situation: ConsentSituation): ConsentRule {
   const { command, dryRun = false, trust = false, yes = false, interactive, processEnv } = situation
-  const isPipeline = CI_VARIABLES.some((name) => isSet(name, processEnv))
+  const isPipeline = isInPipeline(processEnv)
   const isInspecting = (dryRun || INSPECTING.has(command)) && (!isPipeline || NEVER_A_PIPELINE_STEP.has(command))
   // Some CI runners give a job a terminal, but no one is there to answer a prompt.
   const canAsk = interactive && !isPipeline
   if (trust || (yes && (isInspecting || canAsk))) return { action: 'accept', isInspecting }
   return { action: canAsk ? 'ask' : isInspecting ? 'refuse' : 'announce', isInspecting }
+}
+
+/**
+ * The stricter rule for running the probe where Airflow runs. Neither a script, a pipeline nor `--yes` implies consent,
+ * because the command can do its other work without the probe.
+ */
+export function probeAction({ trust, yes, interactive, processEnv }: ConsentSituation): ConsentRule['action'] {
+  if (trust === true) return 'accept'
+  return interactive && yes !== true && !isInPipeline(processEnv) ? 'ask' : 'refuse'
+}
+
+function isInPipeline(env: NodeJS.ProcessEnv): boolean {
+  return CI_VARIABLES.some((name) => isSet(name, env))
 }
 
 function isSet(name: string, env: NodeJS.ProcessEnv): boolean {

@@ -7,7 +7,7 @@ import { visible } from '../base/sensitive/index.ts'
 import { configFolder } from '../core/runtime/config-folder.ts'
 import { isRecorded, recordConsent } from '../core/runtime/consent-records.ts'
 import { type Consent, type ConsentRequest, describeRequest } from '../core/runtime/consent.ts'
-import { type ConsentSituation, consentRule } from './consent-rule.ts'
+import { type ConsentSituation, consentRule, probeAction } from './consent-rule.ts'
 import { askYesNo } from './question.ts'
 import type { Screen } from './screen.ts'
 
@@ -16,14 +16,17 @@ import type { Screen } from './screen.ts'
  * again when it reconnects.
  */
 export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, screen: Screen): Consent {
-  const { action, isInspecting } = consentRule({ ...situation, interactive: screen.interactive })
+  const full = { ...situation, interactive: screen.interactive }
+  const rule = consentRule(full)
   // Look up the config folder only when it is needed. Users without a home folder can then still run offline commands.
   const config = () => configFolder({ env: situation.processEnv })
   const decisions = new Map<string, Promise<boolean>>()
   let previous: Promise<unknown> = Promise.resolve()
 
   const decide = async (request: ConsentRequest): Promise<boolean> => {
+    if (request.kind === 'probe' && situation.dryRun === true) return false
     if (isRecorded(config(), request)) return true
+    const action = request.kind === 'probe' ? probeAction(full) : rule.action
     if (action === 'refuse') return false
     if (action === 'ask' && !(await askYesNo(questionOf(request), false, screen.io))) return false
     const what = visible(describeRequest(request))
@@ -49,7 +52,7 @@ export function createConsent(situation: Omit<ConsentSituation, 'interactive'>, 
       previous = decision
       return decision
     },
-    isWithheld: (request) => isInspecting && action !== 'accept' && !isRecorded(config(), request),
+    isWithheld: (request) => rule.isInspecting && rule.action !== 'accept' && !isRecorded(config(), request),
   }
 }
 

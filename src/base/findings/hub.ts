@@ -15,6 +15,10 @@ export const HUB = {
       '`airflow_auth` or an item in `team_auth` is invalid. Each must set exactly one auth method: `kubernetes` or `jwt`. The declared provider version must support that method. Plenum also rejects settings that would admit everyone, another team or another environment, or that would block all logins',
     fix: 'list the service accounts, subjects or claims that identify Airflow (see [plenum-yaml.md](plenum-yaml.md#kubernetes-and-jwt-login-for-airflow))',
   },
+  'hub-airflow-location': {
+    happened: '`airflow_location` does not describe exactly one place',
+    fix: 'set one of `python`, `compose`, `kubernetes` and `command`',
+  },
   'hub-auth': {
     happened: '`auth` sets both `token` and `approle`, or neither',
     fix: 'set exactly one of `token` and `approle`, or remove `auth` to use `VAULT_TOKEN`',

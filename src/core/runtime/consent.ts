@@ -10,8 +10,11 @@
  */
 export interface ConsentRequest {
   readonly folder: string
-  /** Whether Plenum will connect to a server, run a command, or open a named store (store-location.ts). */
-  readonly kind: 'server' | 'command' | 'store'
+  /**
+   * Whether Plenum will connect to a server, run a command, open a named store (store-location.ts), or run its probe
+   * where Airflow runs (core/workloads).
+   */
+  readonly kind: 'server' | 'command' | 'store' | 'probe'
   /** For example `Vault at https://vault.example.com`. It is displayed and stored, so it must not contain a secret. */
   readonly target: string
   /** The names of the credentials that may be sent to the server, such as `the variable DEPLOY_TOKEN`. */
@@ -32,8 +35,8 @@ export interface Consent {
 
 export interface ConsentOptions {
   /**
-   * How to ask the user before using a server or command from the hub's files. If omitted, the files are trusted. The
-   * CLI always sets this option.
+   * How to ask the user before using a server or command from the hub's files. If omitted, the files are trusted, except
+   * that asking Airflow needs a recorded consent. The CLI always sets this option.
    */
   readonly consent?: Consent | undefined
 }

@@ -40,7 +40,7 @@ export function forgetStarter(open: OpenHub, starter: Starter): void {
   if (starterOf(open) === starter) rmSync(fileOf(open), { force: true })
 }
 
-function starterOf(open: OpenHub): Starter | undefined {
+export function starterOf(open: OpenHub): Starter | undefined {
   if (!existsSync(fileOf(open))) return undefined
   return readStoredFile(fileOf(open), MAX_RECORD_SIZE).toString().trim() === 'run' ? 'run' : 'up'
 }

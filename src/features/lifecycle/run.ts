@@ -13,6 +13,7 @@ import {
   startProgram,
 } from '../../base/system/program.ts'
 import { findProgram } from '../../base/system/programs.ts'
+import { airflowCredentialFiles } from '../../core/credentials/airflow-files.ts'
 import { type AirflowLogin, withAirflowSettings } from '../../core/credentials/airflow-login.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
 import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
@@ -22,6 +23,7 @@ import { type Observer, type OperationOptions, warn } from '../../core/runtime/o
 import { isOnDemand, isUnannounced, recordStarter } from '../../core/runtime/on-demand.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { usesEmbedded, withVault } from '../../core/runtime/with-vault.ts'
+import { ROLE_FOLDER_VARIABLE } from '../../core/workloads/role-folders.ts'
 import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
 import { keepRenewed } from './keep-renewed.ts'
@@ -89,7 +91,8 @@ export async function runWithAirflow(
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))
       onReady({ endpoint, login, project, report })
-      program = startProgram(command, login.env, { ...options, ownSession: isStandalone(command) })
+      const env = { ...login.env, [ROLE_FOLDER_VARIABLE]: airflowCredentialFiles(hub, login.role).folder }
+      program = startProgram(command, env, { ...options, ownSession: isStandalone(command) })
       const stopRenewing = login.own && keepRenewed(login.own, observer)
       try {
         const end = await program.ended

@@ -5,6 +5,7 @@
 import { isLoopbackHost } from '../../base/text/index.ts'
 import { plaintextSecretError } from '../plaintext-secret.ts'
 import type { Reference, VaultAuth } from '../hub.ts'
+import type { AirflowLocation } from '../location-schema.ts'
 import type { Complaint, DocPath, Findings } from '../messages.ts'
 import { isMisspelt } from '../explain-keys.ts'
 import { valueAt } from '../value.ts'
@@ -13,6 +14,8 @@ import { formComplaint } from './vault-paths.ts'
 
 export function checkEnvironments({ draft, document, findings }: RuleContext): void {
   for (const [name, target] of draft.hub.environments) {
+    if (target.airflowLocation !== undefined)
+      checkLocation(target.airflowLocation, ['environments', name, 'airflow_location'], findings)
     const listen = ['environments', name, 'listen']
     if (target.kind === 'embedded') {
       if (target.listen !== undefined && !IPV4_AND_PORT.test(target.listen))
@@ -45,6 +48,18 @@ export function checkEnvironments({ draft, document, findings }: RuleContext): v
         { code: 'hub-auth', text: 'auth must specify either token or approle, not both' },
       )
   }
+}
+
+function checkLocation(location: AirflowLocation, path: DocPath, findings: Findings): void {
+  const { python, home, compose, kubernetes, command } = location
+  const reject = (text: string): void => findings.error({ path, on: 'key' }, { code: 'hub-airflow-location', text })
+  if ([python, compose, kubernetes, command].filter((kind) => kind !== undefined).length !== 1)
+    reject('set exactly one of python, compose, kubernetes and command')
+  if (home !== undefined && python === undefined) reject('home can only be used with python')
+  for (const [key, list] of Object.entries({ command, files: compose?.files, services: compose?.services }))
+    if (list?.length === 0) reject(`${key} must not be empty`)
+  const texts = [python, home, command, ...Object.values({ ...compose, ...kubernetes })].flat()
+  if (texts.some((text) => text?.includes('\0'))) reject('a value contains a NUL character')
 }
 
 // `$` is not allowed, because Airflow expands `$NAME` in its settings.

@@ -1,0 +1,52 @@
+/** Lists the user's running Airflow components. Finds none on a system without /proc. */
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { uptime } from 'node:os'
+import { dirname, resolve } from 'node:path'
+import { readProcFile } from '../../base/system/proc.ts'
+import { listProcesses } from '../../base/system/process-table.ts'
+import { findProgram } from '../../base/system/programs.ts'
+import { realPath } from '../runtime/consent-records.ts'
+import { componentOfCommand } from './components.ts'
+import type { Component } from './workload.ts'
+
+export interface AirflowProcess {
+  readonly pid: number
+  readonly component: Component
+  readonly command: string
+  readonly env: NodeJS.ProcessEnv
+  readonly cwd: string
+  /** In ms since the epoch. */
+  readonly startedAt: number
+}
+
+/** The unit of start times in /proc. */
+const TICK_MS = 10
+
+/** Returns the components that run in the virtualenv of `python`, without their child processes. */
+export async function listAirflowProcesses(python: string): Promise<AirflowProcess[]> {
+  if (!existsSync('/proc/self/environ')) return []
+  const found = (await listProcesses()).flatMap(({ pid, parent, started }) => {
+    const command = readProcFile(pid, 'cmdline')
+    const [, program, rest = ''] = /^([^\0]*python[\d.]*)\0(?:-m\0|[^\0]*\/)(airflow\0.*)/s.exec(command) ?? []
+    const words = rest.replaceAll('\0', ' ')
+    const component = componentOfCommand(words)
+    if (program === undefined || component === undefined || !isPeer(pid)) return []
+    const variables = readProcFile(pid, 'environ').matchAll(/([^\0=]+)=([^\0]*)\0/g)
+    const env = Object.fromEntries([...variables].map(([, name = '', value]) => [name, value]))
+    const cwd = realpathSync(`/proc/${pid}/cwd`)
+    const path = program.includes('/') ? resolve(cwd, program) : findProgram(program, env)
+    if (path === undefined || realPath(dirname(path)) !== realPath(dirname(python))) return []
+    const startedAt = Date.now() - uptime() * 1000 + Number(started) * TICK_MS
+    return { pid, parent, component, command: words, env, cwd, startedAt }
+  })
+  return found.filter(({ parent }) => !found.some(({ pid }) => pid === parent))
+}
+
+/** Variables such as PYTHONPATH run code, so they are never taken from another user or from a container. */
+function isPeer(pid: number): boolean {
+  const stat = (path: string) => (existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined)
+  const [root, own] = [stat(`/proc/${pid}/root`), statSync('/')]
+  const uid = /^Uid:\t(\d+)/m.exec(readProcFile(pid, 'status'))?.[1]
+  const hasFolder = (stat(`/proc/${pid}/cwd`)?.nlink ?? 0) > 0
+  return Number(uid) === process.getuid?.() && root?.dev === own.dev && root.ino === own.ino && hasFolder
+}
