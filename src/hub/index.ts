@@ -151,7 +151,15 @@ export { withoutRevokedRules } from './revoked-rules.ts'
 export { fieldsOf, objectIn, textOf } from './stored-fields.ts'
 export { isSampleFile, SAMPLE, valueSource } from './value-source.ts'
 export { accessOfProject, hubOfProject, projectsLeftOut } from './project-part.ts'
-export { centralReader, lookupFoldersOf, isMeantFor, isReader, readerOfProject, readersOf } from './readers.ts'
+export {
+  centralReader,
+  lookupFoldersOf,
+  isMeantFor,
+  isReader,
+  isRoleInUse,
+  readerOfProject,
+  readersOf,
+} from './readers.ts'
 export { VERIFY_SECRET_ID_TTL, grantedCopies, sharedSources, withoutSharedSources } from './team-ci-policy.ts'
 export { locationOfRole, roleIdOf, type RoleLocation, parseRoleLocation } from './role-location.ts'
 export { isProjectName, PROJECT_NAME_FORM } from './rules/names.ts'

@@ -42,3 +42,15 @@ export function isMeantFor(reader: RolePurpose, { project, sharedWith = [] }: De
   if (reader.kind === 'airflow' || sharedWith === 'all') return true
   return 'project' in reader && (reader.project === project || sharedWith.includes(reader.project))
 }
+
+/**
+ * Whether Airflow or a service needs the role to get a declared entry. A team or project without entries has nothing to
+ * read. Pipelines, `plenum sync` and the `operator` role serve no entries.
+ */
+export function isRoleInUse({ entries, airflow }: Hub, { purpose }: Pick<HubRole, 'purpose'>): boolean {
+  if (purpose.kind === 'team')
+    return airflow.options.size > 0 || entries.some((entry) => entry.kind !== 'secret' && isMeantFor(purpose, entry))
+  if (purpose.kind === 'project')
+    return entries.some(({ kind, project }) => kind === 'secret' && project === purpose.project)
+  return isReader(purpose) || purpose.kind === 'page'
+}

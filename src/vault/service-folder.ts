@@ -63,11 +63,14 @@ export function readServiceFile(folder: string): ServiceFile {
   }
   if (file.format !== 1)
     throw unusable(folder, SERVICE_FILE, 'has a format that this version of Plenum does not support')
+  if (!isServiceFile(file)) throw unusable(folder, SERVICE_FILE, 'is corrupted')
+  return file
+}
+
+export function isServiceFile(file: Partial<Record<keyof ServiceFile, unknown>>): file is ServiceFile {
   const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '', file.clusterId ?? '']
   const lists = [texts, file.addresses, file.secrets, file.binary, file.withheld, file.sources]
-  if (!lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string')))
-    throw unusable(folder, SERVICE_FILE, 'is corrupted')
-  return file as ServiceFile
+  return file.format === 1 && lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string'))
 }
 
 /**

@@ -4,15 +4,13 @@ import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { accessOf, roleOf } from '../../hub/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
-import {
-  airflowCredentialFiles,
-  type AirflowEndpoint,
-  airflowSettings,
-  lostOptionWarnings,
-  writeAirflowFiles,
-} from './airflow-files.ts'
+import { airflowCredentialFiles, type AirflowEndpoint, airflowSettings, lostOptionWarnings } from './airflow-files.ts'
 import { openHub } from '../runtime/open-hub.ts'
 import { silent } from '../runtime/observer.ts'
+import { writeCredentials } from '../runtime/credential-files.ts'
+import { writeClientFiles } from './client-file.ts'
+import { readRoleFolder } from './read-role-folder.ts'
+import { filesOfRole } from './role-folder.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'plenum-airflow-files-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -26,7 +24,8 @@ const role = roleOf(accessOf(hub.hub), { kind: 'airflow' })
 /** Writes Airflow's files for `endpoint`, and returns the keyword arguments that they contain. */
 function kwargsFor(endpoint: Partial<AirflowEndpoint>): Record<string, unknown> {
   const where = { address: 'https://vault', namespace: undefined, caCertFile: undefined, connection: {}, ...endpoint }
-  writeAirflowFiles(hub, role, where, { roleId: 'r', secretId: sensitive('s') })
+  writeCredentials(airflowCredentialFiles(hub, role), { roleId: 'r', secretId: sensitive('s') })
+  writeClientFiles(filesOfRole(readRoleFolder(hub, role, where)))
   return JSON.parse(readFileSync(airflowCredentialFiles(hub, role).kwargs, 'utf8')) as Record<string, unknown>
 }
 

@@ -1,27 +1,21 @@
 /**
- * Writes the two files that Airflow needs to read its secrets from Vault. The settings file contains no secrets and
- * points to the second file, which has the backend's keyword arguments. The second file contains credentials, so it has
- * mode 0600.
+ * Computes the settings with which Airflow reads its secrets from Vault. They contain no secrets, and point to a private
+ * file with the backend's keyword arguments.
  *
  * The settings refer only to files in the role's folder, using the paths that those files have on Airflow's machines.
  */
-import { existsSync, lchownSync, rmSync, statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import {
   type AirflowSettings,
-  backendKwargs,
   type ComposeService,
   indirectOption,
-  type KwargsOptions,
-  platformKwargsText,
   POD_FILES,
   type PodTemplate,
-  renderSettings,
   type SettingsOptions,
   secretsSettings,
 } from '../../airflow/index.ts'
 import {
-  centralReader,
   lookupFoldersOf,
   type HubRole,
   KUBERNETES_TOKEN,
@@ -33,19 +27,14 @@ import {
 import type { PageOptions } from '../../airflow/settings.ts'
 import { roleName } from '../../hub/access.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { MOUNTED, writeContainerFolder } from '../runtime/container-folder.ts'
-import { type ContainerEndpoint, CONTAINER_HOST_NAME } from '../runtime/container-listener.ts'
-import { type CredentialFiles, credentialFiles, type Credentials } from '../runtime/credential-files.ts'
+import { CONTAINER_HOST_NAME } from '../runtime/container-listener.ts'
+import { type CredentialFiles, credentialFiles, MOUNTED } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { isInside } from '../../base/system/programs.ts'
-import { prepareRunFolder } from '../runtime/run-folder.ts'
 import { type Endpoint, isLoopback } from '../runtime/endpoint.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
-import { writeCaCopy } from './ca-copies.ts'
-import { updateManagedFiles } from './managed-files.ts'
-import { deliverPageLogin, servesPage } from './page-login.ts'
-import { writePodFolder } from './pod-files.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { readClientFile } from './compare-files.ts'
 
 /** The address and TLS settings that Airflow uses to connect to Vault. */
 export interface AirflowEndpoint
@@ -174,45 +163,11 @@ export function lacksAudience(login: HubRole['login']): boolean {
   return login?.audience !== undefined && login.tokenFile === KUBERNETES_TOKEN
 }
 
-function listensForContainers({ target }: OpenHub): boolean {
+export function listensForContainers({ target }: Pick<OpenHub, 'target'>): boolean {
   return target.kind === 'embedded' && (target.listen !== undefined || target.containers === true)
 }
 
-/** Writes Airflow's keyword arguments with the Vault address that containers use. */
-function writeContainerFiles(
-  hub: OpenHub,
-  role: HubRole,
-  { address }: ContainerEndpoint,
-  credentials: Pick<KwargsOptions, 'roleId' | 'secretId'>,
-): void {
-  const files = airflowCredentialFiles(hub, role)
-  const endpoint = { address, namespace: undefined, caCertFile: files.caFile, connection: {} }
-  const kwargs = backendKwargs({ ...settingsOptions(hub, role, endpoint), ...credentials })
-  writePrivateFile(files.containerKwargs, kwargs.reveal())
-}
-
-/**
- * Writes the folder that Airflow's containers mount after `plenum adopt`. Removes the folder if the hub does not use
- * containers.
- */
-function writeMountedFiles(
-  hub: OpenHub,
-  role: HubRole,
-  endpoint: AirflowEndpoint,
-  credentials: Credentials | undefined,
-): void {
-  const files = airflowCredentialFiles(hub, role)
-  if (hub.target.containers !== true || credentials === undefined)
-    return rmSync(files.mounted, { recursive: true, force: true })
-  const options = { ...settingsOptions(hub, role, endpoint, files), ...credentials }
-  if (hub.target.kind === 'remote') return writeContainerFolder(files.mounted, options)
-  // An embedded server that runs for a single command has no address for containers. In that case, `plenum up` writes
-  // the files later.
-  if (endpoint.containers !== undefined)
-    writeContainerFolder(files.mounted, { ...options, address: endpoint.containers.address, caCert: files.caFile })
-}
-
-/** Returns the settings for containers that mount the folder described in `core/runtime/container-folder.ts`. */
+/** Returns the settings for containers that mount the `MOUNTED` folder. */
 export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): AirflowSettings {
   return secretsSettings({ ...settingsOptions(hub, role, endpoint), kwargsFile: `${MOUNTED.target}/${MOUNTED.kwargs}` })
 }
@@ -287,65 +242,6 @@ function oneNodeWarnings({ address, airflowAddress, connection, nodes = [] }: Ai
 }
 
 /**
- * Writes all of the role's files for Airflow and returns the settings. If `credentials` is omitted, the files configure
- * Kubernetes or JWT auth instead of AppRole. A running Airflow picks up the new auth method from the updated kwargs
- * file.
- */
-export function writeAirflowFiles(
-  hub: OpenHub,
-  role: HubRole,
-  endpoint: AirflowEndpoint,
-  credentials: Credentials | undefined,
-): AirflowSettings {
-  const files = airflowCredentialFiles(hub, role)
-  makePrivateFolder(files.folder)
-  writeCaCopy(files, endpoint.connection.caCert)
-  writeClientCertificate(files, endpoint)
-  const options = settingsOptions(hub, role, endpoint)
-  if (credentials !== undefined) {
-    writePrivateFile(files.kwargs, backendKwargs({ ...options, ...credentials }).reveal())
-  } else if (options.platform !== undefined) {
-    writePrivateFile(files.kwargs, platformKwargsText(options, options.platform))
-    for (const old of [files.roleId, files.secretId]) rmSync(old, { force: true })
-  }
-  if (endpoint.containers !== undefined && credentials !== undefined)
-    writeContainerFiles(hub, role, endpoint.containers, credentials)
-  else if (!listensForContainers(hub)) rmSync(files.containerKwargs, { force: true })
-  writeMountedFiles(hub, role, endpoint, credentials)
-  if (existsSync(files.pod)) writePodFolder(files, options, credentials)
-  deliverPageLogin(hub, role)
-  updateManagedFiles(files, credentials && { options, credentials, caCert: endpoint.connection.caCert })
-  const settings = airflowSettings(hub, role, endpoint)
-  prepareRunFolder(hub.run)
-  const central = role.purpose.kind === centralReader(hub.hub).kind ? [hub.run.airflowEnv(hub.environment)] : []
-  for (const file of new Set([files.settings, settingsFile(hub, role), ...central]))
-    writePrivateFile(file, renderSettings(settings, 'env'))
-  chownToFolderOwner(files)
-  return settings
-}
-
-/**
- * Writes the client certificate and its key to the role's folder. Returns false if no client certificate is configured.
- */
-export function writeClientCertificate(files: CredentialFiles, { connection }: AirflowEndpoint): boolean {
-  const { clientCert, clientKey } = connection
-  if (clientCert === undefined || clientKey === undefined) return false
-  writePrivateFile(files.certificate, `${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`)
-  return true
-}
-
-/**
- * When running as root, gives Airflow's files the same owner as their folder. That owner may be the user that Airflow's
- * containers run as.
- */
-function chownToFolderOwner({ folder, settings, kwargs, containerKwargs, caFile, certificate }: CredentialFiles): void {
-  const { uid, gid } = statSync(folder)
-  if (process.getuid?.() !== 0 || uid === 0) return
-  for (const file of [settings, kwargs, containerKwargs, caFile, certificate])
-    if (existsSync(file)) lchownSync(file, uid, gid)
-}
-
-/**
  * Checks whether Airflow's settings should point to the original `ca_cert` file. Normally they point to a copy in the
  * role's folder, but Airflow's machines might not have the copy.
  *
@@ -357,9 +253,8 @@ function usesOriginalCaFile(hub: OpenHub, role: HubRole, caCertFile: string | un
   if (caCertFile === undefined || airflowCredentialsDir(hub) !== undefined) return false
   const isDeclared = hub.target.kind === 'remote' && hub.target.caCert === caCertFile
   if (isDeclared && !isInside(dirname(hub.hub.file), caCertFile)) return true
-  return (
-    existsSync(kwargs) && readStoredFile(kwargs, MAX_RECORD_SIZE).includes(`"verify": ${JSON.stringify(caCertFile)}`)
-  )
+  const found = readClientFile(kwargs)
+  return typeof found !== 'string' && parseRecord(found.reveal())?.['verify'] === caCertFile
 }
 
 export function settingsOptions(
@@ -393,6 +288,10 @@ export function settingsOptions(
     ...(connection.clientCert === undefined ? {} : { clientCert: files.certificate }),
     ...(connection.skipVerify === true ? { skipVerify: true } : {}),
   }
+}
+
+export function servesPage({ purpose }: Pick<HubRole, 'purpose'>): boolean {
+  return purpose.kind === 'airflow' || purpose.kind === 'shared'
 }
 
 function pageOptions({ hub, environment }: OpenHub): PageOptions {

@@ -40,9 +40,11 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { withoutLogins } from '../runtime/process-env.ts'
 import { isReadable, requireCredentials } from '../runtime/role-files.ts'
 import { isAlive } from '../runtime/server-file.ts'
-import { airflowCredentialFiles, settingsOptions, writeClientCertificate } from './airflow-files.ts'
-import { writeCaCopy } from './ca-copies.ts'
-import { writePageLogin } from './page-login.ts'
+import { airflowCredentialFiles, settingsOptions } from './airflow-files.ts'
+import { caCopy } from './ca-copies.ts'
+import { writeClientFiles } from './client-file.ts'
+import { readPageLogin } from './read-role-folder.ts'
+import { clientCertificate, pageLoginFile } from './role-folder.ts'
 
 export interface AirflowLoginOptions {
   /**
@@ -95,9 +97,11 @@ export async function withAirflowSettings<T>(
   const remove = (): void => rmSync(files.folder, { recursive: true, force: true })
   process.once('exit', remove)
   try {
-    writeCaCopy(files, endpoint.connection.caCert)
-    writeClientCertificate(files, endpoint)
-    writePageLogin(hub, role, files.folder)
+    writeClientFiles([
+      ...caCopy(files, endpoint.connection.caCert),
+      ...clientCertificate(files.certificate, endpoint),
+      pageLoginFile(files.folder, readPageLogin(hub, role)),
+    ])
     const local = withReadableFolders(hub, {
       ...settingsOptions(hub, role, { ...endpoint, airflowAddress: undefined }, files),
       caCert: endpoint.connection.caCert === undefined ? undefined : files.caFile,

@@ -6,12 +6,14 @@
  */
 import { existsSync, lchownSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 import { acceptedCertificate } from '../cluster/served-certificate.ts'
 import { type CredentialFiles, credentialFiles } from '../runtime/credential-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { runPath } from '../runtime/run-folder.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { type ClientFile } from './client-file.ts'
 
 /**
  * Removes private keys from a PEM string. Some CA files also contain the CA's key, which must not be given to any role.
@@ -20,15 +22,13 @@ function withoutKeys(pem: string): string {
   return pem.replaceAll(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]*PRIVATE KEY-----\r?\n?/g, '')
 }
 
-export function writeCaCopy({ folder, caFile }: CredentialFiles, pem: string | undefined): void {
-  if (pem === undefined) return
-  makePrivateFolder(folder)
-  writePrivateFile(caFile, withoutKeys(pem))
+export function caCopy({ caFile }: CredentialFiles, pem: string | undefined): ClientFile[] {
+  return pem === undefined ? [] : [{ path: caFile, format: 'ca', text: sensitive(withoutKeys(pem)) }]
 }
 
 /**
  * Adds the new CA (`next`) to each role's CA file, if that file contains the old CA (`previous`). Clients then keep
- * working while the nodes switch CAs. A later call to `writeCaCopy` removes the old CA. Returns the affected roles,
+ * working while the nodes switch CAs. The next `plenum up` removes the old CA. Returns the affected roles,
  * even in a dry run.
  */
 export function addCaToCopies(
@@ -62,12 +62,17 @@ export function addCaToCopies(
  * Plenum's own TLS settings, but not with this file. Only TLS handshakes are performed.
  */
 export async function isCaCopyOutdated({ caFile }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
-  const { caCert, address, otherAddresses = [] } = connection
+  const { caCert } = connection
   if (caCert === undefined || !existsSync(caFile)) return false
   const copy = readStoredFile(caFile).toString()
   if (copy.includes(withoutKeys(caCert).trim())) return false
-  for (const node of [address, ...otherAddresses])
+  return rejectsVault(copy, { connection })
+}
+
+/** Whether Vault's certificate verifies with Plenum's own TLS settings, but not with this CA. Sends no request. */
+export async function rejectsVault(caCert: string, { connection }: Pick<Endpoint, 'connection'>): Promise<boolean> {
+  for (const node of [connection.address, ...(connection.otherAddresses ?? [])])
     if ((await acceptedCertificate(connection, node)) !== undefined)
-      return (await acceptedCertificate({ ...connection, caCert: copy }, node)) === undefined
+      return (await acceptedCertificate({ ...connection, caCert }, node)) === undefined
   return false
 }

@@ -22,7 +22,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import type { PreviewOptions } from '../runtime/preview.ts'
 import { changeRecord } from '../runtime/issue-record.ts'
-import { writeCaCopy } from './ca-copies.ts'
+import { caCopy } from './ca-copies.ts'
 import { issuerMetadata } from './issuer.ts'
 import { isRoleRevoked } from './revocation-guards.ts'
 import { roleFiles } from '../runtime/role-files.ts'
@@ -30,6 +30,7 @@ import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
 import { readClusterId } from '../../vault/cluster-id.ts'
 import { pendingOfRole } from './pending-revocations.ts'
 import { idOf, type Plan } from '../plan/index.ts'
+import { writeClientFiles } from './client-file.ts'
 
 /** The metadata key that distinguishes a role's secret IDs from each other in an audit log. */
 export const SERIAL = 'serial'
@@ -148,7 +149,7 @@ export async function issueOne(
   const mount = AUTH_MOUNT
   const roleId = await readRoleId(client, mount, role.name, signal)
   if (roleId === undefined) throw roleMissing(role, 'run `plenum apply` to create the role')
-  if (preview === undefined) writeCaCopy(files, endpoint.connection.caCert)
+  if (preview === undefined) writeClientFiles(caCopy(files, endpoint.connection.caCert))
   const stored = readCredentials(files)
   // Checking the stored secret ID means sending it to the server, so the server must be trusted. A server is trusted if
   // plenum.yaml lists its address, or if it returned the same role ID that this machine has stored.

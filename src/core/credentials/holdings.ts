@@ -1,14 +1,10 @@
 /** Lists an environment's credentials that are stored on this machine, with their state in Vault. Changes nothing. */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, isReader, shortRoleName } from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, shortRoleName } from '../../hub/index.ts'
 import { lookupSecretId, type SecretIdInfo, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type CredentialFiles, readCredentials } from '../runtime/credential-files.ts'
-import { MOUNTED } from '../runtime/container-folder.ts'
 import { canKeepSecretId } from './credentials.ts'
-import { managedFiles, servicesOf } from './managed-files.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OperationOptions } from '../runtime/observer.ts'
@@ -16,7 +12,6 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { roleFiles } from '../runtime/role-files.ts'
 import { timerRoles } from './timer-roles.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
-import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 
 export interface HeldCredential {
   /** The role's short name, such as `airflow`, `ci` or `backup`. */
@@ -71,23 +66,6 @@ export function selectHoldings(holdings: readonly Holding[], roles: readonly str
       },
     )
   return holdings.filter(({ credential }) => roles.length === 0 || roles.includes(credential.role))
-}
-
-/**
- * Checks whether any of Airflow's settings files lacks the current secret ID, as can happen after an interrupted run.
- */
-export function isUndelivered({ declared, files }: Holding): boolean {
-  if (declared === undefined || !isReader(declared.purpose)) return false
-  const secretId = readCredentials(files)?.secretId.reveal() ?? ''
-  const isStale = (file: string): boolean =>
-    existsSync(file) && !readStoredFile(file, MAX_RECORD_SIZE).toString().includes(secretId)
-  const copies = [
-    files.kwargs,
-    files.containerKwargs,
-    ...[files.mounted, files.pod].map((one) => join(one, MOUNTED.kwargs)),
-    ...servicesOf(files).map((service) => managedFiles(files, service).settings),
-  ]
-  return !existsSync(files.kwargs) || copies.some(isStale)
 }
 
 /**

@@ -4,18 +4,18 @@
  */
 import { existsSync } from 'node:fs'
 import type { AirflowSettings } from '../../airflow/index.ts'
-import { centralReader, type HubAccess, type HubRole, readersOf, roleOf } from '../../hub/index.ts'
+import { centralReader, type HubAccess, readersOf, roleOf } from '../../hub/index.ts'
 import { nodeAddresses } from '../../vault/index.ts'
-import { writeAgentFiles } from './agent-files.ts'
-import { airflowCredentialFiles, writeAirflowFiles } from './airflow-files.ts'
-import { writeCaCopy } from './ca-copies.ts'
 import { issueCredentials, type IssuedCredentials, type IssueOptions, issuerId } from './credentials.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { rememberPort } from '../runtime/ports.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
-import { writeServiceFiles } from './service-file.ts'
 import { timerRoles } from './timer-roles.ts'
-import { requireCredentials } from '../runtime/role-files.ts'
+import { airflowSettings } from './airflow-files.ts'
+import { caCopy } from './ca-copies.ts'
+import { writeClientFiles } from './client-file.ts'
+import { readRoleFolder } from './read-role-folder.ts'
+import { filesOfRole } from './role-folder.ts'
 
 export interface WrittenReaderFiles {
   readonly credentials: IssuedCredentials
@@ -34,18 +34,12 @@ export async function writeReaderCredentials(
   const credentials = await issueCredentials({ client, hub, access, endpoint, clusterId, now, signal })
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
-  for (const role of readersOf(access)) writeCaCopy(airflowCredentialFiles(hub, role), endpoint.containers?.authority)
   for (const { short } of timerRoles(hub)) {
     const files = hub.run.credentials(hub.environment, short)
-    if (existsSync(files.folder)) writeCaCopy(files, endpoint.connection.caCert)
+    if (existsSync(files.folder)) writeClientFiles(caCopy(files, endpoint.connection.caCert))
   }
-  writeServiceFiles(hub, endpoint, clusterId ?? storeId)
-  writeAgentFiles(hub, access, endpoint)
-  const equip = (role: HubRole): AirflowSettings => {
-    const own = role.login === undefined ? requireCredentials(hub, role, storeId) : undefined
-    return writeAirflowFiles(hub, role, { ...endpoint, nodes }, own)
-  }
-  const central = roleOf(access, centralReader(hub.hub))
-  for (const role of readersOf(access)) if (role !== central) equip(role)
-  return { credentials, settings: equip(central) }
+  // Services first: a revoked Airflow role that has no credentials here stops the command.
+  for (const role of [...access.roles.filter(({ purpose }) => purpose.kind === 'project'), ...readersOf(access)])
+    writeClientFiles(filesOfRole(readRoleFolder(hub, role, endpoint, clusterId ?? storeId)))
+  return { credentials, settings: airflowSettings(hub, roleOf(access, centralReader(hub.hub)), { ...endpoint, nodes }) }
 }

@@ -88,3 +88,8 @@ export async function revokeTokensOf(
   )
   await mapBounded(tokens, client.pace, ({ accessor }) => revokeAccessor(client, accessor, signal))
 }
+
+/** Vault keeps reporting an expired secret ID until its next clean-up. */
+export function isLive(info: SecretIdInfo | undefined, now: number): boolean {
+  return info !== undefined && (info.expiresAt ?? Infinity) > now
+}

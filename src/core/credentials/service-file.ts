@@ -1,35 +1,13 @@
-/**
- * Writes `service.json` into each project's credential folder. The file has the settings from plenum.yaml that a
- * service needs.
- */
+/** Keeps a project's `service.json` in sync with the settings in plenum.yaml that its services need. */
 import { lstatSync } from 'node:fs'
-import { basename, dirname, join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/index.ts'
-import { type FolderVault, readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
+import { readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
-import type { Endpoint } from '../runtime/endpoint.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
-import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
-import { writeCaCopy } from './ca-copies.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
 import { stampAsRead } from './stamp.ts'
-
-export function writeServiceFiles(hub: OpenHub, endpoint: Endpoint, clusterId: string | undefined): void {
-  for (const { name } of hub.hub.projects) {
-    const files = filesOf(hub, name)
-    write(files.folder, { format: 1, clusterId, ...prepareFolder(files, endpoint), ...declaredService(hub.hub, name) })
-  }
-}
-
-/** Creates a credential folder with a copy of Vault's CA, and returns the settings for connecting to Vault. */
-export function prepareFolder(files: CredentialFiles, endpoint: Endpoint): FolderVault {
-  const { kind, address, airflowAddress = address, namespace, connection, containers } = endpoint
-  const addresses = kind === 'embedded' ? [airflowAddress] : [address, ...(connection.otherAddresses ?? [])]
-  const pem = containers?.authority ?? connection.caCert
-  makePrivateFolder(files.folder)
-  writeCaCopy(files, pem)
-  return { addresses, namespace, authority: pem && basename(files.caFile) }
-}
 
 /**
  * Returns the project named by `given`. Defaults to the hub's project if there is exactly one.

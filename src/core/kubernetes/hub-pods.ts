@@ -13,7 +13,7 @@ import {
   vaultNameOf,
 } from '../../hub/index.ts'
 import { type AirflowEndpoint, settingsOptions } from '../credentials/airflow-files.ts'
-import { inPod } from '../credentials/pod-files.ts'
+import { inPod } from '../credentials/role-folder.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
 import type { PodReader, PodSetup } from './pod-setup.ts'

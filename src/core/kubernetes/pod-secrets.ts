@@ -1,13 +1,15 @@
 /** Prepares the Kubernetes Secrets for roles that have credentials, and builds the commands that create them. */
 import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
 import type { HubRole } from '../../hub/index.ts'
-import { type AirflowEndpoint, airflowCredentialFiles, settingsOptions } from '../credentials/airflow-files.ts'
-import { deliverPageLogin } from '../credentials/page-login.ts'
-import { writePodFolder } from '../credentials/pod-files.ts'
+import { type AirflowEndpoint, airflowCredentialFiles } from '../credentials/airflow-files.ts'
 import { readCredentials } from '../runtime/credential-files.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { type HubPods, secretNameOf } from './hub-pods.ts'
+import { writeClientFiles } from '../credentials/client-file.ts'
+import { readRoleFolder } from '../credentials/read-role-folder.ts'
+import { filesOfRole } from '../credentials/role-folder.ts'
 
 export function rolesWithSecret({ roles, central, teams }: HubPods): HubRole[] {
   const readers = [central, ...teams]
@@ -37,8 +39,8 @@ export function writeSecretFolders(hub: OpenHub, pods: HubPods, endpoint: Airflo
     const credentials = role.login === undefined ? readCredentials(files) : undefined
     if (!existsSync(files.kwargs) || (role.login === undefined && credentials === undefined)) return true
     if (dryRun) return false
-    writePodFolder(files, settingsOptions(hub, role, endpoint), credentials)
-    deliverPageLogin(hub, role)
+    const all = filesOfRole({ ...readRoleFolder(hub, role, endpoint), hasPod: true })
+    writeClientFiles(all.filter(({ path }) => dirname(path) === files.pod))
     return false
   })
 }

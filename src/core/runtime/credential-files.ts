@@ -28,6 +28,18 @@ export interface CredentialFiles {
   readonly certificate: string
 }
 
+/**
+ * The folder that Airflow's containers mount. It is world-readable, because a container may run as any user. Its
+ * private parent keeps out the other users of this machine.
+ */
+export const MOUNTED = {
+  /** The path of the folder in every container. */
+  target: '/run/plenum',
+  kwargs: 'backend_kwargs.json',
+  /** An env file that sets `AIRFLOW__SECRETS__BACKEND_KWARGS`, for Airflow versions that need the kwargs inline. */
+  envFile: 'backend_kwargs.env',
+} as const
+
 export interface Credentials {
   readonly roleId: string
   readonly secretId: Sensitive<string>

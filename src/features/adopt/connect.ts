@@ -25,7 +25,7 @@ import {
   composeService,
   mountedSettings,
 } from '../../core/credentials/airflow-files.ts'
-import { MOUNTED } from '../../core/runtime/container-folder.ts'
+import { MOUNTED } from '../../core/runtime/credential-files.ts'
 import { CONTAINER_HOST_NAME } from '../../core/runtime/container-listener.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'

@@ -3,10 +3,8 @@
  * old secret ID keeps working until it is retired or expires. If Vault denies one renewal, the others still go ahead.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { accessOf, isReader, readersOf, TIMER } from '../../hub/index.ts'
+import { isReader, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
-import { deliverPageLogin } from '../../core/credentials/page-login.ts'
-import { writeAirflowFiles } from '../../core/credentials/airflow-files.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { issueOne, canKeepSecretId, issuerId } from '../../core/credentials/credentials.ts'
@@ -15,11 +13,12 @@ import { warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { isRoleRevoked } from '../../core/credentials/revocation-guards.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { selectHoldings, type Holding, isUndelivered, readHoldings } from '../../core/credentials/holdings.ts'
+import { selectHoldings, type Holding, readHoldings } from '../../core/credentials/holdings.ts'
 import { changeRecord } from '../../core/runtime/issue-record.ts'
 import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
-import { type Endpoint, endpointOf, isDeclared } from '../../core/runtime/endpoint.ts'
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
+import { writeClientFiles } from '../../core/credentials/client-file.ts'
+import { undeliveredFiles } from './undelivered.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
   /**
@@ -113,17 +112,16 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           continue
         }
         const isPage = declared?.purpose.kind === 'page'
-        if (preview === undefined) {
-          if (declared !== undefined && isUndelivered(holding))
-            writeAirflowFiles(hub, declared, await airflowEndpoint(hub, endpoint), readCredentials(files))
-          if (isPage) for (const reader of readersOf(accessOf(hub.hub, hub.target))) deliverPageLogin(hub, reader)
-        } else if (isUndelivered(holding) || (fresh && declared !== undefined && isReader(declared.purpose)))
-          preview(`update Airflow's settings in ${shown(folder)}`)
-        else if (isPage && fresh)
+        const undelivered = undeliveredFiles(hub, endpoint, holding)
+        const isPending = preview !== undefined && (fresh || undelivered.length > 0)
+        if (preview === undefined) writeClientFiles(undelivered)
+        else if (isPending && isPage)
           preview(`copy the new secret ID of role ${role} to the credential folder of Airflow's API server`)
+        else if (isPending && declared !== undefined && isReader(declared.purpose))
+          preview(`update Airflow's settings in ${shown(folder)}`)
         // An old secret ID can be revoked only if its replacement was in the settings before this run. Otherwise no
         // client has loaded the replacement yet.
-        if (info !== undefined && !fresh && !(preview !== undefined && isUndelivered(holding))) settled.push(holding)
+        if (info !== undefined && !fresh && !isPending) settled.push(holding)
         if (info !== undefined && fresh && hasOtherReaders(holding))
           justReplaced.push({ role, why: 'running clients still use the old secret ID' })
         result[fresh ? 'issued' : 'kept'].push(role)
@@ -133,14 +131,6 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       return { ...result, retired, waiting: [...justReplaced, ...waiting] }
     },
   })
-}
-
-/**
- * Returns the endpoint to write into Airflow's settings. Ignores VAULT_ADDR unless plenum.yaml lists the same address,
- * because VAULT_ADDR may point to something temporary, such as a port-forward.
- */
-async function airflowEndpoint(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
-  return isDeclared(hub, endpoint) ? endpoint : endpointOf(hub, { ...hub.env.all(), VAULT_ADDR: undefined })
 }
 
 function isDue({ info }: Holding, { roles = [], due, olderThan }: RenewCredentialsOptions, now: number): boolean {

@@ -25,7 +25,6 @@ import {
   selectHoldings,
   type CredentialOptions,
   type Holding,
-  isUndelivered,
   readHoldings,
   unlessRoleGone,
 } from '../../core/credentials/holdings.ts'
@@ -34,6 +33,7 @@ import { airflowProcesses } from './processes.ts'
 import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
 import { readUses, type Uses } from '../../core/credentials/uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
+import { undeliveredFiles } from './undelivered.ts'
 
 export interface EvidenceOptions extends CredentialOptions, PreviewOptions {
   /** The PIDs to search for Airflow processes. Default: all processes on this machine. */
@@ -123,7 +123,7 @@ export function retireCredentials(
       for (const holding of holdings) {
         const { role } = holding.credential
         for (const old of await replacedOf(client, holding, options)) {
-          if (holding.info === undefined || isUndelivered(holding))
+          if (holding.info === undefined || undeliveredFiles(hub, endpoint, holding).length > 0)
             throw new CommandError(
               'credentials-ending',
               `the credential files of role ${role} do not contain a new, working secret ID`,

@@ -15,19 +15,16 @@ import {
 } from '../../airflow/index.ts'
 import { transportWarnings } from '../../airflow/settings.ts'
 import { usageError } from '../../base/findings/failure.ts'
-import { airflowCredentialFiles, settingsOptions } from '../../core/credentials/airflow-files.ts'
-import {
-  type ManagedFiles,
-  managedFiles,
-  outdatedManagedFiles,
-  writeManagedFiles,
-} from '../../core/credentials/managed-files.ts'
+import { type ManagedFiles, managedFiles } from '../../core/credentials/managed-files.ts'
 import { type Endpoint, isDeclared, isLoopback, locateVault } from '../../core/runtime/endpoint.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
-import { requireCredentials } from '../../core/runtime/role-files.ts'
 import { keepOutOfImages, prepareRunFolder } from '../../core/runtime/run-folder.ts'
 import { accessOf, type HubRole, roleOf, shortRoleName } from '../../hub/index.ts'
+import { writeClientFiles } from '../../core/credentials/client-file.ts'
+import { compareFiles } from '../../core/credentials/compare-files.ts'
+import { readRoleFolder } from '../../core/credentials/read-role-folder.ts'
+import { filesOfRole } from '../../core/credentials/role-folder.ts'
 
 export interface ManagedConfigOptions {
   readonly project?: string | undefined
@@ -64,29 +61,32 @@ export async function configureManagedService(
   const role = readerFor(hub, title, options)
   const endpoint = await locateVault(hub)
   requireReachable(hub, title, endpoint)
-  const credentials = requireCredentials(hub, role, undefined)
-  const files = airflowCredentialFiles(hub, role)
-  const settings = settingsOptions(hub, role, endpoint)
+  const folder = readRoleFolder(hub, role, endpoint)
+  const own = managedFiles(folder.files, service)
+  // The user is about to load these files, so the marker of changed settings is removed.
+  const files = [
+    ...filesOfRole({ ...folder, services: [service] }).flatMap(({ mark, ...file }) => (mark === own.mark ? file : [])),
+    { path: own.mark, text: undefined },
+  ]
   const caCert = endpoint.connection.caCert
   const { dryRun = false } = options
-  const content = { options: settings, credentials, caCert }
   if (!dryRun) prepareRunFolder(hub.run)
   // `astro deploy` copies the project's folder into the image.
   const ignoreFiles = service === 'astro' ? keepOutOfImages(join(hub.run.path, '..'), false, dryRun) : []
   if (!dryRun) {
     for (const file of ignoreFiles)
       warn(options.observer, `added .plenum to ${shown(file)} to keep credentials out of images`)
-    writeManagedFiles(files, service, content)
+    writeClientFiles(files)
   }
-  for (const { text, hint } of warningsFor(hub, service, settings.address)) warn(options.observer, text, hint)
-  const own = managedFiles(files, service)
+  for (const { text, hint } of warningsFor(hub, service, endpoint.airflowAddress ?? endpoint.address))
+    warn(options.observer, text, hint)
   const { provider } = hub.hub.airflow
   const pin = `${PROVIDER}==${provider}${provider.split('.').length < 3 ? '.*' : ''}`
   const config = { service, file: own.settings, steps: STEPS[service](own, pin, caCert !== undefined) }
   if (!dryRun) return config
   const changes = [
     ...ignoreFiles.map((file) => `add .plenum to ${shown(file)}`),
-    ...outdatedManagedFiles(files, service, content).map(({ action, path }) => `${action} ${shown(path)}`),
+    ...compareFiles(files).map(({ kind, file }) => `${kind === 'surplus' ? 'remove' : 'write'} ${shown(file.path)}`),
   ]
   return { ...config, changes }
 }

@@ -20,7 +20,6 @@ import { silent } from '../../../src/core/runtime/observer.ts'
 import { openHub } from '../../../src/core/runtime/open-hub.ts'
 import { findService } from '../../../src/features/services/find-service.ts'
 import { listWithPs } from '../../../src/base/system/process-table.ts'
-import { writeServiceFiles } from '../../../src/core/credentials/service-file.ts'
 import { startTestServer } from '../../../src/testing/index.ts'
 import { openSecrets } from '../../../src/vault/index.ts'
 import { readServiceFile } from '../../../src/vault/service-folder.ts'
@@ -30,6 +29,10 @@ import { isRunning } from '../../support/is-running.helper.ts'
 import { PLENUM_IN_SHELL, startPlenum } from '../../support/plenum.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
 import { needs } from '../../support/needs.helper.ts'
+import { accessOf, roleOf } from '../../../src/hub/index.ts'
+import { writeClientFiles } from '../../../src/core/credentials/client-file.ts'
+import { readRoleFolder } from '../../../src/core/credentials/read-role-folder.ts'
+import { filesOfRole } from '../../../src/core/credentials/role-folder.ts'
 
 usePlaces()
 
@@ -298,12 +301,14 @@ embeddedOnly(() => {
     const text = `version: 1\nhub: one\nairflow: { version: "3.3", provider: "4.8" }\nenvironments:\n  dev: { vault: { address: "${target.address}" } }\nprojects:\n  app: {}\n`
     write(text, 1)
     const hub = openHub(choice, silent, 'unchecked')
-    writeServiceFiles(hub, await endpointOf(hub))
+    const [role, endpoint] = [roleOf(accessOf(hub.hub), { kind: 'project', project: 'app' }), await endpointOf(hub)]
+    const writeFolder = () => writeClientFiles(filesOfRole(readRoleFolder(hub, role, endpoint)))
+    writeFolder()
     write('[', 1)
     await expect(findService(choice, silent)).resolves.toBeDefined()
 
     writeFileSync(file, `${text}  second: {}\n`)
-    writeServiceFiles(hub, await endpointOf(hub))
+    writeFolder()
     await expect(findService(choice, silent)).rejects.toThrow('no project specified')
     utimesSync(file, 2, 2)
     await findService({ ...choice, project: 'app' }, silent)

@@ -1,0 +1,72 @@
+/** Reads from this machine what `filesOfRole` needs to compute a role's files. */
+import { existsSync } from 'node:fs'
+import { roleName } from '../../hub/access.ts'
+import { centralReader, type HubRole, isReader, shortRoleName } from '../../hub/index.ts'
+import { readCredentials } from '../runtime/credential-files.ts'
+import { embeddedEndpoint, type Endpoint, isDeclared } from '../runtime/endpoint.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { addressAt, readPort } from '../runtime/ports.ts'
+import { requireCredentials } from '../runtime/role-files.ts'
+import { readServerFile } from '../runtime/server-file.ts'
+import { airflowCredentialFiles, type AirflowEndpoint, servesPage, settingsOptions } from './airflow-files.ts'
+import { servicesOf } from './managed-files.ts'
+import type { RoleFolder, RoleLogin } from './role-folder.ts'
+import { declaredService } from './service-file.ts'
+
+/**
+ * `clusterId` identifies the Vault that issued a service's credentials.
+ * @throws {CommandError} if the role uses AppRole and this machine lacks its credentials
+ */
+export function readRoleFolder(
+  hub: OpenHub,
+  role: HubRole,
+  endpoint: AirflowEndpoint & Partial<Pick<Endpoint, 'storeId'>>,
+  clusterId?: string,
+): RoleFolder {
+  const { purpose } = role
+  const files = airflowCredentialFiles(hub, role)
+  const isAirflow = isReader(purpose)
+  const isCentral = purpose.kind === centralReader(hub.hub).kind
+  const hasLogin = isAirflow && role.login === undefined
+  return {
+    role,
+    files,
+    target: hub.target,
+    mount: hub.hub.vault.mount,
+    endpoint,
+    login: hasLogin ? { role: role.name, ...requireCredentials(hub, role, endpoint.storeId) } : undefined,
+    service: purpose.kind === 'project' ? { clusterId, ...declaredService(hub.hub, purpose.project) } : undefined,
+    options: isAirflow ? settingsOptions(hub, role, endpoint) : undefined,
+    settingsFiles: [files.settings, ...(isCentral ? [hub.run.airflowEnv(hub.environment)] : [])],
+    pageLogin: readPageLogin(hub, role),
+    hasPod: isAirflow && existsSync(files.pod),
+    services: isAirflow ? servicesOf(files) : [],
+  }
+}
+
+/** Returns undefined unless `reader` serves Plenum's page in the Airflow UI, and the page uses AppRole. */
+export function readPageLogin({ hub, run, environment }: OpenHub, reader: HubRole): RoleLogin | undefined {
+  if (hub.airflow.page !== true || !servesPage(reader) || reader.login !== undefined) return undefined
+  const purpose = { kind: 'page' } as const
+  const credentials = readCredentials(run.credentials(environment, shortRoleName({ purpose })))
+  return credentials && { role: roleName(hub, purpose), ...credentials }
+}
+
+/**
+ * Returns where clients find Vault. This command's own endpoint may be temporary: a port-forward in VAULT_ADDR, or an
+ * in-memory copy of the embedded store.
+ */
+export function endpointForClients(hub: OpenHub, endpoint: Endpoint): Endpoint {
+  const { target, run } = hub
+  if (target.kind === 'remote') {
+    if (isDeclared(hub, endpoint)) return endpoint
+    const { address, airflowAddress, otherAddresses } = target
+    return { ...endpoint, address, airflowAddress, connection: { ...endpoint.connection, otherAddresses } }
+  }
+  const running = endpoint.kind === 'embedded' ? undefined : readServerFile(run)
+  const port = readPort(run)
+  return {
+    ...(running === undefined ? endpoint : embeddedEndpoint(running)),
+    ...(port !== undefined && { airflowAddress: addressAt(port) }),
+  }
+}

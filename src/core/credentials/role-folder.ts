@@ -1,0 +1,220 @@
+/**
+ * Computes the files that a role's clients read. Pure. `role_id` and `secret_id` are inputs: credentials.ts writes them.
+ */
+import { basename, join } from 'node:path'
+import {
+  type BackendOptions,
+  backendKwargs,
+  managedCaText,
+  type ManagedService,
+  managedSettingsText,
+  platformKwargsText,
+  POD_FILES,
+  renderSettings,
+  secretsSettings,
+  type SettingsOptions,
+} from '../../airflow/index.ts'
+import { PAGE_LOGIN_FILE, readsKwargsCommand } from '../../airflow/settings.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { durationMs } from '../../base/text/index.ts'
+import { type HubRole, shortRoleName, type VaultTarget } from '../../hub/index.ts'
+import { type FolderVault, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
+import { type CredentialFiles, credentialFiles, type Credentials, MOUNTED } from '../runtime/credential-files.ts'
+import { AGENT_FILE, type AgentFile } from './agent-file.ts'
+import { type AirflowEndpoint, listensForContainers } from './airflow-files.ts'
+import { caCopy } from './ca-copies.ts'
+import type { ClientFile } from './client-file.ts'
+import { managedFiles } from './managed-files.ts'
+
+export interface RoleLogin extends Credentials {
+  /** The role's name in Vault. */
+  readonly role: string
+}
+
+/** Everything that a role's files depend on. */
+export interface RoleFolder {
+  readonly role: HubRole
+  readonly files: CredentialFiles
+  readonly target: VaultTarget
+  readonly mount: string
+  readonly endpoint: AirflowEndpoint
+  /** Undefined with Kubernetes or JWT auth. */
+  readonly login: RoleLogin | undefined
+  /** Only for a project's role. */
+  readonly service: Omit<ServiceFile, 'format' | 'addresses'> | undefined
+  /** Only for Airflow's roles. */
+  readonly options: SettingsOptions | undefined
+  readonly settingsFiles: readonly string[]
+  /** The login of Plenum's page in the Airflow UI. It is stored next to the kwargs, so it needs no mount of its own. */
+  readonly pageLogin: RoleLogin | undefined
+  /** Whether `plenum airflow config` has created the folder for a Kubernetes Secret. */
+  readonly hasPod: boolean
+  /** The managed services for which `plenum airflow config` has written settings. */
+  readonly services: readonly ManagedService[]
+}
+
+/** Returns the files in the order of writing: each comes after the files that it refers to. */
+export function filesOfRole(folder: RoleFolder): ClientFile[] {
+  const { files, endpoint, target, options, service } = folder
+  if (options === undefined && service === undefined) return []
+  const hasAgent = target.agent !== undefined
+  // Airflow's settings may name the original CA file instead of the copy.
+  const usesOriginal = !hasAgent && options?.caCert !== undefined && options.caCert === endpoint.caCertFile
+  return [
+    ...caCopy(files, authorityOf(endpoint)).map((file) => ({ ...file, isSpare: usesOriginal })),
+    ...(hasAgent || options !== undefined ? clientCertificate(files.certificate, endpoint) : []),
+    agentFile(folder),
+    ...(service === undefined ? [] : [serviceFile(files, { format: 1, ...folderVault(folder), ...service })]),
+    ...(options === undefined ? [] : airflowFiles(folder, options)),
+  ]
+}
+
+function authorityOf({ containers, connection }: AirflowEndpoint): string | undefined {
+  return containers?.authority ?? connection.caCert
+}
+
+function folderVault({ files, target, endpoint }: RoleFolder): FolderVault {
+  const { address, airflowAddress = address, namespace, connection } = endpoint
+  const addresses = target.kind === 'embedded' ? [airflowAddress] : [address, ...(connection.otherAddresses ?? [])]
+  return { addresses, namespace, authority: authorityOf(endpoint) && basename(files.caFile) }
+}
+
+function jsonText(value: object): Sensitive<string> {
+  return sensitive(`${JSON.stringify(value, undefined, 2)}\n`)
+}
+
+function absent(path: string): ClientFile {
+  return { path, text: undefined }
+}
+
+export function clientCertificate(path: string, { connection }: AirflowEndpoint): ClientFile[] {
+  const { clientCert, clientKey } = connection
+  if (clientCert === undefined || clientKey === undefined) return []
+  return [{ path, format: 'certificate', text: sensitive(`${clientCert.trimEnd()}\n${clientKey.trimEnd()}\n`) }]
+}
+
+function serviceFile({ folder }: CredentialFiles, content: ServiceFile): ClientFile {
+  return { path: join(folder, SERVICE_FILE), format: 'service', text: jsonText(content) }
+}
+
+function agentFile(folder: RoleFolder): ClientFile {
+  const { role, files, mount, endpoint } = folder
+  const { agent } = folder.target
+  const path = join(files.folder, AGENT_FILE)
+  if (agent === undefined) return absent(path)
+  const content: AgentFile = {
+    format: 1,
+    role: role.name,
+    ...folderVault(folder),
+    certificate: endpoint.connection.clientKey && basename(files.certificate),
+    mount,
+    port: agent.ports[shortRoleName(role)],
+    outageMs: durationMs(agent.outage) ?? 0,
+    refreshMs: durationMs(agent.refresh) ?? 0,
+    platform: role.login && { mount: role.login.mount, tokenFile: role.login.tokenFile },
+  }
+  return { path, format: 'agent', text: jsonText(content) }
+}
+
+export function pageLoginFile(folder: string, login: RoleLogin | undefined): ClientFile {
+  const text = login?.secretId.map((clear) => `${JSON.stringify({ role_id: login.roleId, secret_id: clear })}\n`)
+  return { path: join(folder, PAGE_LOGIN_FILE), format: 'kwargs', text, login }
+}
+
+function kwargsFile(path: string, options: BackendOptions, login: RoleLogin | undefined): ClientFile {
+  return { path, format: 'kwargs', text: login && backendKwargs({ ...options, ...login }), login }
+}
+
+function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[] {
+  const { files, login, pageLogin, settingsFiles, hasPod, services } = folder
+  const { platform, agentPort } = options
+  // With the agent, Kubernetes or JWT auth, the settings contain the kwargs. The file still serves an Airflow that was
+  // started with earlier settings.
+  const kwargs = { ...kwargsFile(files.kwargs, options, login), isSpare: (platform ?? agentPort) !== undefined }
+  const settings = sensitive(renderSettings(secretsSettings(options), 'env'))
+  const forDeployment = [
+    ...(hasPod ? podFiles(folder, options) : []),
+    ...services.flatMap((service) => managedServiceFiles(folder, options, service)),
+  ]
+  return [
+    ...(platform === undefined
+      ? [kwargs]
+      : [
+          { ...kwargs, text: sensitive(platformKwargsText(options, platform)) },
+          absent(files.roleId),
+          absent(files.secretId),
+        ]),
+    pageLoginFile(files.folder, pageLogin),
+    ...containerKwargs(folder, options),
+    ...mountedFiles(folder, options).map((file) => ({ ...file, isWorldReadable: true })),
+    ...forDeployment.map((file) => ({ ...file, isSpare: true })),
+    ...settingsFiles.map((path): ClientFile => ({ path, format: 'settings', text: settings })),
+  ]
+}
+
+/** The kwargs for containers that mount the role's own folder, as `plenum airflow config compose` prints. */
+function containerKwargs({ files, target, endpoint, login }: RoleFolder, options: BackendOptions): ClientFile[] {
+  const address = endpoint.containers?.address
+  if (address === undefined) return listensForContainers({ target }) ? [] : [absent(files.containerKwargs)]
+  return [kwargsFile(files.containerKwargs, { ...options, address, caCert: files.caFile }, login)]
+}
+
+function mountedFiles(folder: RoleFolder, options: BackendOptions): ClientFile[] {
+  const { files, target, endpoint, login, pageLogin } = folder
+  if (target.containers !== true || login === undefined) return [absent(files.mounted)]
+  const address = target.kind === 'remote' ? options.address : endpoint.containers?.address
+  // An embedded server that runs for a single command has no address for containers. `plenum up` writes the files later.
+  if (address === undefined) return []
+  const [here, inside] = [credentialFiles(files.mounted), credentialFiles(MOUNTED.target)]
+  const pem = authorityOf(endpoint)
+  const paths = { caCert: pem && inside.caFile, clientCert: options.clientCert && inside.certificate }
+  const kwargs = kwargsFile(here.kwargs, { ...options, ...paths, address }, login)
+  const path = join(here.folder, MOUNTED.envFile)
+  const inline: ClientFile = { path, format: 'settings', text: kwargs.text?.map(asEnvFile), login }
+  return [
+    ...caCopy(here, pem),
+    ...clientCertificate(here.certificate, endpoint),
+    kwargs,
+    ...(readsKwargsCommand(options.airflowVersion) ? [] : [inline]),
+    pageLoginFile(here.folder, pageLogin),
+  ]
+}
+
+/** Compose reads a single-quoted value literally. */
+function asEnvFile(kwargs: string): string {
+  const line = JSON.stringify(JSON.parse(kwargs)).replaceAll("'", String.raw`\u0027`)
+  return `AIRFLOW__SECRETS__BACKEND_KWARGS='${line}'\n`
+}
+
+/** Returns the options with the certificate paths changed to their locations in a pod. */
+export function inPod<T extends BackendOptions>(options: T): T {
+  const at = (file: string | undefined, name: string): string | undefined => file && `${POD_FILES.folder}/${name}`
+  return {
+    ...options,
+    caCert: at(options.caCert, POD_FILES.ca),
+    clientCert: at(options.clientCert, POD_FILES.clientCert),
+  }
+}
+
+function podFiles({ files: { pod }, endpoint, login, pageLogin }: RoleFolder, options: BackendOptions): ClientFile[] {
+  const certificate = join(pod, POD_FILES.clientCert)
+  return [
+    clientCertificate(certificate, endpoint)[0] ?? absent(certificate),
+    kwargsFile(join(pod, POD_FILES.kwargs), inPod(options), login),
+    pageLoginFile(pod, pageLogin),
+  ]
+}
+
+function managedServiceFiles(
+  { files, endpoint, login }: RoleFolder,
+  options: SettingsOptions,
+  service: ManagedService,
+): ClientFile[] {
+  const { folder, ca, settings, mark } = managedFiles(files, service)
+  if (login === undefined) return [absent(folder)]
+  const { caCert } = endpoint.connection
+  return [
+    { path: ca, text: caCert === undefined ? undefined : sensitive(managedCaText(service, caCert)), mark },
+    { path: settings, text: managedSettingsText(service, { ...options, ...login }), login, mark },
+  ]
+}

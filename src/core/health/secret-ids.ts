@@ -1,0 +1,42 @@
+/** Checks that each role in use has a live secret ID. It asks Vault, so it needs no credential files. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, isRoleInUse, shortRoleName } from '../../hub/index.ts'
+import { listSecretIds, type VaultClient } from '../../vault/index.ts'
+import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
+import { unlessRoleGone } from '../credentials/holdings.ts'
+import { isLive } from '../credentials/secret-ids.ts'
+import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
+
+const lookupPath = ({ name }: HubRole): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id-accessor/lookup`
+
+export async function checkSecretIds(
+  session: OpenHub & { readonly client: VaultClient; readonly signal: AbortSignal },
+  roles: readonly HubRole[] = accessOf(session.hub, session.target).roles,
+): Promise<CheckResult[]> {
+  const { hub, client, signal } = session
+  const used = roles.filter((role) => role.login === undefined && isRoleInUse(hub, role))
+  if (used.length === 0) return []
+  // Ask first, because denied requests count towards the monitor's alerts.
+  const may = await capabilitiesOn(client, used.map(lookupPath), signal)
+  return mapBounded(used, client.pace, async (role): Promise<CheckResult> => {
+    const subject = shortRoleName(role)
+    const check = { code: 'role-secret-id', subject, evidence: 'Vault' }
+    const all =
+      may(lookupPath(role), 'update') === false
+        ? 'hidden'
+        : await unlessDenied(() => listSecretIds(client, AUTH_MOUNT, role.name, signal).catch(unlessRoleGone))
+    if (all === 'hidden') {
+      const message = `the secret IDs of role ${subject} were not checked: no permission to list them`
+      return { ...check, state: 'not-checked', evidence: null, message, hint: 'use a token with the `operator` role' }
+    }
+    if (all?.some((info) => isLive(info, Date.now())) === true)
+      return { ...check, state: 'ok', message: `role ${subject} has a live secret ID`, hint: null }
+    return {
+      ...check,
+      state: 'problem',
+      message: `role ${subject} has no live secret ID, so its clients cannot log in`,
+      hint: `run \`${commandLineFor('up', session)}\` to issue one, and give it to the role's clients. If \`plenum revoke\` lists the role, lift the revocation first`,
+    }
+  })
+}

@@ -1,0 +1,26 @@
+/** Finds the files that do not have a role's current secret ID yet: after a renewal, or after an interrupted run. */
+import { airflowCredentialFiles, servesPage } from '../../core/credentials/airflow-files.ts'
+import type { ClientFile } from '../../core/credentials/client-file.ts'
+import { compareFiles, lacksSecretId } from '../../core/credentials/compare-files.ts'
+import type { Holding } from '../../core/credentials/holdings.ts'
+import { endpointForClients, readRoleFolder } from '../../core/credentials/read-role-folder.ts'
+import { filesOfRole } from '../../core/credentials/role-folder.ts'
+import { readCredentials } from '../../core/runtime/credential-files.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { accessOf, type HubRole, isReader } from '../../hub/index.ts'
+
+/** Returns the files to write so that Airflow gets the secret ID. Empty if every file has it. */
+export function undeliveredFiles(hub: OpenHub, endpoint: Endpoint, { name, declared }: Holding): ClientFile[] {
+  const filesOf = (role: HubRole) => filesOfRole(readRoleFolder(hub, role, endpointForClients(hub, endpoint)))
+  const stale = (files: readonly ClientFile[]) =>
+    compareFiles(files.filter(({ login }) => login?.role === name)).filter(lacksSecretId)
+  if (declared?.purpose.kind === 'page') {
+    const servers = accessOf(hub.hub, hub.target).roles.filter(
+      (role) => servesPage(role) && readCredentials(airflowCredentialFiles(hub, role)) !== undefined,
+    )
+    return stale(servers.flatMap(filesOf)).map(({ file }) => file)
+  }
+  const files = declared !== undefined && isReader(declared.purpose) ? filesOf(declared) : []
+  return stale(files).length === 0 ? [] : files
+}
