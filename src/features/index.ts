@@ -145,11 +145,11 @@ export type { Needed } from './uses/join.ts'
 export { listUses, type UsesOptions, type UsesReport } from './uses/list.ts'
 export {
   isVerified,
-  type RealReport,
   type Verified,
   type VerifyHubOptions,
   verifyOpenHub,
 } from '../core/reconcile/verify-hub.ts'
+export type { RealReport } from '../core/reconcile/verify-interpreter.ts'
 export type { Firing } from './monitor/model/alerts.ts'
 export { Monitor, type MonitorOptions } from './monitor/monitor.ts'
 export { type MonitoringFilesOptions, setUpMonitor, writeMonitoringFiles } from './monitor/setup.ts'

@@ -114,7 +114,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     ],
     [
       'kwargs in the environment that override backend_kwargs_cmd',
-      () => ({ VAULT_TOKEN: 'unused', AIRFLOW__SECRETS__BACKEND_KWARGS: '{"mount_point": "secret"}' }),
+      () => ({ VAULT_TOKEN: 'unused', AIRFLOW__SECRETS__BACKEND_KWARGS: JSON.stringify({ url: proxyAddress }) }),
       'these backend kwargs in AIRFLOW__SECRETS__BACKEND_KWARGS differ from the ones that Plenum generated: auth_type',
     ],
   ])('fails for %s', async (_, environment, cause) => {

@@ -3,20 +3,9 @@
  *
  *   verify         sends the requests that Airflow and the projects will send, with their own credentials
  *   arrival        verifies an import by comparing what each client reads with the source
- *   real-backend   compares the results with those of a real Airflow installation
  */
 export { type ArrivalFinding, type ArrivalOutcome, type ExpectedObject, verifyImportedEntries } from './arrival.ts'
 export type { VerifyReport } from './findings.ts'
-export {
-  compareReal,
-  parseRealAnswer,
-  type RealAnswer,
-  type RealBackendRequest,
-  type RealFinding,
-  realBackendInput,
-} from './real-backend.ts'
-export { type Cause, causesOf, lostOptionCauses } from './real-backend-causes.ts'
-export { REAL_BACKEND_PROGRAM } from './real-backend-program.ts'
 export { findingLines, problemsOf, problemTable, renderVerify, verifyDocument, verifySummaryLines } from './render.ts'
 export {
   explainRefusedLogin,

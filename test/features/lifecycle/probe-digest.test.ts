@@ -6,17 +6,15 @@ import { spawnSync } from 'node:child_process'
 import { dictionary, double, integer, jsonValue, sample, string } from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { canonicalJson, type Json } from '../../../src/base/sensitive/index.ts'
-import { REAL_BACKEND_PROGRAM } from '../../../src/core/verify/real-backend-program.ts'
+import { DIGEST_PART } from '../../../src/core/probe/digest-part.ts'
 
 const seeded = (numRuns: number) => ({ numRuns, seed: Number(process.env['PLENUM_SEED'] ?? 1) })
 
 const hasPython = spawnSync('python3', ['--version']).status === 0
 
-/**
- * The Python program with its last line, which would query the backend, replaced by a loop that prints the canonical
- * JSON of each input line.
- */
-const CANONICALISE = `${REAL_BACKEND_PROGRAM.replace(/\nmain\(\)\n$/, '\n')}
+/** Prints the canonical JSON of each input line. */
+const CANONICALISE = `${DIGEST_PART}
+import sys
 for line in sys.stdin.buffer:
     sys.stdout.buffer.write(canonical(json.loads(line)).encode("utf-8") + b"\\n")
 `

@@ -1,0 +1,56 @@
+/** The checks that a probe's answers give besides the verdict on the lookups. Pure. */
+import { maskingWarning } from '../../airflow/masking.ts'
+import type { Hub } from '../../hub/index.ts'
+import type { CheckResult } from '../health/result.ts'
+import { type Answered, subjectOf } from './answer.ts'
+import { lostOptionCauses } from './causes.ts'
+import type { WorkloadAnswer } from './combine.ts'
+import { mergeObservations, type Observation } from './observations.ts'
+
+const FALLBACKS = {
+  database: {
+    message: "Airflow's database has old rows, which tasks get whenever Vault is unavailable",
+    hint: 'remove them with `plenum import finish` or in Airflow, unless `plenum sync` needs them',
+  },
+  environment: {
+    message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables have old values, which tasks get whenever Vault is unavailable',
+    hint: "remove them from Airflow's environment, and restart or recreate Airflow",
+  },
+} as const
+
+export function adviceChecks(hub: Hub, answers: readonly WorkloadAnswer[]): CheckResult[] {
+  return mergeObservations(answers.flatMap((answer) => adviceFor(hub, answer)))
+}
+
+function adviceFor(hub: Hub, answer: WorkloadAnswer): Observation[] {
+  const { workload, airflow, provider = 'none', databaseError, lookups, results } = answer
+  const found: Observation[] = []
+  const warn = (code: string, advice: Pick<Observation, 'message' | 'hint' | 'subject'>): void =>
+    void found.push({ code, state: 'warning', workload, ...advice })
+  for (const { text, hint } of lostOptionCauses(answer))
+    found.push({ code: 'airflow-option', state: 'problem', workload, message: text, hint })
+  for (const subject of lookups.map(subjectOf)) {
+    const { source, fallback } = results.get(subject) ?? {}
+    if (source === 'vault' && fallback !== undefined) warn('airflow-fallback', { ...FALLBACKS[fallback], subject })
+  }
+  if (databaseError !== undefined)
+    warn('airflow-database', {
+      message: `could not look for old rows in Airflow's database (${databaseError})`,
+      hint: 'run `airflow db check` there',
+    })
+  const masking = maskingWarning(airflow)
+  if (masking !== undefined) warn('airflow-masking', masking)
+  if (!hasDeclaredVersions(hub, answer))
+    warn('airflow-version', {
+      message: `found Airflow ${airflow} and provider ${provider}, but plenum.yaml declares ${hub.airflow.version} and ${hub.airflow.provider}`,
+      hint: 'update airflow.version and airflow.provider in plenum.yaml',
+    })
+  return found
+}
+
+/** A declared `4.8` matches every 4.8.x, and `3.3.2` matches a vendor's `3.3.2+astro.1`. */
+export function hasDeclaredVersions(hub: Hub, { airflow, provider }: Pick<Answered, 'airflow' | 'provider'>): boolean {
+  const matches = (version: string, declared: string): boolean =>
+    `${version.replace('+', '.')}.`.startsWith(`${declared}.`)
+  return matches(airflow, hub.airflow.version) && (provider === undefined || matches(provider, hub.airflow.provider))
+}

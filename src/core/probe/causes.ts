@@ -1,0 +1,106 @@
+/** Explains why a real Airflow does not read its entries from Vault. Pure. */
+import type { Answered, BackendInfo, ProbeFailure } from './answer.ts'
+
+export interface Cause {
+  readonly text: string
+  readonly hint: string
+}
+
+const RECREATE = 'A container gets new settings only when it is recreated (`docker compose up -d`, `helm upgrade`)'
+
+/** Returns the likely causes of failed lookups. `settings` says where to find the settings that Airflow should have. */
+export function causesOf(asked: BackendInfo, settings: string): readonly Cause[] {
+  const { name, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
+  const startWith = `start Airflow with ${settings}`
+  if (name === undefined) return [{ text: 'no secrets backend is configured', hint: `${startWith}. ${RECREATE}` }]
+  if (!isVault) {
+    const text = `${backendFrom} selects the secrets backend ${name} instead of VaultBackend`
+    return [{ text, hint: `remove the setting that selects this backend, and ${startWith}` }]
+  }
+  const { differing, host, proxy, variables } = asked
+  const causes: Cause[] = []
+  if (differing.length > 0)
+    causes.push({
+      text: `these backend kwargs in ${kwargsFrom} differ from the ones that Plenum generated: ${differing.join(', ')}`,
+      hint: `remove the custom backend kwargs, and ${startWith}`,
+    })
+  if (proxy !== undefined)
+    causes.push({
+      text: `${proxy} routes Airflow's requests for ${host} through a proxy`,
+      hint: `add ${host} to NO_PROXY for Airflow`,
+    })
+  if (variables.length > 0)
+    causes.push({
+      text: `some backend kwargs are not set, so the secrets backend falls back to the environment ${variables.length === 1 ? 'variable' : 'variables'} ${variables.join(', ')}`,
+      hint: "check that each value is correct for this Vault, or unset it in Airflow's environment",
+    })
+  return causes
+}
+
+/**
+ * Returns a cause for each option that Airflow looks up in Vault and does not find. These are reported even if all
+ * other lookups succeed.
+ */
+export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
+  return lostOptions.map((setting) => ({
+    text: `${setting} refers to a secret that Airflow cannot find in Vault, so Airflow uses the default value`,
+    hint: 'map the option to its secret under airflow.options in plenum.yaml, and remove the `_secret` setting from Airflow',
+  }))
+}
+
+/** `kwargsFrom` is the setting that contains the backend's kwargs. */
+export function explainFailure({ cause, error, address }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
+  const vault = address === undefined ? 'Vault' : `Vault at ${address}`
+  const route =
+    "check that Vault is running, and that this address (airflow_address in plenum.yaml) works from Airflow's network"
+  const renew = "run `plenum up`, deliver the role's credential folder to Airflow, and restart Airflow"
+  const seeError = 'run `airflow config get-value secrets backend` there to see the error'
+  const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
+    dns: [`the host name of ${vault} does not resolve`, route],
+    refused: [`the connection to ${vault} was refused`, route],
+    timeout: [`the request to ${vault} timed out`, route],
+    unreachable: [`${vault} is unreachable (${error})`, route],
+    proxy: [`the proxy for ${vault} failed`, "add Vault's host to NO_PROXY for Airflow"],
+    tls: [
+      `the TLS handshake with ${vault} failed`,
+      "check that the backend kwarg `verify` names Vault's CA, and that Vault's certificate is valid for this address",
+    ],
+    sealed: [
+      `${vault} is sealed or unavailable (503)`,
+      'unseal Vault, or check the load balancer or agent in front of it',
+    ],
+    login: [
+      `${vault} rejected the login (${error})`,
+      `run \`plenum plan\` to check the role. If Airflow's credentials are outdated, ${renew}`,
+    ],
+    denied: [
+      `${vault} denied the read (403)`,
+      "run `plenum plan` to check the role's policy, and compare Airflow's role and paths with `plenum airflow config`",
+    ],
+    file: [
+      `the backend cannot read its CA, certificate or token file (${error})`,
+      `check that the files named in ${kwargsFrom} exist there, and that Airflow's user can read them`,
+    ],
+    error: [`the lookup raised ${error}`, 'run `plenum why ID` to check the entry'],
+    'kwargs-command': [
+      `the command in ${kwargsFrom} failed`,
+      "check that the kwargs file exists there, and that Airflow's user can read it",
+    ],
+    'kwargs-json': [`the kwargs from ${kwargsFrom} are not a JSON object`, renew],
+    backend: [
+      `the secrets backend cannot be created (${error})`,
+      `compare the backend and ${kwargsFrom} with \`plenum airflow config\`, or ${seeError}`,
+    ],
+    'no-provider': [
+      'the HashiCorp provider is not installed',
+      "add apache-airflow-providers-hashicorp to Airflow's image or environment",
+    ],
+    'no-airflow': [
+      'Airflow is not installed for this Python',
+      'set airflow_location in plenum.yaml to where Airflow runs',
+    ],
+    startup: [`loading Airflow raised ${error}`, seeError],
+  }
+  const [text, hint] = explanations[cause]
+  return { text, hint }
+}

@@ -1,0 +1,180 @@
+/**
+ * The part of the probe that loads Airflow and performs the order's lookups.
+ *
+ * Airflow 2 and Airflow 3's API server try the `[secrets]` backend, the environment and the database. An Airflow 3 task
+ * tries the `[workers]` backend (default: the `[secrets]` one) and the environment, and then asks the API server. The
+ * triggerer and the DAG processor answer that last request themselves.
+ */
+export const LOOKUPS_PART: string = `
+import builtins, io, logging, os, re, shutil, tempfile, traceback
+from importlib import import_module, metadata
+from urllib.parse import urlsplit
+
+def version_of(*packages):
+    return next((found.version for name in packages for found in metadata.distributions(name=name)), None)
+
+def serve_token(path, jwt):
+    """Serves the token from memory: the provider reads it only from a file, but it must not be written to disk."""
+    open_file = builtins.open
+    builtins.open = lambda file, *args, **kwargs: io.StringIO(jwt) if file == path else open_file(file, *args, **kwargs)
+
+def install_masker(version):
+    """Before 3.1, Airflow fails unless the task logger has this filter."""
+    if version.startswith(("2.", "3.0.")):
+        package = "airflow.utils.log" if version.startswith("2.") else "airflow.sdk.execution_time"
+        logging.getLogger("airflow.task").addFilter(import_module(package + ".secrets_masker").SecretsMasker())
+
+def import_airflow(settings, version):
+    # Before 2.7, the import creates Airflow's home and configuration file.
+    if re.match("2[.][0-6][.]", version) and not os.path.isfile(settings.file):
+        scratch = tempfile.mkdtemp(prefix="plenum-airflow-")
+        cleanups.append(lambda: shutil.rmtree(scratch, ignore_errors=True))
+        os.environ.update(AIRFLOW_HOME=scratch, AIRFLOW_CONFIG=os.path.join(scratch, "airflow.cfg"))
+    os.environ.update(_AIRFLOW_PROCESS_CONTEXT="server", _AIRFLOW__AS_LIBRARY="1")
+    logging.disable(logging.CRITICAL)
+    # Hide the _SECRET variables at first: Airflow resolves them at startup and would fail before the cause is known.
+    late = {name: os.environ.pop(name) for name in list(os.environ) if re.fullmatch("AIRFLOW__.+_SECRET", name)}
+    import airflow.settings
+    # Log handlers create folders, and may send text to other machines.
+    airflow.settings.configure_logging = lambda: install_masker(version)
+    airflow.settings.initialize()
+    import airflow.models.connection
+    os.environ.update(late)
+    # Nothing is logged, and the masker would compile a longer pattern for every password.
+    for name, module in list(sys.modules.items()):
+        if name.endswith(".secrets_masker") and "SecretsMasker" in vars(module):
+            module.SecretsMasker.add_mask = lambda *args, **kwargs: None
+    return airflow.configuration.conf
+
+def build_backends(for_task):
+    """Returns the configured backend or None, the environment's backend, and the kwargs of a VaultBackend."""
+    from airflow import configuration
+    from airflow.secrets.environment_variables import EnvironmentVariablesBackend
+    if for_task:
+        from airflow.sdk.definitions.connection import Connection
+    else:
+        from airflow.models.connection import Connection
+    given = {}
+    if version_of("apache-airflow-providers-hashicorp"):
+        from airflow.providers.hashicorp.secrets.vault import VaultBackend
+        build = VaultBackend.__init__
+        VaultBackend.__init__ = lambda self, *args, **kwargs: given.update(kwargs) or build(self, *args, **kwargs)
+    custom = configuration.get_custom_secret_backend(**({"worker_mode": True} if for_task else {}))
+    environment = EnvironmentVariablesBackend()
+    for backend in (custom, environment):
+        if hasattr(backend, "_set_connection_class"):
+            backend._set_connection_class(Connection)
+    return custom, environment, dict(given)
+
+def startup_failure(error, kwargs_setting):
+    if isinstance(error.__context__ or error, ImportError) and re.search("hashicorp|hvac", str(error)):
+        return {"cause": "no-provider", "error": type(error).__name__}
+    frames = " ".join(frame.name for frame in traceback.extract_tb(error.__traceback__))
+    if "get_custom_secret_backend" in frames:
+        return {"cause": kwargs_fault(*kwargs_setting) or "backend", "error": type(error).__name__}
+    if "from_secret_backend" in frames:
+        return failure_of(error)
+    return {"cause": "startup", "error": type(error).__name__}
+
+def lost_options(conf, settings, backend, declared):
+    """Yields the _secret settings that the backend cannot resolve. Airflow falls back to a default for them."""
+    for section, option in sorted(conf.sensitive_config_values):
+        suffix, place, key = settings.find(section, option)
+        if suffix != "_secret" or section + "." + option in declared:
+            continue
+        try:
+            found = backend and backend.get_config(key)
+        except Exception:
+            found = None
+        if found is None:
+            yield place
+
+def look_up_option(conf, settings, watch, name):
+    option = tuple(name.split(".", 1))
+    try:
+        if option not in conf.sensitive_config_values:
+            from airflow.providers_manager import ProvidersManager
+            ProvidersManager().initialize_providers_configuration()
+        watch.first_read = None
+        found = conf.get(*option, fallback=None)
+    except Exception as error:
+        return "none", None, error
+    if found is None or watch.first_read:
+        return "none" if found is None else "vault", found, None
+    suffix, place, _ = settings.find(*option)
+    return "environment" if suffix == "" and place in os.environ else "other", found, None
+
+def describe_backend(order, backend, given):
+    url = given.get("url") or os.environ.get("VAULT_ADDR") or "http://localhost:8200"
+    written = order.get("handed", {}).get("kwargs")
+    names = [] if written is None else sorted({*written, *given})
+    return dict(
+        name=backend and type(backend).__module__ + "." + type(backend).__qualname__,
+        isVault=source_of(backend) == "vault",
+        differing=[name for name in names if name not in given or digest(order["key"], given[name]) != written.get(name)],
+        host=urlsplit(url).hostname,
+        proxy=proxy_for(url, given),
+        variables=variables_in_place_of(given),
+    )
+
+def perform_lookups(order):
+    """Reports each lookup. Returns the connections by ID, or None if Airflow does not load."""
+    component, handed, settings, watch = order["component"], order.get("handed"), Settings(), VaultWatch()
+    version = version_of("apache-airflow", "apache-airflow-core")
+    if version is None:
+        return say(kind="broken", failure={"cause": "no-airflow", "error": "ModuleNotFoundError"})
+    if handed and not settings.place("workers", "secrets_backend") and not settings.place("secrets", "backend"):
+        os.environ.update(handed["settings"])
+    if handed and "token" in handed:
+        serve_token(**handed["token"])
+    for_task = not version.startswith("2.") and component != "api-server"
+    is_client = for_task and component == "worker"
+    is_for_workers = for_task and settings.place("workers", "secrets_backend") is not None
+    section, option = ("workers", "secrets_backend") if is_for_workers else ("secrets", "backend")
+    kwargs_setting = settings.find(section, option + "_kwargs")
+    watch.install()
+    try:
+        conf = import_airflow(settings, version)
+        custom, environment, given = build_backends(for_task)
+        server = build_backends(False)[0] if is_for_workers and not (handed or is_client) else None
+    except Exception as error:
+        return say(kind="broken", failure=startup_failure(error, kwargs_setting), kwargsFrom=kwargs_setting[1])
+
+    paths = given.get("connections_path") or ""
+    folder = (paths if isinstance(paths, str) else paths[0]).strip("/")
+    lookups = order.get("lookupsByFolder", {}).get(folder, order["lookups"])
+    rows, database_error = (set(), None) if handed or is_client else database_ids(conf)
+    backends = [backend for backend in (custom, None if handed else environment) if backend]
+    connections = {}
+    for kind, name in lookups:
+        watch.first_read, fallback = None, None
+        if kind == "option":
+            source, found, error = look_up_option(conf, settings, watch, name)
+            # An Airflow 3 worker may leave the database's address and the Fernet key to the API server.
+            asks_api = is_client and (custom is None or settings.place(*name.split(".", 1)) is None)
+        else:
+            source, found, error = look_up(backends, kind, name)
+            asks_api = source == "none" and for_task and component in ("worker", "scheduler")
+            if source == "none" and server:
+                source, found, _ = look_up([server], kind, name)
+            if (kind, name) in rows:
+                source, fallback = "database" if source == "none" else source, "database"
+            if ("AIRFLOW_CONN_" if kind == "connection" else "AIRFLOW_VAR_") + name.upper() in os.environ:
+                fallback = "environment"
+        if kind == "connection" and found is not None:
+            connections[name] = found
+        say(
+            kind="lookup", subject=kind + ":" + name, source=source, digests=digests_of(order["key"], kind, found),
+            read=watch.first_read, failure=failure_of(error), fallback=fallback, asksApiServer=asks_api,
+        )
+    say(
+        kind="airflow", airflow=version, provider=version_of("apache-airflow-providers-hashicorp"), folder=folder,
+        databaseError=database_error, changedFiles=[] if handed else changed_files(settings, *kwargs_setting),
+        lostOptions=list(lost_options(conf, settings, custom, {name for _, name in lookups})),
+        backend=dict(
+            describe_backend(order, custom, given), isForWorkers=is_for_workers,
+            backendFrom=settings.place(section, option), kwargsFrom=kwargs_setting[1],
+        ),
+    )
+    return connections
+`

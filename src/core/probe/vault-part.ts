@@ -1,0 +1,96 @@
+/**
+ * The part of the probe that watches the provider's requests to Vault. The provider logs in again for each lookup after
+ * a failure, so five lookups would lock the role out, and 200 would wait for 200 timeouts.
+ */
+import { PROBE } from '../audit-log/record.ts'
+
+export const VAULT_PART: string = `
+import re
+from urllib.parse import unquote, urlsplit
+
+UNREACHABLE = {
+    "ProxyError": "proxy", "SSLError": "tls", "gaierror": "dns", "ConnectionRefusedError": "refused",
+    "Timeout": "timeout", "ReadTimeoutError": "timeout", "ConnectionError": "unreachable", "VaultDown": "sealed",
+    "BadGateway": "unreachable",
+}
+
+def cause_of(error, is_login=False):
+    names, link = set(), error
+    while link is not None:
+        names.update(one.__name__ for one in type(link).__mro__)
+        link = link.__context__
+    known = next((cause for name, cause in UNREACHABLE.items() if name in names), None)
+    if known:
+        return known
+    if isinstance(error, OSError) and "RequestException" not in names:
+        return "file"
+    if (is_login and "RateLimitExceeded" not in names) or "Vault Authentication Error" in str(error):
+        return "login"
+    return "denied" if "Forbidden" in names else "error"
+
+def address_of(url):
+    parts = urlsplit(url)
+    return parts.scheme + "://" + parts.netloc.rpartition("@")[2] + parts.path.rstrip("/")
+
+class VaultWatch:
+    def __init__(self):
+        self.failed_login = None
+        self.unreachable = {}
+        self.token_checks = {}
+        self.logged_in = set()
+        self.first_read = None
+
+    def install(self):
+        try:
+            from hvac.adapters import RawAdapter
+        except ImportError:
+            return  # Without hvac, nothing here reads from Vault.
+        send = RawAdapter.request
+        RawAdapter.request = lambda adapter, method, url, **options: self.request(send, adapter, method, url, options)
+
+    def request(self, send, adapter, method, url, options):
+        address = address_of(adapter.base_uri)
+        is_login = re.match("/*v1/auth/.+/login(/|$)", url) is not None
+        # Providers up to 4.7 check their token before every read.
+        token = (address, adapter.token) if url.endswith("v1/auth/token/lookup-self") else None
+        if token in self.token_checks:
+            return self.token_checks[token]
+        earlier = self.unreachable.get(address) or (is_login and self.failed_login)
+        if earlier:
+            raise earlier.with_traceback(None)
+        if is_login:
+            options["json"] = {**(options.get("json") or {}), "${PROBE}": ""}
+        # An agent needs no login, and rejects unknown parameters.
+        elif address in self.logged_in:
+            options["params"] = {**(options.get("params") or {}), "${PROBE}": ""}
+        # The provider tries four times, which would outlast the probe with hvac's default of 30 seconds.
+        if adapter._kwargs.get("timeout") == 30:
+            options["timeout"] = (6, 30 if is_login else 12)
+        try:
+            response = send(adapter, method, url, **options)
+        except Exception as error:
+            cause = cause_of(error, is_login)
+            error.plenum_failure = {"cause": cause, "error": type(error).__name__, "address": address}
+            if cause in UNREACHABLE.values():
+                self.unreachable[address] = error
+            elif is_login:
+                self.failed_login = error
+                say(kind="failed-login")
+            raise
+        if is_login:
+            self.logged_in.add(address)
+        elif token:
+            self.token_checks[token] = response
+        # Building a connection may go on to read the Fernet key.
+        elif self.first_read is None:
+            path = "/".join(filter(None, ((adapter.namespace or "") + "/" + unquote(url).partition("v1/")[2]).split("/")))
+            self.first_read = {"address": address, "path": path}
+        return response
+
+def failure_of(error):
+    """Describes an error without its message, which may quote a value."""
+    link = error
+    while link is not None and not hasattr(link, "plenum_failure"):
+        link = link.__context__
+    return link.plenum_failure if link else error and {"cause": cause_of(error), "error": type(error).__name__}
+`

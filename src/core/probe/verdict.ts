@@ -1,0 +1,196 @@
+/** Decides whether Airflow gets Vault's current values from Vault. Pure. */
+import { plural } from '../../base/text/plural.ts'
+import { type HubRole, lookupFoldersOf } from '../../hub/index.ts'
+import type { CheckResult } from '../health/result.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { differingFields } from '../verify/digest.ts'
+import type { LookupFinding } from '../verify/findings.ts'
+import { type LookupResult, type Source, subjectOf } from './answer.ts'
+import { type Cause, causesOf, explainFailure } from './causes.ts'
+import type { Probed, WorkloadAnswer } from './combine.ts'
+import { mergeObservations, type Observation } from './observations.ts'
+
+type Deployment = Pick<OpenHub, 'hub' | 'target'>
+type Verdict = Pick<CheckResult, 'state' | 'message' | 'hint'>
+
+const CODE = 'airflow-lookup'
+const SETTINGS = 'the settings that `plenum airflow config` prints'
+const COMPARE = `compare Airflow's settings with ${SETTINGS} for this environment`
+
+export function notChecked(cause: string, hint: string): CheckResult {
+  return {
+    code: CODE,
+    state: 'not-checked',
+    subject: null,
+    evidence: null,
+    message: `not checked in Airflow: ${cause}`,
+    hint,
+  }
+}
+
+export function lookupChecks(
+  hub: Deployment,
+  lookups: readonly LookupFinding[],
+  probed: readonly Probed[],
+  answers: readonly WorkloadAnswer[],
+): CheckResult[] {
+  const observations = [
+    ...probed.flatMap(startupProblems),
+    ...answers
+      .filter((answer) => lookups.length === 0 || answer.lookups.length > 0)
+      .flatMap((answer) => {
+        const role = probed.find((one) => one.role.name === answer.role)?.role
+        return role === undefined || servesNoTask(answer, answers) ? [] : judgeWorkload(hub, role, answer)
+      }),
+  ]
+  const unasked = probed.flatMap(({ answer }) => (answer.kind === 'unasked' ? [answer.obstacle] : []))
+  const roles = new Set(lookups.flatMap(({ role }) => role ?? []))
+  const absent = [...roles].filter((name) => !probed.some(({ role }) => role.name === name))
+  return [
+    ...mergeObservations(observations),
+    ...unasked.map(({ message, hint }) => notChecked(message, hint)),
+    ...absent.map((role) => ({
+      ...notChecked(
+        `found no workload that uses role ${role}`,
+        "start that role's workers, or run the DAG that `plenum airflow dag` prints on them",
+      ),
+      subject: role,
+    })),
+  ]
+}
+
+function startupProblems({ workload: { name }, answer }: Probed): Observation[] {
+  if (answer.kind !== 'broken') return []
+  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  // These may be faults of the way in, such as another user or interpreter than Airflow's.
+  const isUnasked = answer.failure.cause === 'no-airflow' || answer.failure.cause === 'startup'
+  const { state, message } = isUnasked
+    ? notChecked(text, hint)
+    : problem(`Airflow cannot read from Vault: ${text}`, hint)
+  return [{ code: CODE, workload: name, state, message, hint }]
+}
+
+/** A server needs no backend if the workers have their own. What tasks still get from it is judged with the workers. */
+function servesNoTask({ component, backend }: WorkloadAnswer, answers: readonly WorkloadAnswer[]): boolean {
+  const own = answers.filter((one) => one.backend.isForWorkers && one.lookups.length > 0)
+  return backend.name === undefined && component === 'api-server' && own.length > 0
+}
+
+function judgeWorkload(hub: Deployment, role: HubRole, answer: WorkloadAnswer): Observation[] {
+  const { workload, lookups, results, changedFiles } = answer
+  const observe = ({ state, message, hint }: Verdict): Observation => ({ code: CODE, workload, state, message, hint })
+  const found: Observation[] = lookups.flatMap((lookup) => {
+    const subject = subjectOf(lookup)
+    const result = results.get(subject)
+    if (result === undefined) throw new Error(`the probe's answer lacks ${subject}`)
+    const verdict =
+      result.source === 'vault' ? judgeValue(hub, role, lookup, result) : judgeMiss(lookup, result, answer)
+    return verdict === undefined ? [] : [{ ...observe(verdict), subject }]
+  })
+  if (found.some(({ state }) => state !== 'warning')) return found
+  if (changedFiles.length > 0) {
+    const cause = `${changedFiles.join(', ')} changed after Airflow started. The new settings work, but running processes keep the old ones`
+    return [...found, observe(notChecked(cause, 'restart Airflow, then check again'))]
+  }
+  return [...found, observe({ state: 'ok', message: successMessage(answer), hint: null })]
+}
+
+function successMessage({ airflow, lookups }: WorkloadAnswer): string {
+  if (lookups.length === 0) return `Airflow ${airflow} answered, and has no declared entry to read`
+  const uncompared = lookups.filter(({ outcome }) => outcome.kind !== 'resolved').length
+  const note =
+    uncompared === 0
+      ? ''
+      : ` (for ${uncompared}, the address and path were compared but not the value, which this machine could not read)`
+  return `Airflow ${airflow} reads ${plural(lookups.length, 'entry', 'entries')} from Vault${note}`
+}
+
+/** Judges a value that came from a Vault, which may be another environment's. */
+function judgeValue(
+  { hub, target }: Deployment,
+  role: HubRole,
+  lookup: LookupFinding,
+  { digests, read, failure }: LookupResult,
+): Verdict | undefined {
+  const { kind, id, request, outcome } = lookup
+  const purposes = [role.purpose, ...(hub.teams === undefined ? [] : [{ kind: 'shared' } as const])]
+  const folders = kind === 'option' ? [] : purposes.flatMap((purpose) => lookupFoldersOf(hub, purpose, kind))
+  const paths = [request, ...folders.map((folder) => `${hub.vault.mount}/data/${folder}/${id}`)]
+  const path = paths.find((one) => `/${read?.path}`.endsWith(`/${one}`))
+  if (read !== undefined && path === undefined)
+    return problem(
+      `Airflow reads from ${read.path.replace(/[^/]*$/, '')}, which is not this environment's folder`,
+      COMPARE,
+    )
+  const vault = read === undefined ? 'Vault' : `Vault at ${read.address}`
+  if (outcome.kind === 'missing')
+    return problem(`Airflow gets a value from ${vault} that this environment does not have`, COMPARE)
+  if (outcome.kind === 'resolved') {
+    const fields = differingFields(outcome.digests, digests)
+    if (fields.length > 0)
+      return problem(
+        `what Airflow gets from ${vault} differs from the current entry in ${fields.join(', ')}`,
+        `${COMPARE}. If Airflow reads through an agent, check again after its cache expires`,
+      )
+  } else if (read === undefined || !isOwnVault(target, read.address, read.path.slice(0, -`/${path}`.length))) {
+    return notChecked(
+      `Airflow reads from ${vault}, but plenum.yaml does not name that address and namespace, and this machine has no value to compare`,
+      "set airflow_address in plenum.yaml, or verify on a machine that has the role's credentials",
+    )
+  }
+  if (failure === undefined) return undefined
+  const { text, hint } = explainFailure(failure)
+  return { state: 'warning', message: `tasks get Vault's value only through the API server: ${text}`, hint }
+}
+
+function isOwnVault(target: Deployment['target'], address: string, namespace: string): boolean {
+  if (Object.values(target.agent?.ports ?? {}).some((port) => address === `http://127.0.0.1:${port}`)) return true
+  if (target.kind !== 'remote') return false
+  const trim = (text = ''): string => text.replaceAll(/^\/+|\/+$/g, '')
+  return (
+    trim(target.namespace) === namespace && [target.address, target.airflowAddress].some((one) => trim(one) === address)
+  )
+}
+
+const EFFECTS: Readonly<Record<Exclude<Source, 'vault'>, string>> = {
+  environment: 'Airflow uses an environment variable instead of Vault',
+  database: 'Airflow uses its database instead of Vault',
+  other: 'Airflow uses another source instead of Vault',
+  none: 'Airflow finds no value',
+}
+
+function judgeMiss(lookup: LookupFinding, result: LookupResult, answer: WorkloadAnswer): Verdict {
+  if (result.asksApiServer && result.failure === undefined)
+    return notChecked(
+      'the worker leaves lookups to the API server, which could not be asked',
+      'start the API server and include it in airflow_location, or run the DAG that `plenum airflow dag` prints',
+    )
+  const { text, hint } = causeOfMiss(lookup, result, answer)
+  return problem(`${EFFECTS[result.source as keyof typeof EFFECTS]}: ${text}`, hint)
+}
+
+function causeOfMiss(
+  { kind, outcome }: LookupFinding,
+  { failure }: LookupResult,
+  { backend, provider }: WorkloadAnswer,
+): Cause {
+  const [setting] = causesOf(backend, SETTINGS)
+  if (failure !== undefined) {
+    const cause = explainFailure(failure, backend.kwargsFrom)
+    const isProxied = setting !== undefined && backend.proxy !== undefined && failure.address !== undefined
+    return isProxied ? { text: `${cause.text}, and ${setting.text}`, hint: `${setting.hint}, or ${cause.hint}` } : cause
+  }
+  if (!backend.isVault && setting !== undefined)
+    return provider === undefined
+      ? { ...setting, text: `${setting.text}, and the HashiCorp provider is not installed` }
+      : setting
+  if (outcome.kind === 'missing' || outcome.kind === 'lost')
+    return { text: 'Vault has no usable entry', hint: 'run `plenum why ID` for details' }
+  if (kind === 'option')
+    return { text: "the option's `_secret` setting is missing, overridden or wrong", hint: COMPARE }
+  return { text: `Vault at ${backend.host} has no entry at the backend's paths`, hint: COMPARE }
+}
+
+function problem(message: string, hint: string): Verdict {
+  return { state: 'problem', message, hint }
+}
