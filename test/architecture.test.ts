@@ -115,7 +115,7 @@ const TABLE = parseTable({
   'features/entries': 'features/revoke features/rotate',
   'features/export': 'features/services',
   'features/import': 'features/doctor',
-  'features/init': 'features/doctor features/import',
+  'features/init': 'features/adopt features/doctor features/import',
   'features/lifecycle': 'features/publish',
   'features/lifecycle/cli': 'features/entries/cli features/rotate',
   'features/monitor': 'features/access features/sync',

@@ -64,7 +64,7 @@ export type {
   VaultTarget,
   YamlLocation,
 } from './hub.ts'
-export type { AirflowLocation, ComposeLocation, KubernetesLocation } from './location-schema.ts'
+export { type AirflowLocation, AUTO_PYTHON, type ComposeLocation, type KubernetesLocation } from './location-schema.ts'
 export { describeDecodeFailure, type FileContent, readFileValue } from './file-text.ts'
 export { MAX_HUB_SIZE, readHubText } from './hub-text.ts'
 export { hubJsonSchema, projectJsonSchema } from './json-schema.ts'

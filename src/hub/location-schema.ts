@@ -23,6 +23,9 @@ export interface KubernetesLocation {
   readonly context?: string | undefined
 }
 
+/** The value of `python` that stands for the interpreter of the `airflow` command on PATH. */
+export const AUTO_PYTHON = 'auto'
+
 const word = z.string().min(1)
 const text = (description: string) => word.optional().meta({ description })
 const list = (description: string) => z.array(word).optional().meta({ description })

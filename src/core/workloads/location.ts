@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { findProgram } from '../../base/system/programs.ts'
 import {
   type AirflowLocation,
+  AUTO_PYTHON,
   centralReader,
   serviceAccountsOf,
   shortRoleName,
@@ -13,9 +14,6 @@ import { findAirflowPython } from '../runtime/find-python.ts'
 import { starterOf } from '../runtime/on-demand.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { localSettings } from './local-settings.ts'
-
-/** The value of `python` that stands for the interpreter of the `airflow` command on PATH. */
-export const AUTO_PYTHON = 'auto'
 
 /** Returns `airflow_location`. Without that key, the location follows from how Airflow was connected to Vault. */
 export function locationOf(open: OpenHub): AirflowLocation | undefined {

@@ -25,6 +25,7 @@ import { activeAirflow } from './load-dags.ts'
 import { locateAirflow, projectFolder } from './locate.ts'
 import { planAdoption, type Planned, type PlanOptions } from './plan.ts'
 import { prepareFiles, writeFiles } from './project.ts'
+import { saveProbeConsent } from './record-location.ts'
 import { type AdoptionVerification, loadBefore, verifyAdoption } from './verify.ts'
 import { surveyProject } from './survey.ts'
 import { recordLabel } from './undo.ts'
@@ -50,6 +51,8 @@ export interface ConfirmationOptions {
 export interface AdoptOptions extends PlanOptions, ConfirmationOptions {
   /** The Python interpreter used to load the DAGs. Must have Airflow installed. */
   readonly airflow?: string | undefined
+  /** Whether the user confirmed in advance. A run that changes nothing does not call `approve`. */
+  readonly yes?: boolean | undefined
 }
 
 /** The result of `plenum adopt`. A dry run predicts the outcome of a real run, but skips verification. */
@@ -104,6 +107,9 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
       where: 'proof',
       text: `the DAGs will be loaded with ${airflow}, which executes their code`,
     })
+  const consent = isIdle && options.yes !== true && options.trust !== true ? undefined : planned.probeConsent
+  if (consent !== undefined)
+    project.draft.remarks.unshift({ where: 'trust', text: `verify, why and test may run ${consent.target}` })
   for (const { file, why, call } of planned.survey.sources.passedOver)
     project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
   const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault }
@@ -123,6 +129,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
     recordHowItStarts(planned, isNew, options)
     await changeFiles(planned, edits, options)
   }
+  if (consent !== undefined) saveProbeConsent(planned.hub, consent, options.observer)
   const proof = proves ? await verifyAdoption(planned, before, { ...options, airflow }) : undefined
   const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
   const status = isIdle ? 'unchanged' : 'done'

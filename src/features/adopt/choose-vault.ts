@@ -148,7 +148,7 @@ async function planVaultService(
  * Sets a value under `environments` in plenum.yaml. If that key is missing, first declares the implicit `dev`
  * environment so that it is not lost.
  */
-function withEnvironment(text: string, keys: readonly string[], value: Json | undefined): string {
+export function withEnvironment(text: string, keys: readonly string[], value: Json | undefined): string {
   const hasSome = writtenAt(text, ['environments']) !== undefined
   return setValue(
     hasSome ? text : setValue(text, ['environments', 'dev'], { vault: 'embedded' }),

@@ -1,2 +1,4 @@
 /** The exports of `adopt` that other features use. */
 export { fixFindings } from './fix.ts'
+export { locateAirflow } from './locate.ts'
+export { type DetectedLocation, locationOfDeployment } from './model/location.ts'

@@ -15,6 +15,7 @@ import { type NotEditable, setValue } from '../../hub/index.ts'
 import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { type Declared, type OpenedImport } from '../import/index.ts'
+import type { ConsentRequest } from '../../core/runtime/consent.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub.ts'
 import { type AuthMethodProblem, findAuthMethodProblem } from './chart-release.ts'
@@ -26,12 +27,13 @@ import { chooseEntries, type ChosenEntries, spellingRemarks } from './entries.ts
 import { removeLeftovers } from './leftovers.ts'
 import { type Process, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
+import { draftLocation, type LocationOptions } from './record-location.ts'
 import { draftSafeEdits, WHEN_UNSET } from './safe-edits.ts'
 import { type Survey, type SurveyOptions, UNKNOWN } from './survey.ts'
 import { unappliedIds } from './unapplied.ts'
 import { type UndefinedEntry, undefinedIds } from './undefined-ids.ts'
 
-export interface PlanOptions extends ConnectOptions, SurveyOptions {
+export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
 }
 
@@ -44,6 +46,8 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   /** The absolute paths of plenum.yaml and its project files. */
   readonly hubFiles: readonly string[]
   readonly connection: Connection | undefined
+  /** The consent to ask Airflow, which the user gives by confirming. */
+  readonly probeConsent: ConsentRequest | undefined
   /** The reason why Airflow could not be connected to Vault. Set only if the plan tried to connect it. */
   readonly refusal: NotEditable | undefined
   readonly unready: AuthMethodProblem | undefined
@@ -179,6 +183,8 @@ async function attempt(
   const { connection, refusal } = wiresChart
     ? outcomeOf(await connectChart(project, survey, release, declared.hub, options))
     : first
+  const probeConsent =
+    connection && draftLocation(project, declared.hub, { environment: connection.environment, wasWired }, options)
   const isContext = containers.some(({ build }) => build?.context === project.folder)
   ignoreInBuilds(draft, projectFiles(project.folder, project.env.all()).paths, isContext)
 
@@ -189,6 +195,7 @@ async function attempt(
     project,
     connection,
     refusal,
+    probeConsent,
     unready: release === undefined ? undefined : await findAuthMethodProblem(declared.hub, options),
     unapplied:
       release !== undefined && connection !== undefined

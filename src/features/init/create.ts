@@ -10,8 +10,9 @@ import { type FoundHub, nearestHub, openHubText, shown } from '../../core/runtim
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 import { addToIgnoreFile, keepOutOfImages } from '../../core/runtime/run-folder.ts'
 import { hasStore, homesIn } from '../../core/runtime/store-location.ts'
-import { isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
+import { AUTO_PYTHON, isProjectName, PROJECT_NAME_FORM } from '../../hub/index.ts'
 import { chooseVersions, versionsAt } from '../../sources/read/index.ts'
+import { type DetectedLocation, locateAirflow, locationOfDeployment } from '../adopt/index.ts'
 import { type Facts, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { hubNameOf } from '../import/index.ts'
 import { type NewHub, newHubText } from './template.ts'
@@ -68,9 +69,22 @@ export async function draftHub(found: FoundHub, options: InitOptions): Promise<H
     project,
     store,
     versions,
+    location: detectLocation(folder, env, installed !== undefined),
     outerHub,
     existing: facts === undefined ? 'none' : existingIn(facts),
   }
+}
+
+/** Returns where the Airflow of `dev` runs, if that is clear. Pods cannot use its embedded server. */
+function detectLocation(
+  folder: string,
+  processEnv: NodeJS.ProcessEnv,
+  isInstalled: boolean,
+): DetectedLocation | undefined {
+  const [found, rival] = existsSync(folder) ? locateAirflow(folder, { processEnv, environment: 'dev' }) : []
+  if (found?.kind === 'compose' || found?.kind === 'astro')
+    return rival === undefined ? locationOfDeployment(found) : undefined
+  return isInstalled ? { python: AUTO_PYTHON } : undefined
 }
 
 export interface CreatedHub {

@@ -1,5 +1,6 @@
 /** Generates the plenum.yaml of a new hub. Pure. */
-import { quotedKey, quotedText } from '../../hub/index.ts'
+import { quotedKey, quotedText, setValue } from '../../hub/index.ts'
+import type { DetectedLocation } from '../adopt/index.ts'
 
 export interface FoundVersion {
   readonly version: string
@@ -11,13 +12,14 @@ export interface NewHub {
   readonly name: string
   readonly project: string
   readonly store: string
+  readonly location?: DetectedLocation | undefined
   readonly versions: Readonly<Record<'airflow' | 'provider', FoundVersion>>
 }
 
-export function newHubText({ name, project, store, versions: { airflow, provider } }: NewHub): string {
+export function newHubText({ name, project, store, location, versions: { airflow, provider } }: NewHub): string {
   const note = (source: string | undefined, command: string): string =>
     source === undefined ? ` # assumed: check with \`${command}\`` : ''
-  return `# Declares the connections, variables and secrets of one Airflow. Commit this file: the values are in Vault.
+  const text = `# Declares the connections, variables and secrets of one Airflow. Commit this file: the values are in Vault.
 version: 1
 hub: ${quotedText(name)}
 
@@ -38,4 +40,5 @@ projects:
   ${quotedKey(project)}:
     connections: {}
 `
+  return location === undefined ? text : setValue(text, ['environments', 'dev', 'airflow_location'], location)
 }

@@ -39,7 +39,10 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
         .filter((line) => line.startsWith(sign)).length
     return [path, `+${count('+')} -${count('-')}`]
   })
-  if (files.length + vault.length === 0) return
+  if (files.length + vault.length === 0) {
+    for (const { where, text } of remarks) if (where === 'trust') screen.say(visible(`! ${where}: ${text}`))
+    return
+  }
   if (files.length > 0)
     screen.print(
       visibleLines(['Files (--dry-run shows the diff):', ...capped(table(rows), false).map((line) => `  ${line}`)]),
