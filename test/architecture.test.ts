@@ -76,13 +76,14 @@ const TABLE = parseTable({
   'core/entries':
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
-  'core/health': 'core/apply core/credentials core/runtime hub vault node:fs',
+  'core/health':
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/reconcile core/records core/replaced core/rotation core/runtime core/store core/verify hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/records core/runtime hub vault',
   'core/plan': 'airflow hub',
-  'core/probe': 'airflow core/audit-log core/health core/runtime core/verify core/workloads hub zod',
+  'core/probe': 'airflow core/audit-log core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
     'airflow core/probe core/workloads base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
   'core/records': 'hub vault',
@@ -118,7 +119,7 @@ const TABLE = parseTable({
   'features/init': 'features/adopt features/doctor features/import',
   'features/lifecycle': 'features/publish',
   'features/lifecycle/cli': 'features/entries/cli features/rotate',
-  'features/monitor': 'features/access features/sync',
+  'features/monitor': 'features/access features/sync features/uses',
   'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml',
   'features/promote': 'features/publish',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',

@@ -7,6 +7,7 @@ import type { Hub } from './hub.ts'
 import { OPTIONAL_RULE } from './index-rules.ts'
 import { ownFolder, projectFolder, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
+import { statusPath } from './status-format.ts'
 
 export function environmentPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/environment`
@@ -41,6 +42,17 @@ const dataAt = ({ vault }: Hub, path: string): string => `${vault.mount}/data/${
 /** Only for logins that cover the whole hub, because the record names every team's revoked entries. */
 export function activeRevocationsRule(hub: Hub): PolicyRule {
   return optional({ exact: dataAt(hub, activeRevocationsPath(hub)) }, ['read'], 'which revocations are active')
+}
+
+export function monitorRecordRules(hub: Hub): PolicyRule[] {
+  const why = 'whether a command is running'
+  return [
+    activeRevocationsRule(hub),
+    optional({ exact: dataAt(hub, statusPath(hub.name)) }, ['read'], 'the last probe of Airflow'),
+    optional({ exact: dataAt(hub, leasePath(hub)) }, ['read'], why),
+    optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, ['read'], why),
+    optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),
+  ]
 }
 
 export function readerRecordRules(hub: Hub): PolicyRule[] {

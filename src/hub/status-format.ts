@@ -5,10 +5,20 @@
  * Invariant: a section with findings is never `ok`, even if the stored JSON says that it is.
  */
 import { fieldsIn, parseRecord } from '../base/json/record.ts'
+import { createHubFlagInserter } from '../base/text/hub-flags.ts'
 import { catalogFolder } from './catalog-format.ts'
 import { WHOLE_HUB } from './entry-index.ts'
 
-export const SECTIONS = ['server', 'login', 'entries', 'drift', 'credentials', 'rotations', 'backup'] as const
+export const SECTIONS = [
+  'server',
+  'login',
+  'entries',
+  'drift',
+  'credentials',
+  'rotations',
+  'backup',
+  'airflow',
+] as const
 export type SectionName = (typeof SECTIONS)[number]
 
 /** The states that a finding can have, most serious first. A `note` needs no action. */
@@ -50,8 +60,11 @@ export function statusPath(hub: string): string {
 
 const FORMAT = 1
 
-export function statusText(sections: readonly DatedSection[]): string {
-  return JSON.stringify({ format: FORMAT, sections })
+/** After this time, a probe that passed no longer counts. A daily `plenum verify` stays within it. */
+export const MAX_PROBE_AGE_MS: number = 36 * 3_600_000
+
+export function statusText(sections: readonly DatedSection[], probes: readonly object[] = []): string {
+  return JSON.stringify({ format: FORMAT, sections, probes })
 }
 
 /** Parses a stored status record and skips malformed sections. Returns an empty list if the format is unknown. */
@@ -76,4 +89,17 @@ function isTime(value: unknown): value is number {
 function isFinding(value: unknown): value is StatusFinding {
   const { state, message, hint } = fieldsIn(value)
   return STATES.some((one) => one === state) && typeof message === 'string' && isTextOrNull(hint)
+}
+
+/** Adds `-e ENVIRONMENT` to the commands that the findings suggest, to match the terminal output of `plenum status`. */
+export function withEnvironment(sections: readonly StatusSection[], environment: string): StatusSection[] {
+  const calls = createHubFlagInserter({ environment })
+  return sections.map((one) => ({
+    ...one,
+    findings: one.findings.map(({ state, message, hint }) => ({
+      state,
+      message: calls(message),
+      hint: hint && calls(hint),
+    })),
+  }))
 }

@@ -2,6 +2,8 @@
 
 export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
+export const STRICT = { '--strict': 'also fail if a check could not run' } as const
+
 export const DRY_RUN = { '--dry-run': 'show what would change without changing anything' } as const
 
 /** The `--audit-log` option. Pass its values to `findAuditLogs`. */

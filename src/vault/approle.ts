@@ -145,7 +145,7 @@ export async function listSecretIds(
   name: string,
   signal?: AbortSignal,
 ): Promise<SecretIdInfo[]> {
-  const accessors = await requestKeys(client, `${rolePath(mount, name)}/secret-id`, signal)
+  const accessors = await listAccessorsOfRole(client, mount, name, signal)
   const found = await mapBounded(accessors, client.pace, async (accessor) => {
     const body = { secret_id_accessor: accessor }
     return infoOf(
@@ -153,6 +153,15 @@ export async function listSecretIds(
     )
   })
   return found.filter((info) => info !== undefined)
+}
+
+export function listAccessorsOfRole(
+  client: VaultRequester,
+  mount: string,
+  name: string,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  return requestKeys(client, `${rolePath(mount, name)}/secret-id`, signal)
 }
 
 export async function destroySecretId(

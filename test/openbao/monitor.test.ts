@@ -107,7 +107,9 @@ afterAll(async () => {
 it('alerts until the first backup and access review are done', async () => {
   expect(await look(watch())).toEqual(['BackupOld', 'BackupUnproven', 'AccessReviewDue'])
   const notOk = async () =>
-    (await readStatus(hub, c.how())).flatMap(({ name, state }) => (state === 'ok' ? [] : `${name} ${state}`))
+    (await readStatus(hub, c.how())).sections.flatMap(({ name, state }) =>
+      state === 'ok' || name === 'airflow' ? [] : `${name} ${state}`,
+    )
   expect(await notOk()).toEqual(['backup problem'])
   await plenum.takeBackup(hub, { ...backups(), prove: true })
   expect(await notOk()).toEqual([])

@@ -98,7 +98,7 @@ it('serves the hub, does not warn about standbys, and reviews access across a fa
   expect((await plenum('cluster status --wait 100s')).match(/^warning.*/gm)).toEqual([
     expect.stringContaining('no backup'),
   ])
-  expect((await readStatus(c.hub, c.how()))[0]).toMatchObject({
+  expect((await readStatus(c.hub, c.how())).sections[0]).toMatchObject({
     state: 'ok',
     summary: expect.stringMatching(/^3 nodes/),
   })

@@ -34,7 +34,7 @@ import { foldFields } from './source.ts'
 import type { SourceTracker } from './sourced-fields.ts'
 
 interface ReaderOptions
-  extends Pick<ReadActualOptions, 'hub' | 'key' | 'undeclared' | 'handOver' | 'exactNumbers' | 'signal'> {
+  extends Pick<ReadActualOptions, 'hub' | 'key' | 'undeclared' | 'handOver' | 'exactNumbers' | 'onValue' | 'signal'> {
   readonly places: readonly EntryFolder[]
   readonly sources: SourceTracker
   readonly keepers: EntryOwners
@@ -72,6 +72,7 @@ export class EntryReader {
     const how = { exactNumbers: exactNumbers && kind === 'secret', signal }
     const read = beforeRecovery(entry, await readSecret(this.#client, hub.vault.mount, path, how))
     if (read.kind === 'absent') return undefined
+    if (read.kind === 'found') this.#options.onValue?.(path, read.data)
     const { version, customMetadata: metadata } = read
     const team = located && teamOf(hub, located)
     const managed = isMarkedFor(metadata, hub.name)
@@ -127,6 +128,7 @@ export class EntryReader {
     if (project !== undefined && !isOfProject(hub, project, path, metadata)) return undefined
     const secret = managed ? await readSecret(this.#client, hub.vault.mount, path, { signal }) : undefined
     if (secret?.kind === 'absent') return undefined
+    if (secret?.kind === 'found') this.#options.onValue?.(path, secret.data)
     const version = secret?.version ?? read.currentVersion
     const newest = read.versions.at(-1)
     const isGone = newest?.destroyed === true || (newest?.deletedAt ?? Number.POSITIVE_INFINITY) <= Date.now()

@@ -3,6 +3,7 @@ import type { ConcurrencyLimit } from '../../base/concurrency/index.ts'
 import type { Hub, HubAccess } from '../../hub/index.ts'
 import type { Address, Desired } from '../plan/index.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
+import type { SecretData } from '../../vault/index.ts'
 
 export interface ReadActualOptions {
   readonly hub: Hub
@@ -31,6 +32,8 @@ export interface ReadActualOptions {
    * stores it now to the team that declares it. Default: none.
    */
   readonly handOver?: ReadonlySet<Address> | undefined
+  /** Called with the data of each entry that is read, so that a health check need not read it again. */
+  readonly onValue?: ((path: string, data: SecretData) => void) | undefined
   /** Called with the number of entries read so far. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined
   readonly signal?: AbortSignal | undefined

@@ -26,7 +26,7 @@ import {
 import { layoutPolicies } from '../../hub/access.ts'
 import { confine, pendingRevocationsRule } from '../../hub/confinement.ts'
 import { indexRules } from '../../hub/index-rules.ts'
-import { writerRecordRules } from '../../hub/record-rules.ts'
+import { monitorRecordRules, writerRecordRules } from '../../hub/record-rules.ts'
 import {
   CI_ON_ENTRIES,
   entryRules,
@@ -37,7 +37,6 @@ import {
   ROLES,
 } from '../../hub/access-policies.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { activeRevocationsRule } from '../../hub/record-rules.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
   /** The name of the role's credential folder. */
@@ -108,7 +107,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     ),
     mayRead(`${mount}/data/${statePath(hub)}`, 'the record of backups'),
     ...(access.confinedTo === undefined ? [] : [pendingRevocationsRule(hub)]),
-    activeRevocationsRule(hub),
+    ...monitorRecordRules(hub),
     mayRead(`${own}/access-review`, 'the date of the last review'),
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
     {

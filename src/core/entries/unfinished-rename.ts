@@ -14,7 +14,11 @@ export async function requireNoRename(session: Session, entry: Entry, marks: Cus
   if (id === undefined) return
   const copy = await withStore(session, entry, (kv) => unlessDenied(() => kv.readState(renamed(entry, id).path)))
   if (copy !== 'hidden' && !(copy.isLive && isRenameTarget(copy.marks, entry.id))) return
-  throw new CommandError('entry-unfinished', `the rename of ${titleOf(entry)} to ${visible(id)} is unfinished`, {
+  throw unfinishedRename(session, entry, id)
+}
+
+export function unfinishedRename(session: Session, entry: Entry, id: string): CommandError {
+  return new CommandError('entry-unfinished', `the rename of ${titleOf(entry)} to ${visible(id)} is unfinished`, {
     hint: `finish it with \`plenum rename ${nameOf(session, entry)} ${visible(shellQuote(id))}\``,
   })
 }

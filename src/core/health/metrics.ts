@@ -1,10 +1,12 @@
 /**
- * The Prometheus metrics of a hub. Pure.
+ * The Prometheus metrics of a hub, which the checks measure.
  *
  * Invariant: every label value is a constant or comes from the hub's configuration. A Vault client therefore cannot
  * create new time series by requesting arbitrary paths.
  */
 import { type Labels, metricText } from '../../base/text/exposition.ts'
+import { plural } from '../../base/text/plural.ts'
+import type { Hub } from '../../hub/index.ts'
 
 export const METRICS = {
   plenum_check_ok: 'Whether the check was able to run',
@@ -82,4 +84,53 @@ export function metricsText(scope: Scope, samples: readonly Sample[]): string {
       ),
     )
     .join('')
+}
+
+const DAY = 86_400
+
+/** The thresholds of the checks and of their alerts, in seconds. */
+export const LIMITS: Readonly<
+  Record<'secretIdLeft' | 'certificateLeft' | 'rotationLeft' | 'backupAge' | 'restoreTestAge', number>
+> = {
+  secretIdLeft: 12 * DAY,
+  certificateLeft: 14 * DAY,
+  rotationLeft: -2 * DAY,
+  backupAge: 2 * DAY,
+  restoreTestAge: 8 * DAY,
+}
+
+export const secondsUntil = (time: number): number => Math.round((time - Date.now()) / 1000)
+
+export const accessDeniedGap = (what: string): string =>
+  `this token is not allowed to see ${what}: run \`plenum monitor setup\``
+
+/** Counts the findings by project. Returns one sample per project, plus one for findings that belong to no project. */
+export function byProject(
+  metric: MetricName,
+  { projects }: Hub,
+  found: readonly { project?: string | undefined; note: string }[],
+): Sample[] {
+  return ['', ...projects.map(({ name }) => name)].map((name) => {
+    const notes = found.filter(({ project = '' }) => project === name).map(({ note }) => note)
+    return sample(metric, notes.length, { project: name }, notes)
+  })
+}
+
+export function notesOf({ metric, value, notes }: Sample): readonly string[] {
+  if (!metric.endsWith('_seconds') || notes.length > 0) return notes
+  if (!Number.isFinite(value)) return ['none has ever been recorded']
+  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'overdue' : 'left'
+  return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
+}
+
+const UNITS = [
+  ['day', 86_400],
+  ['hour', 3600],
+  ['minute', 60],
+] as const
+
+/** Formats a duration in its largest unit, rounded down, such as `3 days`. */
+export function spanText(seconds: number): string {
+  const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? []
+  return unit === undefined ? 'less than a minute' : plural(Math.floor(seconds / size), unit)
 }

@@ -88,6 +88,14 @@ export function awaitTurn(session: LeaseSession, project: string | undefined): P
   })
 }
 
+/** Returns the commands that are writing now. @throws {VaultError} */
+export async function readWriters(session: LeaseSession, project: string | undefined): Promise<Holder[]> {
+  const leases = [await readOwnLease(session, project), ...(await readOverlapping(session, project))]
+  return leases.flatMap(({ holder }) =>
+    holder === null || isGone(holder) || Date.now() - holder.renewedAt > 2 * EXPIRY_MS ? [] : holder,
+  )
+}
+
 interface Taken {
   readonly held: HeldLease
   readonly turn: Turn

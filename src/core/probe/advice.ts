@@ -1,7 +1,7 @@
 /** The checks that a probe's answers give besides the verdict on the lookups. Pure. */
 import { maskingWarning } from '../../airflow/masking.ts'
 import type { Hub } from '../../hub/index.ts'
-import type { CheckResult } from '../health/result.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
 import { type Answered, subjectOf } from './answer.ts'
 import { lostOptionCauses } from './causes.ts'
 import type { WorkloadAnswer } from './combine.ts'

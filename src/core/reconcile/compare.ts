@@ -44,9 +44,11 @@ import { warnOfMalformedValues } from './value-warnings.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
 import { warnOfPending } from '../credentials/pending-revocations.ts'
 import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/lost-revocations.ts'
+import type { ReadActualOptions } from '../apply/read-options.ts'
 
 export interface ComparisonOptions
   extends ExecuteOptions,
+    Pick<ReadActualOptions, 'onValue'>,
     Pick<ConfinedOptions, 'adding'>,
     Pick<CheckoutOptions, 'isNewestCommit'> {
   /** Skips every entry that would lose a field. Default false. */
@@ -110,6 +112,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       undeclared: partial ? 'ignored' : project === undefined ? 'read' : { project },
       exactNumbers: partial,
       handOver,
+      onValue: options.onValue,
       onProgress,
       signal,
     })

@@ -110,6 +110,14 @@ export class RevokedValues {
     return false
   }
 
+  /** Returns whether it is certain that no value was ever revoked. @throws {CommandError | VaultError} */
+  async isEmpty(): Promise<boolean> {
+    const { paths, isComplete } = await (this.#listed ??= this.#list())
+    if (!isComplete) return false
+    const indexes = await mapBounded(paths, this.#vault.client.pace, (path) => this.#read(path))
+    return indexes.every((index) => index !== 'hidden' && !index?.entries.size)
+  }
+
   /** Returns whether the entry was revoked while this version was deleted. @throws {CommandError | VaultError} */
   async hasDeleted(entry: EntryName, version: number): Promise<boolean> {
     const index = await this.#read(revokedPath(this.#vault.hub, entry))

@@ -82,6 +82,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
     }
   }
   const listed = new Set(paths)
+  let isShared: ((path: string) => boolean) | undefined
   const read = (path: string): string | undefined => {
     const maxBytes = MAX_MIB * 2 ** 20
     const bytes = listed.has(path) ? attempt(path, (whole) => readBytes(whole, maxBytes)) : undefined
@@ -98,7 +99,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
     unread,
     read,
     cache: openCache(folder, env),
-    isShared: sharedFiles(folder, env),
+    isShared: (path) => (isShared ??= sharedFiles(folder, env))(path),
     exists: (path) => existsSync(resolve(folder, path)),
     isIgnored: (path) => isIgnored(folder, path, env),
   }

@@ -15,13 +15,15 @@ import { describeFailure } from '../../base/findings/failure.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import { auditCheck } from './audit.ts'
-import { checkBackup, checkCredentials, checkMembers, checkReview } from './authenticated-checks.ts'
-import { checkDrift } from './drift.ts'
-import { checkRotations } from './rotations.ts'
-import { checkSeal, checkSync } from './unauthenticated-checks.ts'
-import { checkVerify } from './verify.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { type CheckName as HealthCheck, measure, resultsOf } from '../../core/health/checks.ts'
+import { notChecked, type Outcome, problem } from '../../core/health/outcome.ts'
+import { checkServer } from '../../core/health/server.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
+import { VERIFICATION, verificationOf } from './model/verification.ts'
+import { checkReview, checkSync } from './own-checks.ts'
 
 /** All durations are in milliseconds. */
 export interface MonitorOptions {
@@ -38,15 +40,8 @@ export interface MonitorOptions {
   readonly signal: AbortSignal
 }
 
-const AUTHENTICATED_CHECKS = [
-  ['credentials', checkCredentials],
-  ['verify', checkVerify],
-  ['drift', checkDrift],
-  ['rotations', checkRotations],
-  ['backup', checkBackup],
-  ['review', checkReview],
-  ['members', checkMembers],
-] as const
+/** The checks that have the same name in `core/health`. */
+const SHARED = ['credentials', 'drift', 'rotations', 'backup', 'members'] as const
 const MAX_ROUND_MS = 600_000
 
 export class Monitor {
@@ -56,6 +51,8 @@ export class Monitor {
   readonly #audit: ReturnType<typeof auditCheck>
   /** The latest result of each enabled check. `at` is a monotonic timestamp, absent until the first result. */
   readonly #results: Map<CheckName, Checked & { readonly at?: number }>
+  readonly #watched = new Set<string>()
+  #outcomes: ReadonlyMap<HealthCheck, Outcome> = new Map()
 
   constructor(hub: OpenHub, options: MonitorOptions) {
     const { auditLog, window: windowMs, interval, fullEvery, skip = [], syncUrl } = options
@@ -105,6 +102,22 @@ export class Monitor {
     return metricsText({ hub: this.#hub.hub.name, environment: this.#hub.environment }, this.#samples())
   }
 
+  /** Returns the latest result of every health check, including those that were not checked and raise no alert. */
+  checks(): CheckResult[] {
+    const outcomes = new Map(this.#outcomes)
+    for (const name of ['seal', 'review', 'sync', 'audit'] as const) {
+      if (!this.#results.has(name)) continue
+      const { samples = [], gaps = [] } = this.#results.get(name) ?? {}
+      const findings = [
+        ...firingOf(samples).map(({ summary }) => problem(summary)),
+        ...gaps.map((gap) => notChecked(gap)),
+      ]
+      outcomes.set(name === 'seal' ? 'server' : name, { findings })
+    }
+    // The lookups of `role-logins` cover these.
+    return resultsOf(outcomes, outcomes.has('role-logins') ? ['login', 'entries', 'values'] : [])
+  }
+
   #samples(): Sample[] {
     return [...this.#results].flatMap(([check, { samples = [], gaps = [], at = Infinity }]) => {
       const notes = performance.now() - at > this.#staleMs ? ['the check is hanging'] : gaps
@@ -114,7 +127,7 @@ export class Monitor {
 
   async #unauthenticatedChecks(): Promise<void> {
     const { signal, syncUrl } = this.#options
-    await this.#runCheck('seal', () => checkSeal(this.#hub, signal))
+    await this.#runCheck('seal', () => checkServer(this.#hub, signal))
     if (syncUrl !== undefined) await this.#runCheck('sync', () => checkSync(syncUrl))
   }
 
@@ -136,11 +149,38 @@ export class Monitor {
         // check.
         await lookupSelf(client, signal)
         const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
-        for (const [name, check] of AUTHENTICATED_CHECKS) await this.#runCheck(name, () => check(session))
+        await this.#healthChecks(session)
+        await this.#runCheck('review', () => checkReview(session))
       })
     } catch (error) {
-      for (const [name] of AUTHENTICATED_CHECKS) this.#fail(name, error)
+      for (const name of [...SHARED, 'verify', 'review'] as const) this.#fail(name, error)
+      const findings = describeFailure(error).problems.map(({ message, hint }) => notChecked(message, hint))
+      this.#outcomes = new Map(this.#selected().map((name) => [name, { findings }]))
     }
+  }
+
+  #selected(): HealthCheck[] {
+    return [...SHARED.filter((name) => this.#results.has(name)), ...(this.#results.has('verify') ? VERIFICATION : [])]
+  }
+
+  async #healthChecks(session: Session): Promise<void> {
+    this.#outcomes = await measure(session, { checks: this.#selected(), watched: this.#watched })
+    for (const name of SHARED) {
+      const { failure, samples = [], gaps = [] } = this.#outcomes.get(name) ?? {}
+      if (failure === undefined) this.#saveResult(name, { samples, gaps })
+      else this.#fail(name, failure.error)
+    }
+    const parts = VERIFICATION.flatMap((name) => this.#outcomes.get(name) ?? [])
+    // A denial raises no alert, because a role from an earlier release lacks the newer permissions.
+    const failed = parts.filter(({ failure }) => failure?.isDenied === false)
+    const verified = verificationOf(
+      session.hub,
+      parts.filter((one) => !failed.includes(one)),
+      Date.now(),
+    )
+    // An incomplete round can raise an alert, but not resolve one.
+    if (failed.length === 0 || verified.samples?.some(({ value }) => value > 0)) this.#saveResult('verify', verified)
+    for (const { failure } of failed) this.#fail('verify', failure?.error)
   }
 
   async #runCheck(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {

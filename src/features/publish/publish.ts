@@ -37,16 +37,20 @@ import { withStep } from '../../core/runtime/observer.ts'
  * cannot write. Never throws: failures are reported as warnings.
  */
 export async function publishIndexes(session: Session, project?: string, planned?: Planned): Promise<void> {
-  await orWarn(session, 'the index of entries', () => publish(session, project, planned))
+  const survey = await orWarn(session, 'the index of entries', () => publish(session, project, planned))
   if (project === undefined && planned !== undefined)
-    await orWarn(session, 'the status', () => unlessDenied(() => publishStatus(session)))
+    await orWarn(session, 'the status', () => unlessDenied(() => publishStatus(session, survey)))
 }
 
-async function publish(session: Session, project: string | undefined, planned: Planned | undefined): Promise<void> {
+async function publish(
+  session: Session,
+  project: string | undefined,
+  planned: Planned | undefined,
+): Promise<Survey | undefined> {
   const { hub, client } = session
   await noteWritten(hub, client, session.observer)
   const targets = await readTargets(session, project)
-  if (targets.length === 0) return
+  if (targets.length === 0) return undefined
   // Check that Vault already uses the folder layout in plenum.yaml. With a different layout, every entry would appear
   // to be missing.
   if (planned === undefined) await requireLayoutApplied(hub, client, session.signal)
@@ -78,6 +82,7 @@ async function publish(session: Session, project: string | undefined, planned: P
     })
     await orWarn(session, what, () => unlessDenied(() => updateIndex(session, stored, make)))
   })
+  return survey
 }
 
 /**

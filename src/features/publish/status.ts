@@ -2,45 +2,35 @@
  * Some sections of `plenum status` require the `operator` role. This module saves their results to Vault, so that a
  * company-wide web UI can show them.
  */
-import { sensitive } from '../../base/sensitive/index.ts'
+import { isDeepStrictEqual } from 'node:util'
 import type { Session } from '../../core/entries/find.ts'
 import { mayPublish, REFRESH_MS } from '../../core/entry-index/index.ts'
+import { createContext } from '../../core/health/context.ts'
+import { publishedSection } from '../../core/health/last-probe.ts'
+import { changePublished } from '../../core/health/published.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
-import { type DatedSection, parseStatus, type StatusSection, statusPath, statusText } from '../../hub/status-format.ts'
-import { readSecret, VaultError, writeSecret } from '../../vault/index.ts'
+import { type DatedSection, type StatusSection, withEnvironment } from '../../hub/status-format.ts'
+import type { Survey } from '../../core/entries/inventory.ts'
+import { readHubSections } from '../monitor/index.ts'
 
-/** @throws {VaultError} */
-export async function publishStatus(session: Session): Promise<void> {
-  const { client, mount, hub, environment, signal } = session
+/** `survey` saves reading the entries again. @throws {VaultError} */
+export async function publishStatus(session: Session, survey: Survey | undefined): Promise<void> {
   if ((await mayPublish(session, [WHOLE_HUB])).length === 0) return
-  const path = statusPath(hub.name)
-  const there = await readSecret(client, mount, path, { signal })
-  const stored = parseStatus(there.kind === 'found' ? there.data.reveal()['json'] : undefined)
-  const { readHubSections, withEnvironment } = await import('../monitor/index.ts')
   const at = Date.now()
-  const checked = withEnvironment(await readHubSections(session), environment)
-  const sections = mergeStatus(stored, checked, at)
-  if (sections === undefined) return
-  const data = sensitive({ json: statusText(sections) })
-  try {
-    await writeSecret(client, mount, path, data, there.kind === 'absent' ? 0 : there.version, signal)
-  } catch (error) {
-    // Ignore a check-and-set conflict, which means that another apply has just published the status.
-    if (!(error instanceof VaultError) || error.code !== 'vault-cas-mismatch') throw error
-  }
+  const checked = withEnvironment(await readHubSections(session, survey), session.environment)
+  await changePublished(session, async ({ sections: stored, probes }) => {
+    const airflow = await publishedSection(createContext(session, { survey }), probes)
+    const sections = [...mergeStatus(stored, checked, at), ...airflow]
+    return isDeepStrictEqual(sections, stored) ? undefined : { sections, probes }
+  })
 }
 
-/** Merges the new results into the stored sections. Returns undefined if there is nothing new to write. */
-function mergeStatus(
-  stored: readonly DatedSection[],
-  checked: readonly StatusSection[],
-  at: number,
-): DatedSection[] | undefined {
-  const merged = checked.map((now) => {
+/** Merges the new results into the stored sections. */
+function mergeStatus(stored: readonly DatedSection[], checked: readonly StatusSection[], at: number): DatedSection[] {
+  return checked.map((now) => {
     const before = stored.find(({ name }) => name === now.name)
     return before !== undefined && (knowsLess(now, before) || isCurrent(before, now, at)) ? before : { ...now, at }
   })
-  return merged.every((one) => stored.includes(one)) ? undefined : merged
 }
 
 /**

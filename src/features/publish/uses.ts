@@ -1,13 +1,12 @@
 /** Finds the DAG code in a hub's folder that uses each connection and variable, as `plenum uses` does. */
-import { resolve } from 'node:path'
 import { groupBy } from '../../base/collections/groups.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { EntryIndex, IndexedEntry } from '../../hub/entry-index.ts'
 import { isCodeFile } from '../../sources/dags/index.ts'
-import { gatherFacts, projectFiles } from '../doctor/index.ts'
-import { isWhollyComputed, joinUses, mayMatchId, type Needed, withoutSamples } from '../uses/index.ts'
+import { gatherFacts } from '../doctor/index.ts'
+import { filesBesideHub, isWhollyComputed, mayMatchId, type Needed, neededFromHub } from '../uses/index.ts'
 import { boundComputed, boundMissing, boundUses } from './bound-uses.ts'
 
 export interface Usage {
@@ -24,20 +23,13 @@ const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags 
  * Finds where the DAG code uses each entry. If the folder has no DAG code, returns undefined rather than reporting
  * every entry as unused.
  */
-export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Survey): Promise<Usage | undefined> {
-  const files = projectFiles(hub.folder, env.all())
-  // Skip the hub's own files, which are already loaded and can be large.
-  const own = new Set([hub.file, ...hub.projects.map(({ file }) => file)])
-  const paths = files.paths.filter((path) => !own.has(resolve(hub.folder, path)))
-  const facts = await gatherFacts({ ...files, paths })
+export async function findUses(open: OpenHub, { entries, hidden }: Survey): Promise<Usage | undefined> {
+  const { hub } = open
+  const files = filesBesideHub(open)
+  const facts = await gatherFacts(files)
   const { dags } = facts
   if (dags.files.length + dags.uses.length === 0) return undefined
-  // Find the missing ids in two steps. First, `joinUses` finds the ids that are not defined in any place other than
-  // plenum.yaml or Vault. Then the ids that have a value in Vault are removed from that list.
-  const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
-    ({ store }) => store !== 'hub' && store !== 'vault',
-  )
-  const needed = joinUses(dags.uses, { definitions, hasHub: true, valueless: [] })
+  const needed = neededFromHub(open, facts)
   const exact = new Map(needed.map((one) => [keyOf(one), one]))
   const patterns = needed.filter(({ state }) => state === 'dynamic')
   const unseen = new Set(hidden)
@@ -52,7 +44,7 @@ export async function findUses({ hub, env }: OpenHub, { entries, hidden }: Surve
         : [],
     ),
   )
-  const unread = [...files.unread.keys()].filter((path) => isCodeFile(path) || !paths.includes(path))
+  const unread = [...files.unread.keys()].filter((path) => isCodeFile(path) || !files.paths.includes(path))
   return {
     of(entry) {
       const one = exact.get(keyOf(entry))

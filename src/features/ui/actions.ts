@@ -7,9 +7,10 @@ import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'
 import { followUi } from '../entries/index.ts'
-import { readStatus, withEnvironment } from '../monitor/index.ts'
+import { readStatus } from '../monitor/index.ts'
 import { testConnections } from '../test/index.ts'
 import { declaredProjects } from './declared.ts'
+import { withEnvironment } from '../../hub/status-format.ts'
 
 type Work<Response> = (hub: OpenHub, signal: AbortSignal) => Promise<Response>
 
@@ -50,7 +51,7 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     z.strictObject({ readsValues: z.boolean() }),
     ({ readsValues }) =>
       async (hub, signal) =>
-        withEnvironment(await readStatus(hub, { signal, skipsValues: !readsValues }), hub.environment),
+        withEnvironment((await readStatus(hub, { signal, skipsValues: !readsValues })).sections, hub.environment),
   ),
   declared: action(z.strictObject({}), () => declaredProjects),
   declarations: action(

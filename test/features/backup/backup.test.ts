@@ -24,7 +24,7 @@ import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } fro
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
 import { compareMounts } from '../../../src/features/backup/model/compare.ts'
-import { checkBackup } from '../../../src/features/monitor/authenticated-checks.ts'
+import { checkBackup } from '../../../src/core/health/credentials.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { findBackup } from '../../../src/features/backup/find.ts'
 import { hasUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'

@@ -6,7 +6,7 @@ import { hostname } from 'node:os'
 import { expect, it } from 'vitest'
 import { inSession } from '../../../src/core/entries/find.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
-import { checkRotations as sampleRotations } from '../../../src/features/monitor/rotations.ts'
+import { checkRotations as sampleRotations } from '../../../src/core/health/rotations.ts'
 import { markUntested } from '../../../src/features/rotate/index.ts'
 import { listText } from '../../../src/features/rotate/cli/output.ts'
 import {

@@ -18,6 +18,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { DRY_RUN } from '../../../terminal/shared-options.ts'
 import { listenForStatus, urlOf } from '../../../terminal/status-listener.ts'
 import type { ConfigFlags, MonitorFlags } from './options.ts'
+import type { CheckResult } from '../../../hub/check-result.ts'
 
 const MAX_NOTES = 10
 const DAY = 86_400_000
@@ -43,7 +44,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
     )
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
-    if (once) return report(await watch.once(), screen)
+    if (once) return report(await watch.once(), watch.checks(), screen)
     // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the
     // hub.
     const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
@@ -59,15 +60,20 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   })
 }
 
-function report(alerts: readonly Firing[], screen: Screen): number {
+function report(alerts: readonly Firing[], checks: readonly CheckResult[], screen: Screen): number {
   // If consecutive checks failed for the same reason, print the reason once, after the last of them.
   for (const [index, alert] of alerts.entries()) {
     const next = alerts[index + 1]
     const isSame = next?.name === alert.name && next.notes.join() === alert.notes.join()
     screen.print(screen.calls(alertText(isSame ? { ...alert, notes: [] } : alert)))
   }
+  // The monitor never compares values with plenum.yaml, so that part of `drift` is no news.
+  const unchecked = checks.filter(({ code, state, omitted }) => state === 'not-checked' && !omitted && code !== 'drift')
+  for (const text of new Set(unchecked.map(({ message }) => message)))
+    if (!alerts.some(({ notes }) => notes.includes(text)))
+      screen.say(visible(text.replace(/^(?!not checked)/, 'not checked: ')))
   screen.say(alerts.length === 0 ? 'no alerts' : 'see docs/reference/alerts.md for how to respond to each alert')
-  screen.document({ alerts })
+  screen.document({ alerts, checks })
   return alerts.length === 0 ? 0 : 1
 }
 

@@ -1,19 +1,17 @@
 import { expect, it } from 'vitest'
 import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
+import { notChecked, problem } from '../../../core/health/outcome.ts'
+import { section, SECTIONS } from '../../../hub/status-format.ts'
 import { PLAIN } from '../../../terminal/screen.ts'
-import { ALERTS } from '../model/alerts.ts'
-import { alertFindings, notChecked, problem, section, SECTIONS } from '../model/status.ts'
 import { statusLines } from './status-lines.ts'
 
 const style = { paint: PLAIN, calls: createHubFlagInserter({ environment: 'prod' }) }
 
 it('fits in 80 by 24 with any number of problems, and suggests a command in each section', () => {
-  const firing = ALERTS.map((alert) => ({
-    ...alert,
-    labels: { entry: 'connection:warehouse' },
-    notes: ['3.0 days over'],
-  }))
-  const many = [problem('a long message '.repeat(40)), ...alertFindings(firing, () => 'warehouse')]
+  const due = Array.from({ length: 20 }, (_, n) =>
+    problem(`db${n} is due for rotation`, `run \`plenum rotate db${n}\``),
+  )
+  const many = [problem('a long message '.repeat(40)), ...due]
   for (const findings of [many, many.toReversed(), many.slice(1)]) {
     const lines = statusLines(
       SECTIONS.map((name) => section(name, null, findings)),

@@ -2,7 +2,7 @@
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type SectionName, SECTIONS, type StatusFinding, type StatusSection } from '../model/status.ts'
+import { type SectionName, SECTIONS, type StatusFinding, type StatusSection } from '../../../hub/status-format.ts'
 
 const WIDTH = 80
 /**
@@ -24,6 +24,7 @@ const DETAILS: Readonly<Record<SectionName, string>> = {
   credentials: 'plenum credentials',
   rotations: 'plenum rotate',
   backup: 'plenum status --json',
+  airflow: 'plenum verify',
 }
 
 type Style = Pick<Screen, 'calls' | 'paint'>
@@ -79,7 +80,10 @@ function textsOf({ state, message, hint }: StatusFinding, index: number, all: re
   const hints = (hint === null || all[index + 1]?.hint === hint ? [] : hint.split('\n')).map(
     (line) => `> ${visible(line)}`,
   )
-  return [`${state === 'not-checked' ? 'not checked: ' : ''}${visible(message)}`, ...hints]
+  return [
+    `${state === 'not-checked' && !message.startsWith('not checked') ? 'not checked: ' : ''}${visible(message)}`,
+    ...hints,
+  ]
 }
 
 function detailsOf(name: SectionName, rest: readonly StatusFinding[]): string {

@@ -1,24 +1,33 @@
 /** `plenum status`: prints the status report, and exits with status 1 if there are problems. */
 import { plural } from '../../../base/text/plural.ts'
+import { NOT_ASKED } from '../../../core/health/last-probe.ts'
+import { VERDICT } from '../../../core/health/probe-runs.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import type { GlobalOptions } from '../../../terminal/globals.ts'
+import { type CheckResult, passes } from '../../../hub/check-result.ts'
+import type { Flags } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import type { STRICT } from '../../../terminal/shared-options.ts'
 import { readStatus } from '../status.ts'
 import { statusLines } from './status-lines.ts'
 
-export async function status(options: GlobalOptions, screen: Screen): Promise<number> {
+export async function status(options: Flags<typeof STRICT>, screen: Screen): Promise<number> {
   const open = openHub(options, screen, 'unchecked')
-  const sections = await interruptible((signal) => readStatus(open, { signal }))
+  const { sections, checks } = await interruptible((signal) => readStatus(open, { signal }))
   const { hub, environment } = open
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
-  const isWhole = sections.every(({ findings }) => findings.every(({ state }) => state !== 'not-checked'))
-  const clean = sections.some(({ state }) => state === 'ok')
-    ? `no problems${isWhole ? '' : ' found (some checks were skipped)'}`
-    : 'nothing to check yet'
+  const clean = sections.some(({ state }) => state === 'ok') ? cleanVerdict(checks) : 'nothing to check yet'
   const verdict = problems > 0 ? plural(problems, 'problem') : clean
   screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}\n`)
   for (const line of statusLines(sections, screen)) screen.print(line)
-  screen.document({ hub: hub.name, environment, problems, sections })
-  return problems === 0 ? 0 : 1
+  const ok = passes(checks, options.strict)
+  if (!ok && problems === 0) screen.say('failed because of --strict: some checks could not run')
+  screen.document({ hub: hub.name, environment, ok, problems, sections, checks })
+  return ok ? 0 : 1
+}
+
+function cleanVerdict(checks: readonly CheckResult[]): string {
+  if (!checks.some(({ code, state }) => code === VERDICT && state === 'ok'))
+    return `no problems found here; ${NOT_ASKED}`
+  return passes(checks, true) ? 'no problems' : 'no problems found (some checks were skipped)'
 }

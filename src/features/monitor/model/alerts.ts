@@ -3,7 +3,7 @@
  * same table. Pure.
  */
 import type { Labels } from '../../../base/text/exposition.ts'
-import type { MetricName, Sample } from '../../../core/health/metrics.ts'
+import { LIMITS, type MetricName, notesOf, type Sample } from '../../../core/health/metrics.ts'
 
 export interface Alert {
   readonly name: string
@@ -14,7 +14,6 @@ export interface Alert {
   readonly summary: string
 }
 
-const DAY = 86_400
 const of =
   (severity: Alert['severity']) =>
   (name: string, when: Alert['when'], minutes: number, summary: string): Alert => ({
@@ -39,7 +38,7 @@ export const ALERTS: readonly Alert[] = [
     'PlenumVerifyFailing',
     ['plenum_verify_failures', '>', 0],
     6,
-    'a role has more or less access than it should',
+    'a lookup, a role or a stored value fails verification',
   ),
   critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret ID no longer works'),
   critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'a backup failed its restore test'),
@@ -79,19 +78,19 @@ export const ALERTS: readonly Alert[] = [
   ),
   warning(
     'PlenumCredentialEnding',
-    ['plenum_credential_left_seconds', '<', 12 * DAY],
+    ['plenum_credential_left_seconds', '<', LIMITS.secretIdLeft],
     0,
     'a secret ID expires in less than 12 days',
   ),
   warning(
     'PlenumCertificateEnding',
-    ['plenum_certificate_left_seconds', '<', 14 * DAY],
+    ['plenum_certificate_left_seconds', '<', LIMITS.certificateLeft],
     0,
     'a certificate expires in less than 14 days',
   ),
   warning(
     'PlenumRotationOverdue',
-    ['plenum_rotation_left_seconds', '<', -2 * DAY],
+    ['plenum_rotation_left_seconds', '<', LIMITS.rotationLeft],
     0,
     'a rotation is more than 2 days overdue',
   ),
@@ -108,10 +107,15 @@ export const ALERTS: readonly Alert[] = [
     30,
     'a rotated entry has not been tested since it was changed or restored',
   ),
-  warning('PlenumBackupOld', ['plenum_backup_age_seconds', '>', 2 * DAY], 0, 'no backup was taken in the last 2 days'),
+  warning(
+    'PlenumBackupOld',
+    ['plenum_backup_age_seconds', '>', LIMITS.backupAge],
+    0,
+    'no backup was taken in the last 2 days',
+  ),
   warning(
     'PlenumBackupUnproven',
-    ['plenum_proven_backup_age_seconds', '>', 8 * DAY],
+    ['plenum_proven_backup_age_seconds', '>', LIMITS.restoreTestAge],
     0,
     'no backup from the last 8 days has passed a restore test',
   ),
@@ -128,11 +132,4 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
       .filter(({ labels }) => Object.entries(only).every(([key, value]) => labels[key] === value))
       .map((one) => ({ name, severity, summary, labels: one.labels, notes: notesOf(one) })),
   )
-}
-
-function notesOf({ metric, value, notes }: Sample): readonly string[] {
-  if (!metric.endsWith('_seconds') || notes.length > 0) return notes
-  if (!Number.isFinite(value)) return ['none has ever been recorded']
-  const word = metric.includes('_age_') ? 'old' : value < 0 ? 'overdue' : 'left'
-  return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
 }

@@ -6,25 +6,21 @@
  * - Before logging in, it asks Vault whether the secret ID is still valid. Five failed logins would lock the role, and
  *   Airflow could then not log in either.
  */
-import { PROBE } from '../../core/audit-log/index.ts'
-import { accessOf } from '../../hub/index.ts'
-import { Elsewhere, verifyHub } from '../../core/verify/index.ts'
-import type { Session } from '../../core/entries/find.ts'
-import { readHoldings } from '../../core/credentials/holdings.ts'
-import { elsewhereOf, rolesWithOutdatedCa } from '../../core/reconcile/verify-roles.ts'
-import { byProject, accessDeniedGap } from './authenticated-checks.ts'
-import { connect } from '../../core/runtime/connect.ts'
-import type { Checked } from '../../core/health/metrics.ts'
-import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
-import { unlessDenied } from '../../core/apply/index.ts'
-import { checkEnforcement, warnOfUncheckedRevocations } from '../../core/credentials/lost-revocations.ts'
+import { PROBE } from '../audit-log/index.ts'
+import { accessOf, isRoleInUse } from '../../hub/index.ts'
+import { Elsewhere, verifyHub } from '../verify/index.ts'
+import { readHoldings } from '../credentials/holdings.ts'
+import { elsewhereOf } from '../reconcile/verify-roles.ts'
+import { connect } from '../runtime/connect.ts'
+import type { CheckContext } from './context.ts'
+import { accessDeniedGap } from './metrics.ts'
+import { notChecked, type Outcome, problem as problemOf } from './outcome.ts'
 
-export async function checkVerify(session: Session): Promise<Checked> {
+export async function checkRoleLogins({ session, values: seen }: CheckContext): Promise<Outcome> {
   const { hub, target, endpoint, client, signal } = session
   const access = accessOf(hub, target)
   const held = new Map((await readHoldings(session, endpoint, client, session)).map((one) => [one.name, one]))
   const marked = { access, endpoint: { ...endpoint, connection: { ...endpoint.connection, mark: PROBE } } }
-  const outdated = await rolesWithOutdatedCa(session, marked)
   const {
     lookups,
     isolation,
@@ -35,14 +31,13 @@ export async function checkVerify(session: Session): Promise<Checked> {
     access: { ...access, roles: access.roles.filter(({ purpose }) => purpose.kind !== 'team-ci') },
     concurrency: client.pace,
     signal,
+    onRead(path, read) {
+      if (read.kind === 'found') seen.set(path, read.data)
+    },
     clientFor(role) {
       const { info, credential } = held.get(role.name) ?? {}
       if (role.login !== undefined || info !== undefined)
-        return (
-          outdated.get(role.name) ??
-          elsewhereOf(session, role, marked) ??
-          connect(session, { as: role, endpoint: marked.endpoint })
-        )
+        return elsewhereOf(session, role, marked) ?? connect(session, { as: role, endpoint: marked.endpoint })
       return new Elsewhere(
         credential?.state === 'hidden' ? accessDeniedGap("the role's secret ID") : 'no valid secret ID on this machine',
         '',
@@ -58,27 +53,18 @@ export async function checkVerify(session: Session): Promise<Checked> {
     severity === 'error' ? { project, note: `${kind} ${id}: ${text}` } : [],
   )
   const ofRoles = isolation.flatMap(({ role, subject, problem, isUntried = false }) =>
-    problem === undefined
+    problem === undefined || (isUntried && !isRoleInUse(hub, { purpose: subject }))
       ? []
       : { isUntried, project: 'project' in subject ? subject.project : undefined, note: `${role}: ${problem.text}` },
   )
-  const pending = await unlessDenied(() => readPending(session))
-  const { problems, isChecked } = await checkEnforcement(session)
-  // Not a gap, which would fire an alert for every monitor that an earlier release set up.
-  if (!isChecked) warnOfUncheckedRevocations(session.observer, 'run `plenum monitor setup` again')
-  const ofRevocations = [...(pending === 'hidden' ? [] : pending).map(pendingProblem), ...problems].map(
-    ({ message, hint }) => ({ note: `${message}; ${hint}` }),
-  )
+
+  const failures = [...ofLookups, ...ofValues, ...ofRoles.filter(({ isUntried }) => !isUntried)]
+  const gaps = ofRoles.filter(({ isUntried }) => isUntried).map(({ note }) => note)
   return {
-    samples: byProject('plenum_verify_failures', hub, [
-      ...ofRevocations,
-      ...ofLookups,
-      ...ofValues,
-      ...ofRoles.filter(({ isUntried }) => !isUntried),
-    ]),
-    gaps: [
-      ...ofRoles.filter(({ isUntried }) => isUntried).map(({ note }) => note),
-      ...(pending === 'hidden' ? [accessDeniedGap('pending revocations')] : []),
+    findings: [
+      ...failures.map(({ note, project }) => problemOf(note, undefined, { project })),
+      ...gaps.map((one) => notChecked(one)),
     ],
+    gaps,
   }
 }

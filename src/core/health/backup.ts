@@ -1,0 +1,49 @@
+/** Checks the age of the last backup and of the last restore test. */
+import { type Dated, isInFuture } from '../backups/order.ts'
+import { readClusterFolder } from '../cluster/folder.ts'
+import type { CheckContext } from './context.ts'
+import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
+import { type Finding, note, type Outcome, problem } from './outcome.ts'
+
+const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
+
+/**
+ * Backups are required only for a cluster that Plenum set up. A hub on a laptop may not need backups, and a company that
+ * runs its own Vault takes its own.
+ */
+export async function checkBackup({ session, backup }: CheckContext): Promise<Outcome> {
+  const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await backup()
+  const isRequired = readClusterFolder({ hub: session.hub.file, environment: session.environment }) !== undefined
+  const age = backupAge('plenum_backup_age_seconds', last, lastLost)
+  const testAge = backupAge('plenum_proven_backup_age_seconds', proven, provenLost)
+  const failure = failed && `${failed.name}: ${failed.code}`
+  const isUntested = proven === undefined && provenLost === undefined
+  const findings: Finding[] = []
+  if (failure !== undefined) findings.push(problem(`the restore test failed: ${failure}`, BACK_UP))
+  if (last === undefined)
+    findings.push((isRequired ? problem : note)('none recorded since Vault was created or restored', BACK_UP))
+  else if (age.value > LIMITS.backupAge) findings.push(problem(`no recent backup: ${notesOf(age).join()}`, BACK_UP))
+  if (isUntested ? isRequired && last !== undefined : testAge.value > LIMITS.restoreTestAge)
+    findings.push(problem(`no recent restore test: ${notesOf(testAge).join()}`, BACK_UP))
+  return {
+    summary: findings.length > 0 ? undefined : `${spanText(age.value)} ago${isUntested ? ', restore not tested' : ''}`,
+    findings,
+    samples: [
+      age,
+      testAge,
+      sample('plenum_backup_proof_failed', failure !== undefined, {}, [failure ?? []].flat()),
+      sample('plenum_restore_unfinished', restoreUnfinished === true),
+    ],
+  }
+}
+
+/**
+ * Returns a backup's age as a metric sample. A backup that is lost or dated in the future is treated as missing, and
+ * gets an infinite age.
+ */
+function backupAge(metric: MetricName, backup: Dated | undefined, lost: string | undefined): Sample {
+  const isMisdated = backup !== undefined && isInFuture(backup, Date.now())
+  const why = lost ?? (isMisdated ? 'the backup is dated in the future, so its age is unknown' : undefined)
+  if (why !== undefined) return sample(metric, Infinity, {}, [why])
+  return sample(metric, -secondsUntil(backup?.takenAt ?? -Infinity))
+}

@@ -1,0 +1,149 @@
+/**
+ * The list of health checks. `status`, `verify`, `why`, `monitor` and the published status each select from it.
+ *
+ * Invariant: every view has a result for every check. One that was omitted or denied is `not-checked`.
+ */
+import type { CheckResult } from '../../hub/check-result.ts'
+import type { Session } from '../entries/find.ts'
+import { checkAirflowAddress } from './airflow-address.ts'
+import { checkBackup } from './backup.ts'
+import { type CheckContext, type CheckOptions, createContext } from './context.ts'
+import { checkCredentials, checkFiles, checkLiveSecretIds } from './credentials.ts'
+import { isDenied } from './denied.ts'
+import { checkDrift } from './drift.ts'
+import { checkDagIds, checkEntries } from './entries.ts'
+import { checkLastProbe, isPassedProbe } from './last-probe.ts'
+import { checkMasking } from './masking.ts'
+import { DENIED, note, notChecked, type Outcome, problemsOf, resultOf } from './outcome.ts'
+import { checkRevocations } from './revocations.ts'
+import { checkRoleLogins } from './role-logins.ts'
+import { checkRotations } from './rotations.ts'
+import { checkMembers } from './server.ts'
+import { checkUnfinished } from './unfinished.ts'
+import { checkRevokedValues, checkValues } from './values.ts'
+
+export type CheckName =
+  | 'server'
+  | 'members'
+  | 'login'
+  | 'entries'
+  | 'values'
+  | 'dag-ids'
+  | 'drift'
+  | 'unfinished'
+  | 'revocations'
+  | 'revoked-values'
+  | 'credentials'
+  | 'role-files'
+  | 'role-secret-id'
+  | 'role-logins'
+  | 'airflow'
+  | 'airflow-address'
+  | 'masking'
+  | 'rotations'
+  | 'backup'
+  | 'review'
+  | 'sync'
+  | 'audit'
+
+interface Check {
+  readonly title: string
+  /** Absent if a view runs the check itself, because it needs no session or belongs to one feature. */
+  readonly run?: (context: CheckContext, earlier: readonly Outcome[]) => Outcome | Promise<Outcome>
+  /** The checks to wait for, if they are selected. They come earlier in the list. */
+  readonly after?: readonly CheckName[]
+  readonly needsOperator?: true
+  /** A command that runs the check. Default: `status`. */
+  readonly command?: string
+}
+
+const CHECKS: Readonly<Record<CheckName, Check>> = {
+  server: { title: "Vault's nodes" },
+  login: { title: 'your login' },
+  members: { title: 'replication', run: checkMembers, command: 'monitor --once' },
+  entries: { title: 'entries', run: checkEntries },
+  drift: { title: 'drift', run: checkDrift },
+  'role-logins': { title: "the roles' access", run: checkRoleLogins, command: 'verify' },
+  values: { title: 'value formats', run: checkValues, after: ['drift'] },
+  'revoked-values': { title: 'revoked values', run: checkRevokedValues, after: ['drift', 'role-logins'] },
+  revocations: { title: 'active revocations', run: checkRevocations, needsOperator: true },
+  unfinished: { title: 'unfinished operations', run: checkUnfinished },
+  'dag-ids': { title: 'ids in DAGs', run: checkDagIds },
+  credentials: { title: 'expiry', run: checkCredentials, needsOperator: true },
+  'role-files': { title: 'credential files', run: checkFiles },
+  'role-secret-id': { title: 'secret IDs', run: checkLiveSecretIds, needsOperator: true },
+  airflow: { title: 'lookups in Airflow', run: checkLastProbe, command: 'verify' },
+  'airflow-address': {
+    title: 'airflow_address',
+    run: (context, [probe]) => checkAirflowAddress(context, probe?.findings.some(isPassedProbe) === true),
+    after: ['airflow'],
+  },
+  masking: { title: 'log masking', run: checkMasking },
+  rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
+  backup: { title: 'backups', run: checkBackup, needsOperator: true },
+  review: { title: 'access reviews', command: 'monitor --once' },
+  sync: { title: 'sync', command: 'sync status' },
+  audit: { title: 'audit logs', command: 'monitor --once' },
+}
+
+const NAMES = Object.keys(CHECKS) as CheckName[]
+
+export interface Selection extends CheckOptions {
+  readonly checks: readonly CheckName[]
+  /** The checks whose results the caller supplies. */
+  readonly own?: readonly CheckName[] | undefined
+}
+
+export type Outcomes = ReadonlyMap<CheckName, Outcome>
+
+/** The session's login must have worked already, or every check would repeat it. Rejects only if the signal aborts. */
+export async function runChecks(session: Session, selection: Selection): Promise<CheckResult[]> {
+  return resultsOf(await measure(session, selection), selection.own)
+}
+
+/** Like `runChecks`, but returns each check's summary and metrics too. */
+export async function measure(session: Session, selection: Selection): Promise<Outcomes> {
+  const context = createContext(session, selection)
+  const running = new Map<CheckName, Promise<Outcome>>()
+  for (const name of NAMES.filter((one) => selection.checks.includes(one))) {
+    const earlier = Promise.all(CHECKS[name].after?.flatMap((one) => running.get(one) ?? []) ?? [])
+    running.set(
+      name,
+      earlier.then((outcomes) => runOne(CHECKS[name], context, outcomes)),
+    )
+  }
+  return new Map(await Promise.all([...running].map(async ([name, outcome]) => [name, await outcome] as const)))
+}
+
+async function runOne(
+  { title, run, needsOperator }: Check,
+  context: CheckContext,
+  earlier: readonly Outcome[],
+): Promise<Outcome> {
+  if (run === undefined) throw new RangeError(`the view must check ${title} itself`)
+  const denied = [notChecked(`${title} (${DENIED})`)]
+  if (needsOperator && context.isTeammate) return { findings: denied }
+  try {
+    return await run(context, earlier)
+  } catch (error) {
+    context.session.signal.throwIfAborted()
+    return { findings: isDenied(error) ? denied : problemsOf(error), failure: { error, isDenied: isDenied(error) } }
+  }
+}
+
+export function resultsOf(outcomes: Outcomes, own: readonly CheckName[] = []): CheckResult[] {
+  return NAMES.flatMap((name) => {
+    const { title, command = 'status' } = CHECKS[name]
+    const outcome = outcomes.get(name)
+    if (outcome === undefined)
+      return own.includes(name) ? [] : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
+    const { findings, summary = `${title}: ok` } = outcome
+    return (findings.length > 0 ? findings : [note(summary)]).map((one) => resultOf(name, one))
+  })
+}
+
+/** Names the omitted checks in one line. */
+export function describeOmitted(results: readonly CheckResult[]): string {
+  const titles = results.flatMap(({ omitted, message }) => (omitted ? message : []))
+  return `not checked by this command: ${titles.join(', ')}`
+}

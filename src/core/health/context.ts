@@ -1,0 +1,56 @@
+/** What the checks of one run share, so that none repeats another's requests. */
+import type { HubRole } from '../../hub/index.ts'
+import type { SecretData } from '../../vault/index.ts'
+import { type BackupStatus, readBackupStatus } from '../backups/status.ts'
+import type { Entry } from '../entries/entry.ts'
+import type { Session } from '../entries/find.ts'
+import type { Survey } from '../entries/inventory.ts'
+import { type Rotation, rotationsIn } from '../rotation/list.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { type EntryScope, type EntryStates, readEntryStates } from './entry-states.ts'
+
+/** An id that DAG code needs, and that no file other than plenum.yaml defines. */
+export type DagId = Pick<Entry, 'kind' | 'id'>
+
+export interface CheckOptions extends EntryScope {
+  /** The entries' metadata, if the caller has just read it. */
+  readonly survey?: Survey | undefined
+  /** Default: all roles. */
+  readonly roles?: readonly HubRole[] | undefined
+  /** Lets `drift` compare values, which reads every entry. */
+  readonly comparesValues?: boolean | undefined
+  /** Lets `revoked-values` read the entries that no other check has read. */
+  readonly readsValues?: boolean | undefined
+  /** The login is a person's, without the `operator` role. */
+  readonly isTeammate?: boolean | undefined
+  /** The session is with a copy of a stopped embedded server. */
+  readonly isStopped?: boolean | undefined
+  readonly findDagIds?: ((hub: OpenHub) => Promise<readonly DagId[]>) | undefined
+  /** The addresses that have answered a monitor. If set, losing Airflow's address is a problem. */
+  readonly watched?: Set<string> | undefined
+}
+
+export interface CheckContext extends CheckOptions {
+  readonly session: Session
+  /** The values that earlier checks have read, by path. */
+  readonly values: Map<string, SecretData>
+  readonly states: () => Promise<EntryStates>
+  readonly rotations: () => Promise<Rotation[]>
+  readonly backup: () => Promise<BackupStatus>
+}
+
+export function createContext(session: Session, options: CheckOptions): CheckContext {
+  return {
+    ...options,
+    session,
+    values: new Map(),
+    states: once(() => readEntryStates(session, options, options.survey)),
+    rotations: once(() => rotationsIn(session)),
+    backup: once(() => readBackupStatus(session.client, session)),
+  }
+}
+
+function once<T>(read: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined
+  return () => (result ??= read())
+}

@@ -1,0 +1,102 @@
+/** Checks the hub's secret IDs, certificates and credential files. */
+import { existsSync } from 'node:fs'
+import { plural } from '../../base/text/plural.ts'
+import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
+import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
+import { managedChanges } from '../credentials/managed-files.ts'
+import type { CheckContext } from './context.ts'
+import { accessDeniedGap, LIMITS, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
+import { type Finding, findingsOf, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { checkRoleFiles } from './role-files.ts'
+import { checkSecretIds } from './secret-ids.ts'
+
+const RENEW = 'run `plenum credentials renew`'
+
+export async function checkCredentials({ session, isStopped = false }: CheckContext): Promise<Outcome> {
+  const { credentials, hidden } = await credentialsIn(session, session.endpoint, session.client, session)
+  const named = (kind: ListedCredential['kind']) => {
+    const all = credentials.filter((one) => one.kind === kind && one.state !== 'hidden')
+    return [...new Set(all.map(({ name }) => name))].map((name) => ({
+      name,
+      own: all.filter((one) => one.name === name),
+    }))
+  }
+  const { roles } = accessOf(session.hub, session.target)
+  const idle = new Set(roles.filter((role) => isIdle(session.hub, role)).map(shortRoleName))
+  const used = named('secret-id').filter(({ name }) => !idle.has(name))
+  const ofRoles = used.map(({ name, own }) => {
+    const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
+    // A pipeline may still use a secret ID that has been replaced, so its expiry matters too. The scheduled renewal job
+    // and the `operator` role are exceptions: they switch to a new secret ID immediately.
+    const here = own.filter(
+      ({ place, state }) => place !== undefined || (state === 'replaced' && ![TIMER.renew, 'operator'].includes(name)),
+    )
+    const left = here.length > 0 ? Math.min(...here.map(secondsLeftOf)) : Math.max(...own.map(secondsLeftOf))
+    return sample('plenum_credential_left_seconds', left, { role: name, project })
+  })
+  const ofCertificates = named('certificate').map(({ name, own }) =>
+    sample('plenum_certificate_left_seconds', Math.min(...own.map(secondsLeftOf)), { certificate: name }),
+  )
+  const samples = [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates]
+  const findings = [
+    ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
+    ...ofCertificates.flatMap(certificateFindings),
+    ...managedChanges(session).map(({ text, hint }) => problem(text, hint)),
+  ]
+  if (hidden.length > 0) findings.push(notChecked(`${plural(hidden.length, 'role')} that your token cannot see`))
+  else if (credentials.every(({ kind }) => kind === 'role')) findings.push(note('no secret ID or certificate'))
+  const left = Math.min(...samples.map(({ value }) => value))
+  const summary = left === Infinity ? 'none that expire' : `next expiry in ${spanText(left)}`
+  return {
+    summary: findings.length === 0 ? summary : undefined,
+    findings,
+    samples,
+    gaps: hidden.map((role) => accessDeniedGap(`the secret IDs of role ${role}`)),
+  }
+}
+
+export async function checkFiles({ session, roles }: CheckContext): Promise<Outcome> {
+  const results = await checkRoleFiles(session, roles)
+  return {
+    summary: results.length === 0 ? 'no credential files on this machine' : undefined,
+    findings: findingsOf(results),
+  }
+}
+
+export async function checkLiveSecretIds({ session, roles }: CheckContext): Promise<Outcome> {
+  const results = await checkSecretIds(session, roles)
+  // A stopped server issues a new role's credentials when it starts.
+  const isNew = (role: string): boolean =>
+    session.endpoint.connection.local !== undefined &&
+    !existsSync(session.run.credentials(session.environment, role).folder)
+  return { findings: findingsOf(results).map((one) => (isNew(one.subject ?? '') ? { ...one, state: 'note' } : one)) }
+}
+
+/** Whether the role is of a team or project that has nothing to read. */
+function isIdle(hub: Hub, role: Pick<HubRole, 'purpose'>): boolean {
+  return ['team', 'project'].includes(role.purpose.kind) && !isRoleInUse(hub, role)
+}
+
+function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
+  if (left.value >= LIMITS.secretIdLeft) return []
+  const { role: subject = '' } = left.labels
+  const hasEnded = left.value < 1
+  const text = `the secret ID of role ${subject} ${hasEnded ? 'no longer works' : `expires soon (${notesOf(left).join()})`}`
+  // The next start of the embedded server renews the operator's secret ID.
+  if (isStopped && subject === 'operator')
+    return [note(text, 'run `plenum run` or `plenum up` to renew it', { subject })]
+  const retire = `; once all clients have the new ID, run \`plenum credentials retire ${subject}\``
+  return [problem(text, hasEnded ? RENEW : RENEW + retire, { subject })]
+}
+
+function certificateFindings(left: Sample): Finding[] {
+  if (left.value >= LIMITS.certificateLeft) return []
+  const { certificate: subject = '' } = left.labels
+  const hint =
+    'run `plenum cluster renew` for certificates that Plenum issued; `plenum credentials` lists all certificates'
+  return [problem(`the certificate ${subject} must be replaced (${notesOf(left).join()})`, hint, { subject })]
+}
+
+function secondsLeftOf({ state, expiresAt = Infinity }: ListedCredential): number {
+  return state === 'ended' ? 0 : secondsUntil(expiresAt)
+}

@@ -1,0 +1,127 @@
+/** Keeps the result of asking Airflow, on this machine and in Vault, for the views that start no probe. */
+import * as z from 'zod'
+import { describeFailure } from '../../base/findings/failure.ts'
+import { abridged } from '../../base/text/plural.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
+import { type DatedSection, section, withEnvironment } from '../../hub/status-format.ts'
+import type { Session } from '../entries/find.ts'
+import { warn } from '../runtime/observer.ts'
+import type { CheckContext } from './context.ts'
+import { ifDenied } from './denied.ts'
+import { type EntryScope, isInScope } from './entry-states.ts'
+import { readLocalRecord, writeLocalRecord } from './local-record.ts'
+import { type Finding, findingsOf, note, notChecked, type Outcome } from './outcome.ts'
+import { readProbeBasis, whyOutdated } from './probe-basis.ts'
+import { isObstacle, isProblem, PROBE_RUNS, type ProbeRun, probeRunOf, settle, VERDICT } from './probe-runs.ts'
+import { changePublished, readPublished } from './published.ts'
+
+const LOCAL = z.object({ runs: PROBE_RUNS })
+export const NOT_ASKED = 'not checked in Airflow'
+
+/**
+ * Records the checks of one probe, or of an attempt that could not ask. `startedAt` is the time before the first lookup.
+ * Only warns if the result cannot be kept.
+ */
+export async function saveLastProbe(
+  session: Session,
+  checks: readonly CheckResult[],
+  { startedAt: at, project, entry }: EntryScope & { readonly startedAt: number },
+): Promise<void> {
+  // A mistyped id says nothing about the hub.
+  if (entry !== undefined && !session.hub.entries.some((one) => isInScope({ entry }, one))) return
+  const scope = entry ? `${entry.kind}:${entry.id}` : project === undefined ? null : `project:${project}`
+  const orWarn = (error: unknown): undefined => {
+    session.signal.throwIfAborted()
+    warn(session.observer, `the result from Airflow was not shared: ${describeFailure(error).problems[0]?.message}`)
+  }
+  const shared = await readPublished(session).catch(ifDenied).catch(orWarn)
+  const earlier = [...readLocalRuns(session), ...(shared?.probes ?? [])]
+  if (earlier.length === 0 && checks.every(({ state }) => state === 'not-checked')) return
+  const basis = (scope === null && (await readProbeBasis(session).catch(orWarn))) || { declarations: '' }
+  const runs = settled(session, [probeRunOf(checks, { at, scope, basis }), ...earlier])
+  writeLocalRecord(session, 'probes', { runs })
+  // A stopped embedded server is checked in a copy that is thrown away.
+  if (shared === undefined || session.endpoint.connection.local !== undefined) return
+  await changePublished(session, async ({ sections, probes: stored }) => {
+    const probes = settled(session, [...runs, ...stored])
+    const [before] = sections.filter(({ name }) => name === 'airflow')
+    const isStillUnchecked = scope !== null && before?.state !== 'ok' && before?.state !== 'note'
+    const now = sectionOf(session, probes, isStillUnchecked ? PARTIAL : undefined)
+    return { probes, sections: [...sections.filter((one) => one !== before), ...now] }
+  })
+    .catch(ifDenied)
+    .catch(orWarn)
+}
+
+export async function checkLastProbe(context: CheckContext): Promise<Outcome> {
+  const { session } = context
+  const shared = await readPublished(session).catch(ifDenied)
+  const runs = settled(session, [...readLocalRuns(session), ...(shared?.probes ?? [])])
+  if (runs.length === 0 && shared === undefined)
+    return { findings: [notAsked('no probe has run here, and this login cannot read the shared result')] }
+  return { findings: findingsOfRuns(runs, await doubtOf(context, runs)) }
+}
+
+/** Returns the `airflow` section to publish, or none if no probe has run. */
+export async function publishedSection(context: CheckContext, probes: readonly ProbeRun[]): Promise<DatedSection[]> {
+  const runs = settled(context.session, [...readLocalRuns(context.session), ...probes])
+  return sectionOf(context.session, runs, await doubtOf(context, runs))
+}
+
+export const isPassedProbe = ({ code, state, hint }: Finding): boolean =>
+  code === VERDICT && state === 'note' && hint === null
+
+const PARTIAL = 'the last probe covered only part of the hub'
+
+const readLocalRuns = (session: Session): ProbeRun[] => readLocalRecord(session, 'probes', LOCAL)?.runs ?? []
+
+const lastWhole = (runs: readonly ProbeRun[]): ProbeRun | undefined => runs.findLast(({ scope }) => scope === null)
+
+const notAsked = (why: string): Finding => notChecked(`${NOT_ASKED}: ${why}`, 'run `plenum verify`', { code: VERDICT })
+
+function settled({ hub }: Session, runs: readonly ProbeRun[]): ProbeRun[] {
+  const projects = new Map(hub.entries.map(({ kind, id, project }) => [`${kind}:${id}`, `project:${project}`]))
+  return settle(runs, (entry) => projects.get(entry), Date.now())
+}
+
+async function doubtOf(context: CheckContext, runs: readonly ProbeRun[]): Promise<string | undefined> {
+  const whole = lastWhole(runs)
+  return whole?.passed ? whyOutdated(context, whole) : undefined
+}
+
+/** `doubt` says why a probe that passed no longer counts. */
+function findingsOfRuns(runs: readonly ProbeRun[], doubt: string | undefined): Finding[] {
+  const dated = ({ at }: ProbeRun, findings: readonly Finding[]): Finding[] =>
+    findings.map((one) => ({ ...one, checkedAt: new Date(at).toISOString() }))
+  const failures = runs.flatMap((run) => dated(run, findingsOf(run.results.filter(isProblem))))
+  if (failures.length > 0)
+    return failures.map((one) => ({
+      ...one,
+      message: one.evidence && !one.message.includes(one.evidence) ? `${one.evidence}: ${one.message}` : one.message,
+      hint: [one.hint ?? [], 'after the fix, run `plenum verify`'].flat().join('\n'),
+    }))
+  const [whole, last] = [lastWhole(runs), runs.at(-1)]
+  if (last === undefined) return [notAsked('no probe has run')]
+  if (!whole?.passed) {
+    const obstacles = findingsOf(last.results.filter(isObstacle))
+    const why = last === whole ? 'the last probe is inconclusive' : PARTIAL
+    return dated(last, obstacles.length > 0 ? obstacles : [notAsked(why)])
+  }
+  if (doubt !== undefined) return dated(whole, [notAsked(doubt)])
+  const about = { code: VERDICT, evidence: whole.answered.join(', ') }
+  const passed = note(`lookups succeeded in ${abridged(whole.answered, 2)}`, undefined, about)
+  return dated(whole, [passed, ...findingsOf(whole.results)])
+}
+
+/** The section has the date of the probe, so that publishing it again does not make it look newer. */
+function sectionOf({ environment }: Session, runs: readonly ProbeRun[], doubt: string | undefined): DatedSection[] {
+  const findings = findingsOfRuns(runs, doubt)
+  const checkedAt = findings.at(-1)?.checkedAt
+  if (checkedAt === undefined) return []
+  const passed = findings.find(isPassedProbe)
+  const rest = findings.filter((one) => one !== passed)
+  return withEnvironment([section('airflow', passed?.message ?? null, rest)], environment).map((one) => ({
+    ...one,
+    at: Date.parse(checkedAt),
+  }))
+}

@@ -1,0 +1,60 @@
+/** What one check returns. Pure. */
+import { describeFailure } from '../../base/findings/failure.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { type CheckResult, THIS_MACHINE } from '../../hub/check-result.ts'
+import type { StatusFinding } from '../../hub/status-format.ts'
+import { type Address, idOf } from '../plan/index.ts'
+import type { Checked } from './metrics.ts'
+
+/** By default, `code` is the check's name, and the evidence is from this machine. */
+export interface Finding extends StatusFinding, Partial<Omit<CheckResult, keyof StatusFinding>> {
+  /** Routes the monitor's alert. */
+  readonly project?: string | undefined
+}
+
+export interface Outcome extends Checked {
+  /** Describes what passed. */
+  readonly summary?: string | undefined
+  readonly findings: readonly Finding[]
+  /** Set if the check ended with an error. */
+  readonly failure?: { readonly error: unknown; readonly isDenied: boolean }
+}
+
+type FindingFactory = (message: string, hint?: string, more?: Partial<Finding>) => Finding
+
+const withState =
+  (state: Finding['state']): FindingFactory =>
+  (message, hint, more) => ({ state, message, hint: hint ?? null, ...more })
+
+export const problem: FindingFactory = withState('problem')
+export const note: FindingFactory = withState('note')
+export const notChecked: FindingFactory = withState('not-checked')
+
+export const DENIED = 'requires the `operator` role'
+
+export function problemsOf(error: unknown): Finding[] {
+  return describeFailure(error).problems.map(({ code, message, hint }) => problem(message, hint, { code }))
+}
+
+/** Returns one problem for all of the addresses, or none if there are no addresses. */
+export function listed(addresses: readonly Address[], what: string, hint: string): Finding[] {
+  const names = [...new Set(addresses)].map((one) => (/^(?:connection|variable|secret):/.test(one) ? idOf(one) : one))
+  return names.length === 0 ? [] : [problem(`${names.length} ${what}: ${abridged(names, 3)}`, hint)]
+}
+
+export function findingsOf(results: readonly CheckResult[]): Finding[] {
+  return results.flatMap(({ state, ...rest }) =>
+    state === 'ok' ? [] : { ...rest, state: state === 'warning' ? 'note' : state },
+  )
+}
+
+/** A note with advice becomes a warning. */
+export function resultOf(code: string, { state, project: _, ...rest }: Finding): CheckResult {
+  return {
+    code,
+    state: state !== 'note' ? state : rest.hint === null ? 'ok' : 'warning',
+    subject: null,
+    evidence: state === 'not-checked' ? null : THIS_MACHINE,
+    ...rest,
+  }
+}

@@ -1,0 +1,77 @@
+/** Finds rotations that are overdue, and rotated values that are untested or rejected. Reads no secrets. */
+import { ownFolder } from '../../hub/index.ts'
+import { capabilitiesOn } from '../apply/index.ts'
+import { nameOf, type Session } from '../entries/find.ts'
+import { expiringFix, orphanFix, staleFix, untestedFix } from '../rotation/hints.ts'
+import type { Rotation } from '../rotation/list.ts'
+import type { CheckContext } from './context.ts'
+import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
+import { DENIED, type Finding, note, notChecked, type Outcome, problem } from './outcome.ts'
+
+export async function checkRotations({ session, rotations }: CheckContext): Promise<Outcome> {
+  const all = await rotations()
+  const assessed = all.map((one) => assess(session, one))
+  const findings = assessed.flatMap((one) => one.findings)
+  const samples = assessed.flatMap((one) => one.samples)
+  // A rule may have been removed in the middle of a rotation. Only listing the records finds such a rotation.
+  const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
+  if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
+    findings.push(notChecked(DENIED))
+  if (findings.length > 0 || all.some(({ isStopped }) => isStopped)) return { findings, samples }
+  if (all.length === 0) return { findings: [note('none declared')], samples }
+  const left = Math.min(...all.flatMap(({ dueAt }) => (dueAt === null ? [] : secondsUntil(Date.parse(dueAt)))))
+  if (left <= 0) return { findings: [note('a rotation is due', 'run `plenum rotate --due`')], samples }
+  return { summary: left === Infinity ? 'none due' : `next due in ${spanText(left)}`, findings, samples }
+}
+
+export const isReplacing = ({ stage }: Rotation): boolean => stage === 'set' || stage === 'test' || stage === 'write'
+
+export function resumeHint(name: string, { lacks, stage }: Rotation): string {
+  if (lacks === 'rule') return orphanFix(name)
+  return `the rotation is at stage ${stage}: run \`plenum rotate ${name}\` to finish it`
+}
+
+function assess(session: Session, rotation: Rotation): { findings: Finding[]; samples: Sample[] } {
+  const { kind, id, project, by, dueAt, isStopped, login } = rotation
+  const labels = { project, entry: `${kind}:${id}` }
+  const about = { subject: labels.entry }
+  const name = nameOf(session, rotation)
+  const admin = session.hub.entries.find((one) => one.kind === kind && one.id === id)?.rotate?.admin
+  const findings: Finding[] = []
+  const flag = (metric: MetricName, isSo: boolean, message: string, hint: string): Sample => {
+    if (isSo) findings.push(problem(message, hint, about))
+    return sample(metric, isSo, labels, [hint])
+  }
+  // While a rotation is replacing a rejected or untested value, the fix is to finish the rotation.
+  const isSettled = !isReplacing(rotation)
+  const resume = [resumeHint(name, rotation)]
+  const samples = [
+    sample('plenum_rotation_stopped', isStopped && !isSettled, { ...labels, phase: 'replace' }, resume),
+    sample('plenum_rotation_stopped', isStopped && isSettled, { ...labels, phase: 'retire' }, resume),
+    flag(
+      'plenum_login_stale',
+      login === 'stale' && isSettled,
+      `the database or service rejects the current value of ${name}`,
+      staleFix(name, { by, admin }),
+    ),
+    flag(
+      'plenum_login_expiring',
+      login === 'expiring',
+      `the password of ${name} expires before its next rotation`,
+      expiringFix(name),
+    ),
+    flag(
+      'plenum_login_untested',
+      login === 'untested' && isSettled,
+      `${name} has not been tested since it was changed`,
+      untestedFix(name, rotation),
+    ),
+  ]
+  if (dueAt === null) return { findings, samples }
+  const due = sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)
+  if (due.value < LIMITS.rotationLeft)
+    findings.push(
+      problem(`${name} is due for rotation (${notesOf(due).join()})`, `run \`plenum rotate ${name}\``, about),
+    )
+  return { findings, samples: [due, ...samples] }
+}

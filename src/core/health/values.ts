@@ -1,0 +1,69 @@
+/** Checks the values that Vault serves. Uses the values that other checks have read. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { plural } from '../../base/text/plural.ts'
+import { fieldsOf } from '../../hub/index.ts'
+import { lossOf, readContent } from '../entries/content.ts'
+import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
+import { nameOf } from '../entries/find.ts'
+import { RevokedValues } from '../replaced/index.ts'
+import { isDistinctive } from '../replaced/secrets.ts'
+import { valueFindings } from '../verify/values.ts'
+import type { CheckContext } from './context.ts'
+import { ifDenied } from './denied.ts'
+import { type Finding, notChecked, type Outcome, problem } from './outcome.ts'
+
+const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
+
+export async function checkValues({ session, states, values }: CheckContext): Promise<Outcome> {
+  const { live } = await states()
+  const findings = live.flatMap((entry) => {
+    const data = values.get(entry.path)
+    if (data === undefined) return []
+    const loss = lossOf(session.hub, entry, { data, fields: new Map() })
+    if (loss !== undefined) {
+      const hint = `fix it with \`plenum edit ${nameOf(session, entry)}\``
+      return problem(`Airflow cannot read ${titleOf(entry)}: ${loss}`, hint, about(entry))
+    }
+    return (entry.declared === undefined ? [] : valueFindings(entry.declared, data))
+      .filter(({ severity }) => severity === 'error')
+      .map(({ text, hint }) => problem(`${titleOf(entry)}: ${text}`, hint, about(entry)))
+  })
+  // `plenum apply` writes only what Airflow can parse.
+  const { length: unread } = live.filter(
+    ({ kind, path, declared, stored }) =>
+      kind !== 'secret' && declared !== undefined && !values.has(path) && (declared.external || !isInSync(stored)),
+  )
+  if (unread > 0)
+    findings.push(notChecked(`whether Airflow can parse ${plural(unread, 'entry', 'entries')}`, 'run `plenum verify`'))
+  return { findings }
+}
+
+export async function checkRevokedValues({ session, states, values, readsValues }: CheckContext): Promise<Outcome> {
+  const revoked = new RevokedValues(session)
+  const { live, hidden } = await states()
+  if (await revoked.isEmpty()) return { findings: [] }
+  let unread = hidden.length
+  const found = await mapBounded(live, session.client.pace, async (entry) => {
+    const data =
+      values.get(entry.path) ??
+      (readsValues && entry.declared ? (await readContent(session, entry).catch(ifDenied))?.data : undefined)
+    if (data === undefined) {
+      if (entry.declared !== undefined) unread += 1
+      return []
+    }
+    const fields = fieldsOf(entry, data)
+    const names: string[] = []
+    // A service secret's `user` or `region` is recorded too, and rightly stays the same.
+    for (const field of fields.keys())
+      if ((entry.kind !== 'secret' || isDistinctive(entry, fields, field)) && (await revoked.has(entry, fields, field)))
+        names.push(visible(field))
+    if (names.length === 0) return []
+    const hint = `replace it with \`plenum ${entry.declared?.rotate ? 'rotate' : 'set'} ${nameOf(session, entry)}\``
+    return [problem(`${titleOf(entry)} has a revoked value (${names.join(', ')})`, hint, about(entry))]
+  })
+  const findings = found.flat()
+  if (unread + revoked.unchecked.size > 0)
+    findings.push(notChecked('revoked values', 'run `plenum verify` with the `operator` or `ci` role'))
+  return { findings }
+}

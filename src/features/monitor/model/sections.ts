@@ -1,0 +1,48 @@
+/**
+ * Groups the outcomes of checks into the sections of `plenum status`. Pure.
+ *
+ * Invariant: a section is `ok` only if all of its checks ran.
+ */
+import type { CheckName, Outcomes } from '../../../core/health/checks.ts'
+import { isPassedProbe } from '../../../core/health/last-probe.ts'
+import { spanText } from '../../../core/health/metrics.ts'
+import type { Finding } from '../../../core/health/outcome.ts'
+import { section, type SectionName, SECTIONS, type StatusSection } from '../../../hub/status-format.ts'
+
+/** The check with the section's own name supplies the summary. */
+export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
+  server: ['server', 'members'],
+  login: ['login'],
+  entries: ['entries', 'values', 'dag-ids'],
+  drift: ['unfinished', 'revocations', 'drift', 'revoked-values'],
+  credentials: ['credentials', 'role-files', 'role-secret-id'],
+  rotations: ['rotations'],
+  backup: ['backup'],
+  airflow: ['airflow', 'airflow-address', 'masking'],
+}
+
+const SECTION_OF_CODE: Readonly<Record<string, SectionName>> = {
+  'entry-unfinished': 'entries',
+  'rotation-unfinished': 'rotations',
+  'restore-unfinished': 'backup',
+}
+
+export function sectionsOf(outcomes: Outcomes, now: number): StatusSection[] {
+  const placed = SECTIONS.flatMap((name) =>
+    CHECKS_OF[name]
+      .flatMap((check) => outcomes.get(check)?.findings ?? [])
+      .map((one) => ({ ...one, message: datedMessage(one, now), place: SECTION_OF_CODE[one.code ?? ''] ?? name })),
+  )
+  return SECTIONS.map((name) => {
+    const own = placed.filter(({ place }) => place === name)
+    const passed = own.find(isPassedProbe)
+    // Checks that share a request fail with the same message.
+    const distinct = new Map(own.filter((one) => one !== passed).map((one) => [one.message, one]))
+    const findings = [...distinct.values()].map(({ state, message, hint }) => ({ state, message, hint }))
+    return section(name, passed?.message ?? outcomes.get(name)?.summary ?? null, findings)
+  })
+}
+
+export function datedMessage({ message, checkedAt }: Pick<Finding, 'message' | 'checkedAt'>, now: number): string {
+  return checkedAt === undefined ? message : `${message} (${spanText((now - Date.parse(checkedAt)) / 1000)} ago)`
+}
