@@ -132,6 +132,8 @@ def perform_lookups(order):
     is_for_workers = for_task and settings.place("workers", "secrets_backend") is not None
     section, option = ("workers", "secrets_backend") if is_for_workers else ("secrets", "backend")
     kwargs_setting = settings.find(section, option + "_kwargs")
+    if settings.is_unreadable and not settings.place(section, option):
+        raise PermissionError(settings.file)
     watch.install()
     try:
         conf = import_airflow(settings, version)

@@ -8,9 +8,7 @@ class Settings:
         self.home = expand(os.environ.get("AIRFLOW_HOME", "~/airflow"))
         self.file = expand(os.environ.get("AIRFLOW_CONFIG", os.path.join(self.home, "airflow.cfg")))
         self.parser = configparser.RawConfigParser(strict=False, allow_no_value=True)
-        if os.path.isfile(self.file):
-            with open(self.file, encoding="utf-8") as file:
-                self.parser.read_file(file)
+        self.is_unreadable = os.path.isfile(self.file) and not self.parser.read(self.file, encoding="utf-8")
 
     def find(self, section, option):
         """Returns the suffix of the option ("", "_cmd" or "_secret"), where it is set, and its value."""

@@ -73,7 +73,7 @@ class VaultWatch:
             error.plenum_failure = {"cause": cause, "error": type(error).__name__, "address": address}
             if cause in UNREACHABLE.values():
                 self.unreachable[address] = error
-            elif is_login:
+            elif is_login and cause != "file":
                 self.failed_login = error
                 say(kind="failed-login")
             raise

@@ -140,7 +140,9 @@ function judgeValue(
   }
   if (failure === undefined) return undefined
   const { text, hint } = explainFailure(failure)
-  return { state: 'warning', message: `tasks get Vault's value only through the API server: ${text}`, hint }
+  // Each task's rejected login counts towards a lockout of the role, which the API server may use too.
+  const state = failure.cause === 'login' ? 'problem' : 'warning'
+  return { state, message: `tasks get Vault's value only through the API server: ${text}`, hint }
 }
 
 function isOwnVault(target: Deployment['target'], address: string, namespace: string): boolean {

@@ -1,0 +1,158 @@
+/** Tests how the workloads' answers become checks. `test/airflow/probe.test.ts` tests the program itself. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it, vi } from 'vitest'
+import { fingerprintKey, sensitive } from '../../base/sensitive/index.ts'
+import { accessOf, readersOf } from '../../hub/index.ts'
+import { silent } from '../runtime/observer.ts'
+import { type OpenHub, openHub } from '../runtime/open-hub.ts'
+import type { LookupOutcome } from '../verify/findings.ts'
+import { lookupsOf } from '../verify/lookup.ts'
+import type { Component, Workload } from '../workloads/workload.ts'
+import { askAirflow } from './ask.ts'
+import { ANSWER_MARK } from './program.ts'
+
+const ADDRESS = 'https://vault.example.com'
+const work = mkdtempSync(join(tmpdir(), 'plenum-ask-'))
+afterAll(() => rmSync(work, { recursive: true }))
+
+function hubWith(more: string): OpenHub {
+  writeFileSync(
+    join(work, 'plenum.yaml'),
+    `version: 1
+hub: quay
+airflow: { version: "3.3", provider: "4.8" }
+environments: { prod: { vault: { address: "${ADDRESS}" } } }
+projects:
+  cranes: { connections: { a: { conn_type: http } } }
+  gates: { connections: { b: { conn_type: http } } }
+${more}`,
+  )
+  return openHub({ hub: work, environment: 'prod', processEnv: { HOME: work } }, silent)
+}
+
+const together = hubWith('')
+const RESOLVED: LookupOutcome = { kind: 'resolved', digests: { host: 'now' }, warning: undefined }
+const UNTRIED: LookupOutcome = { kind: 'untried' }
+const BACKEND = { name: 'VaultBackend', isVault: true, isForWorkers: false, differing: [], variables: [] }
+const NO_BACKEND = { backend: { ...BACKEND, name: undefined, isVault: false } }
+const TO_SERVER = { source: 'none', asksApiServer: true }
+const REJECTED = { source: 'none', failure: { cause: 'login', error: 'InvalidRequest' } }
+
+interface Script {
+  readonly result?: object
+  readonly airflow?: object
+  readonly address?: string
+  readonly folder?: string
+  readonly edit?: (records: object[]) => object[]
+}
+
+function workload(component: Component, script: Script = {}): Workload {
+  const { result, airflow, address = ADDRESS, folder = 'airflow/connections', edit = (all) => all } = script
+  const records = edit([
+    ...['a', 'b'].map((id) => ({
+      kind: 'lookup',
+      subject: `connection:${id}`,
+      source: 'vault',
+      digests: { host: 'now' },
+      read: { address, path: `secret/data/${folder}/${id}` },
+      asksApiServer: false,
+      ...result,
+    })),
+    {
+      kind: 'airflow',
+      airflow: '3.3.2+astro.1',
+      provider: '4.8.4',
+      folder,
+      changedFiles: [],
+      lostOptions: [],
+      backend: BACKEND,
+      ...airflow,
+    },
+    { kind: 'done' },
+  ])
+  const stdout = sensitive(
+    records.map((one) => `noise\n${ANSWER_MARK}{\n${ANSWER_MARK}${JSON.stringify(one)}\r\n`).join(''),
+  )
+  return {
+    name: component,
+    component,
+    project: undefined,
+    runPython: () => Promise.resolve({ stdout, failure: undefined }),
+  }
+}
+
+async function ask(workloads: Workload[], outcome: LookupOutcome = RESOLVED, hub = together): Promise<string> {
+  const lookups = readersOf(accessOf(hub.hub, hub.target)).flatMap((role) =>
+    lookupsOf(hub.hub, role).map((one) => ({ ...one, outcome })),
+  )
+  const options = { key: fingerprintKey(), lookups, observer: silent, signal: new AbortController().signal }
+  const { checks } = await askAirflow(hub, { workloads, obstacles: [] }, options)
+  return checks.map(({ code, state }) => (code === 'airflow-lookup' ? state : `${code} ${state}`)).join(', ')
+}
+
+const broken = (cause: string): Script => ({ edit: () => [{ kind: 'broken', failure: { cause, error: 'Error' } }] })
+
+it.each<[string, string, Script, LookupOutcome?]>([
+  ['the current values', 'ok', {}],
+  ['other values', 'problem', { result: { digests: { host: 'old' } } }],
+  ['the same values from the environment', 'problem', { result: { source: 'environment' } }],
+  ["the same values from another environment's folder", 'problem', { folder: 'staging/airflow/connections' }],
+  ['values that this Vault does not have', 'problem', {}, { kind: 'missing', deleted: true }],
+  ['no digests here, and the declared address', 'ok', {}, UNTRIED],
+  ['no digests here, and another address', 'not-checked', { address: 'https://other.example.com' }, UNTRIED],
+  ['a lost line', 'not-checked', { edit: (all) => all.slice(1) }],
+  ['no last line', 'not-checked', { edit: (all) => all.slice(0, -1) }],
+  ['no provider', 'problem', broken('no-provider')],
+  ['no Airflow', 'not-checked', broken('no-airflow')],
+  ['kwargs that are newer than the process', 'not-checked', { airflow: { changedFiles: ['/kwargs.json'] } }],
+  ['old rows', 'ok, airflow-fallback warning', { result: { fallback: 'database' } }],
+  ['a lost option', 'ok, airflow-option problem', { airflow: { lostOptions: ['AIRFLOW__CORE__FERNET_KEY_SECRET'] } }],
+  ['Airflow 3.0.4', 'ok, airflow-masking warning, airflow-version warning', { airflow: { airflow: '3.0.4' } }],
+  ['Airflow 3.0.6', 'ok, airflow-version warning', { airflow: { airflow: '3.0.6' } }],
+])('%s: %s', async (_, expected, script, outcome) => {
+  expect(await ask([workload('scheduler', script)], outcome)).toBe(expected)
+})
+
+it("completes a worker's answer with the API server's", async () => {
+  const worker = workload('worker', { result: TO_SERVER, airflow: NO_BACKEND })
+  const rejected = workload('worker', { result: { ...TO_SERVER, ...REJECTED } })
+  const bareServer = workload('api-server', { result: { source: 'database' }, airflow: NO_BACKEND })
+  const ownBackend = workload('worker', { airflow: { backend: { ...BACKEND, isForWorkers: true } } })
+  expect(await ask([worker])).toBe('not-checked')
+  expect(await ask([worker, workload('api-server')])).toBe('ok')
+  expect(await ask([worker, bareServer])).toBe('problem')
+  expect(await ask([rejected])).toBe('problem')
+  expect(await ask([rejected, workload('api-server')])).toBe('ok, problem')
+  const cutOff = workload('worker', {
+    result: { ...TO_SERVER, failure: { cause: 'refused', error: 'ConnectionError' } },
+  })
+  expect(await ask([cutOff, workload('api-server')])).toBe('ok, warning')
+  expect(await ask([ownBackend, bareServer])).toBe('ok')
+})
+
+it("infers a worker's team from its paths, and reports a team without a workload", async () => {
+  const apart = hubWith('teams: apart')
+  const [cranes, gates] = ['cranes', 'gates'].map((team) =>
+    workload('worker', { folder: `airflow/connections/${team}` }),
+  ) as [Workload, Workload]
+  expect(await ask([cranes], RESOLVED, apart)).toBe('ok, not-checked')
+  expect(await ask([cranes, gates], RESOLVED, apart)).toBe('ok')
+  expect(await ask([cranes, { ...cranes, project: 'gates' }], RESOLVED, apart)).toBe('ok, problem')
+})
+
+it.each([
+  [3, RESOLVED],
+  [1, UNTRIED],
+])('stops after %i rejected logins', async (count, outcome) => {
+  const rejected = workload('worker', { result: REJECTED, edit: (all) => [{ kind: 'failed-login' }, ...all] })
+  const runs = vi.spyOn(rejected, 'runPython')
+  expect(
+    await ask(
+      Array.from({ length: 8 }, () => rejected),
+      outcome,
+    ),
+  ).toMatch(/^problem(?:, not-checked)+$/)
+  expect(runs).toHaveBeenCalledTimes(count)
+})
