@@ -77,7 +77,7 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/health':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/reconcile core/records core/replaced core/rotation core/runtime core/store core/verify hub vault node:crypto node:fs node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/store core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
@@ -94,7 +94,7 @@ const TABLE = parseTable({
   'core/schedule':
     'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
-  'core/verify': 'airflow hub vault',
+  'core/verify': 'airflow core/access core/apply hub server/policy vault',
   'core/workloads':
     'airflow airflow/db base/system core/kubernetes core/runtime hub node:crypto node:fs node:os node:path zod',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
@@ -117,7 +117,7 @@ const TABLE = parseTable({
   'features/export': 'features/services',
   'features/import': 'features/doctor',
   'features/init': 'features/adopt features/doctor features/import',
-  'features/lifecycle': 'features/publish',
+  'features/lifecycle': 'features/publish features/uses',
   'features/lifecycle/cli': 'features/entries/cli features/rotate',
   'features/monitor': 'features/access features/sync features/uses',
   'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml',

@@ -143,12 +143,8 @@ export type { ConnectionTest } from './test/model/result.ts'
 export { testConnections, type TestConnectionsOptions, type TestedConnections } from './test/test-connections.ts'
 export type { Needed } from './uses/join.ts'
 export { listUses, type UsesOptions, type UsesReport } from './uses/list.ts'
-export {
-  isVerified,
-  type Verified,
-  type VerifyHubOptions,
-  verifyOpenHub,
-} from '../core/reconcile/verify-hub.ts'
+export { type VerifyHubOptions, verifyOpenHub } from './lifecycle/verify.ts'
+export { isVerified, type Verified } from '../core/reconcile/verified.ts'
 export type { RealReport } from '../core/reconcile/verify-interpreter.ts'
 export type { Firing } from './monitor/model/alerts.ts'
 export { Monitor, type MonitorOptions } from './monitor/monitor.ts'

@@ -166,7 +166,10 @@ describe('a terminal', () => {
     expect(terminal.text()).not.toContain('planted')
     expect((await plenum('plan', '--exit-code')).stdout).toMatch(/^no changes/)
     const before = await plenum('verify')
-    expect([before.status, before.stdout]).toEqual([0, expect.stringMatching(/^1 of 1 Airflow lookups succeeded /)])
+    expect([before.status, before.stdout]).toEqual([
+      0,
+      expect.stringMatching(/^1 of 1 lookups succeeded from this machine /),
+    ])
   })
 
   it('stores a whole paste, bracketed or not, and leaves no input for the next prompt or the shell', async () => {

@@ -118,7 +118,7 @@ it('logs in with a JWT, only as the declared subject and without a stored creden
   mkdirSync(dirname(tokenFile))
   write(WORKER)
   const up = await run(place, ['up', '--yes'])
-  expect(up.said).toContain('1 of 1 Airflow lookups succeeded')
+  expect(up.said).toContain('1 of 1 lookups succeeded from this machine')
   expect(up.status, up.said).toBe(0)
   // Airflow's role has no secret ID here, but the CI role's secret ID must still last 90 days.
   expect(field(await vault.request('GET', 'sys/auth/approle/tune'), 'data', 'max_lease_ttl')).toBe(90 * 86_400)
@@ -135,7 +135,7 @@ it('logs in with a JWT, only as the declared subject and without a stored creden
   // Simulate the machine that Airflow runs on: it has plenum.yaml and the token, but no credentials of other roles.
   rmSync(join(place.run, 'credentials'), { recursive: true })
   const there = await run(place, ['verify'])
-  expect(there.said).toContain('1 of 1 Airflow lookups succeeded')
+  expect(there.said).toContain('1 of 1 lookups succeeded from this machine')
   expect(there.said).toMatch(/! role +plenum-signed-project-trading +permissions were not tested from this machine/)
   expect(there.status).toBe(1)
 

@@ -88,13 +88,13 @@ it('finishes hardening after the leader dies, and reports the dead node', async 
 it('serves the hub, does not warn about standbys, and reviews access across a failover', async () => {
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`cluster unseal ${HOLDERS}`)
-  expect(await plenum('up --yes')).toContain('1 of 1 Airflow lookups succeeded')
+  expect(await plenum('up --yes')).toContain('1 of 1 lookups succeeded from this machine')
   const since = new Date().toISOString()
   const active = async () => (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const first = await active()
   await c.ask((client) => client.request('PUT', 'sys/step-down'))
   await expect.poll(active, PATIENT).toSatisfy((index: number) => index >= 0 && index !== first)
-  expect(await plenum('verify')).toContain('1 of 1 Airflow lookups succeeded')
+  expect(await plenum('verify')).toContain('1 of 1 lookups succeeded from this machine')
   expect((await plenum('cluster status --wait 100s')).match(/^warning.*/gm)).toEqual([
     expect.stringContaining('no backup'),
   ])
@@ -133,6 +133,6 @@ it('tests a backup, and restores it after all nodes are lost', async () => {
   await plenum(`backup restore --from backups --yes ${HOLDERS}`)
   await plenum('cluster login --password-file -', PASSWORD)
   expect((await plenum('cluster status --wait 100s')).match(/ voter, healthy/g)).toHaveLength(3)
-  expect(await plenum('verify')).toContain('1 of 1 Airflow lookups succeeded')
+  expect(await plenum('verify')).toContain('1 of 1 lookups succeeded from this machine')
   expect(await plenum('show shop_key --reveal value')).toContain(SHOP_KEY)
 })

@@ -7,39 +7,35 @@ import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shor
 import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { type Endpoint } from '../runtime/endpoint.ts'
-import { connect } from '../runtime/connect.ts'
-import { withClient } from '../../vault/with-client.ts'
+import { unlessDenied } from '../apply/index.ts'
 
 interface Borrowing {
   readonly access: HubAccess
-  readonly endpoint: Endpoint
+  readonly operator: () => VaultClient
   readonly project: string | undefined
   readonly signal: AbortSignal
 }
 
 /**
  * Requests short-lived credentials for the project's roles, skipping roles that already have credentials on this
- * machine. Returns an empty map unless `teams: apart` is set and a single project is being verified.
+ * machine or that the token may not borrow. Returns an empty map unless `teams: apart` is set and a single project is
+ * being verified.
  * @throws {CommandError | VaultError}
  */
 export async function borrowCredentials(
   hub: OpenHub,
-  { access, endpoint, project, signal }: Borrowing,
+  { access, operator, project, signal }: Borrowing,
 ): Promise<Map<HubRole, Credentials>> {
   const borrowed = new Map<HubRole, Credentials>()
   if (hub.hub.teams !== 'apart' || project === undefined) return borrowed
   const lacking = access.roles
     .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci' && role.login === undefined)
     .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
-  if (lacking.length === 0) return borrowed
-  return withClient(connect(hub, { as: 'operator', endpoint }), async (client) => {
-    for (const role of lacking) {
-      const credentials = await borrowOne(client, access, role, signal)
-      if (credentials !== undefined) borrowed.set(role, credentials)
-    }
-    return borrowed
-  })
+  for (const role of lacking) {
+    const credentials = await unlessDenied(() => borrowOne(operator(), access, role, signal))
+    if (typeof credentials === 'object') borrowed.set(role, credentials)
+  }
+  return borrowed
 }
 
 /**

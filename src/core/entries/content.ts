@@ -119,7 +119,7 @@ export function lossOf(
   return reading.kind === 'lost' ? visible(reading.reason) : undefined
 }
 
-function withPlaceholders(kind: Kind, fields: Values): SecretData {
+export function withPlaceholders(kind: Kind, fields: Values): SecretData {
   const standIn = (name: string): Value => sensitive(name === 'port' ? 1 : name === 'extra' ? '{}' : 'generic://')
   return assembleData(
     kind,

@@ -83,7 +83,8 @@ async function probeAll(
   }
 
   // A successful login from this machine has reset Vault's count of failures. Without one, the count is unknown.
-  const isReset = (role: HubRole): boolean => lookupsOf(role).some(({ outcome }) => outcome.kind !== 'untried')
+  const isReset = (role: HubRole): boolean =>
+    lookupsOf(role).some(({ outcome, isSimulated }) => outcome.kind !== 'untried' && !isSimulated)
   const mayOverlap = readers.every((role) => role.login !== undefined || isReset(role) || idsOf(role).length === 0)
   // Other answers depend on the API server's, so it must not be the one that is skipped.
   const ordered = workloads.toSorted(

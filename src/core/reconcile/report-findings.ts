@@ -5,10 +5,10 @@
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
 import type { Hub } from '../../hub/index.ts'
 import { blockedRow, driftRow, missingRow, type Plan, shadowRow } from '../plan/index.ts'
-import { problemsOf } from '../verify/index.ts'
+import { type CheckResult, passes } from '../../hub/check-result.ts'
 import { describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { shown } from '../runtime/open-hub.ts'
-import type { Verified } from './verify-hub.ts'
+import { isFromReport, type Verified } from './verified.ts'
 
 export function findingsOfPlan(hub: Hub, plan: Plan): Finding[] {
   const { drifted, blocked, missing, shadowing } = plan
@@ -20,27 +20,34 @@ export function findingsOfPlan(hub: Hub, plan: Plan): Finding[] {
   ])
 }
 
-export function findingsOfVerification(hub: Hub, { report, real, release }: Verified): Finding[] {
-  const own = problemsOf(report).map(({ name: id, mark, ...line }): ReportedFinding => {
-    const code = line.code ?? (line.kind === 'role' ? 'verify-role' : 'verify-lookup')
-    return { ...line, id, code, isWarning: mark === '!' }
-  })
-  const differences = (real?.findings ?? []).flatMap(({ kind, id, difference }) =>
-    difference === undefined ? [] : { kind, id, text: `the real VaultBackend: ${difference}` },
-  )
-  const causes = (real?.causes ?? []).map((cause) => ({ ...cause, kind: 'hub', id: hub.name }))
-  return located(hub, [
-    ...own,
-    ...[...differences, ...causes].map((one): ReportedFinding => ({ ...one, code: 'verify-backend' })),
-    ...(release?.findings ?? []).map(
-      ({ name: id, severity, ...one }): ReportedFinding => ({
-        ...one,
+/** A check that could not run is a warning, or an error with `strict`. */
+export function findingsOfVerification(
+  hub: Hub,
+  { checks }: Verified,
+  { strict }: { readonly strict?: boolean | undefined } = {},
+): Finding[] {
+  const reported = checks.filter(({ state, omitted }) => state !== 'ok' && !omitted)
+  return located(
+    hub,
+    reported.map((one): ReportedFinding => {
+      const [, kind = 'hub', id = hub.name] = /^([a-z -]+):(?!\/)(.+)$/is.exec(one.subject ?? '') ?? []
+      const text = isFromReport(one) ? one.message : describeCheck(one)
+      return {
+        code: one.code as FindingCode,
+        kind,
         id,
-        code: 'verify-release',
-        isWarning: severity !== 'error',
-      }),
-    ),
-  ])
+        text,
+        hint: one.hint ?? undefined,
+        isWarning: passes([one], strict),
+      }
+    }),
+  )
+}
+
+/** Returns a check's message, with where it was observed. */
+export function describeCheck({ state, evidence, message }: CheckResult): string {
+  const text = state === 'not-checked' && !message.includes('not checked') ? `not checked: ${message}` : message
+  return evidence === null || text.includes(evidence) ? text : `${evidence}: ${text}`
 }
 
 /** Converts any error thrown by an operation to findings. Each problem in plenum.yaml becomes a separate finding. */

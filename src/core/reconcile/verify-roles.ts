@@ -1,13 +1,13 @@
 /** Verifies a hub with the credentials on this machine. Each lookup runs as the role that performs it in practice. */
-import { accessOf, type HubAccess, type HubRole, isReader, platformMethods, shortRoleName } from '../../hub/index.ts'
+import { dirname } from 'node:path'
+import { accessOf, type HubAccess, type HubRole, platformMethods } from '../../hub/index.ts'
 import { podLogins } from '../../hub/job-account.ts'
 import type { FingerprintKey } from '../../base/sensitive/index.ts'
 import { health, noToken, type VaultClient, VaultError } from '../../vault/index.ts'
 import { Elsewhere, type VerifyReport, verifyHub } from '../verify/index.ts'
 import { borrowCredentials } from '../credentials/borrowed-credentials.ts'
 import type { RoleTokens } from '../kubernetes/account-tokens.ts'
-import { isCaCopyOutdated } from '../credentials/ca-copies.ts'
-import { readCredentials } from '../runtime/credential-files.ts'
+import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
 import { openClient, type Endpoint } from '../runtime/endpoint.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
@@ -26,6 +26,11 @@ export interface VerificationOptions extends OperationOptions {
   readonly project?: string | undefined
   /** Tokens from `requestRoleTokens`, used instead of the roles' token files. */
   readonly tokens?: RoleTokens | undefined
+  /**
+   * The user's client, which stands in for roles that cannot log in here, or the reason why there is none. Without this
+   * option, missing credentials are an error.
+   */
+  readonly user?: VaultClient | Error | undefined
 }
 
 /** Error codes that mean the server did not respond. */
@@ -45,28 +50,35 @@ export async function requireVaultReachable(endpoint: Endpoint, signal: AbortSig
 
 export async function verifyWithCredentials(
   hub: OpenHub,
-  { access, endpoint, observer, key, project, tokens, signal }: VerificationOptions,
-  callersOperator?: () => VaultClient,
+  { access, endpoint, observer, key, project, tokens, user, signal }: VerificationOptions,
 ): Promise<VerifyReport> {
   await requireVaultReachable(endpoint, signal)
-  const borrowed = await borrowCredentials(hub, { access, endpoint, project, signal })
-  const outdated = await rolesWithOutdatedCa(hub, { access, endpoint })
   // Share one operator client between all roles, so that a failing operator login is attempted only once.
   let shared: VaultClient | undefined
-  const operator = callersOperator ?? (() => (shared ??= connect(hub, { as: 'operator', endpoint })))
+  const operator = (): VaultClient => {
+    if (user instanceof Error) throw user
+    return user ?? (shared ??= connect(hub, { as: 'operator', endpoint }))
+  }
+  const standIn = user instanceof Error ? undefined : user
+  let borrowed = new Map<HubRole, Credentials>()
+  const elsewhere = (role: HubRole) =>
+    user === undefined || role.login !== undefined
+      ? elsewhereOf(hub, role, { access, endpoint, tokens })
+      : missingCredentials(hub, role, endpoint)
   const storedFor = (role: HubRole) =>
     borrowed.has(role) ? undefined : requireCredentials(hub, role, endpoint.storeId)
   const expiries = new Map<string, number | undefined>()
   try {
+    if (!(user instanceof Error)) borrowed = await borrowCredentials(hub, { access, operator, project, signal })
     const report = await withStep(observer, 'verify', (onProgress) =>
       verifyHub({
         hub: hub.hub,
         access,
         project,
         concurrency: endpoint.connection.pace,
+        standIn,
         clientFor: (role) =>
-          outdated.get(role.name) ??
-          (borrowed.has(role) ? undefined : elsewhereOf(hub, role, { access, endpoint, tokens })) ??
+          (borrowed.has(role) ? undefined : elsewhere(role)) ??
           connect(hub, { as: role, endpoint, issued: borrowed.get(role), jwt: tokens?.get(role.name)?.jwt }),
         refusedHintOf: ({ name }) => (tokens?.has(name) === true ? refusedAccountHint(hub) : undefined),
         factsOf: (role) => readLoginFacts(role, storedFor(role), { hub, endpoint, operator, signal }),
@@ -100,27 +112,6 @@ export function refusedAccountHint(hub: OpenHub): string {
 }
 
 /**
- * Returns the roles whose credential folder has an outdated CA, keyed by role name. Airflow and the services verify
- * Vault's certificate with the CA in their own folder.
- */
-export async function rolesWithOutdatedCa(
-  hub: OpenHub,
-  { access, endpoint }: Pick<VerificationOptions, 'access' | 'endpoint'>,
-): Promise<Map<string, Elsewhere>> {
-  const outdated = new Map<string, Elsewhere>()
-  for (const role of access.roles.filter(({ purpose }) => isReader(purpose) || purpose.kind === 'project')) {
-    const files = hub.run.credentials(hub.environment, shortRoleName(role))
-    if (!(await isCaCopyOutdated(files, endpoint))) continue
-    const hint = `run \`${commandLineFor('up', hub)}\`, then copy the role's credential folder to the machines that use it`
-    outdated.set(
-      role.name,
-      new Elsewhere(`${shown(files.caFile)} does not contain the CA that signed Vault's certificate`, hint),
-    )
-  }
-  return outdated
-}
-
-/**
  * Explains where to verify a role whose token or credentials are not on this machine. Applies only if Airflow uses
  * Kubernetes or JWT auth. In that setup, it is normal for a machine to lack some credentials.
  */
@@ -130,11 +121,14 @@ export function elsewhereOf(
   { access, endpoint, tokens }: Pick<VerificationOptions, 'access' | 'endpoint' | 'tokens'>,
 ): Elsewhere | undefined {
   if (role.login !== undefined) return missingToken(hub, role, tokens)
-  if (platformMethods(access).length === 0) return undefined
+  return platformMethods(access).length === 0 ? undefined : missingCredentials(hub, role, endpoint)
+}
+
+function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoint): Elsewhere | undefined {
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
   return new Elsewhere(
-    `${shown(files.folder)} has no credentials`,
+    `no credentials in ${shown(dirname(files.folder))}`,
     'verify this role on the machine where `plenum up` wrote its credentials',
   )
 }

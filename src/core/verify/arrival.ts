@@ -12,7 +12,7 @@ import { type FingerprintKey, fingerprint, type Sensitive } from '../../base/sen
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { differingFields, digestsOf } from './digest.ts'
 import type { LookupOutcome } from './findings.ts'
-import { makeLookup, readAs } from './lookup.ts'
+import { makeLookup, outcomeOfError, readAs, readAsRole } from './lookup.ts'
 import type { VerifyOptions } from './verify.ts'
 
 /** An entry from the import source, converted to the format that is expected in Vault. */
@@ -109,7 +109,7 @@ async function verifyImportedEntry(
   if (source.kind === 'lost') return { kind: 'unreadable', reason: source.reason }
   const { mount } = hub.vault
   const lookup = { kind, id, project, path, request: `${mount}/data/${path}` }
-  const outcome = await makeLookup(client, lookup, { mount, generation, key, signal })
+  const outcome = await makeLookup(readAsRole(client, mount, signal), lookup, { generation, key }).catch(outcomeOfError)
   if (outcome.kind === 'resolved') {
     const compared = compareDigests(digestsOf(source, key), outcome.digests)
     return compared.kind === 'equal' && isTypeTranslated(data, source)

@@ -29,6 +29,7 @@ import { encodePath, readSecret, type SecretData, type VaultClient, VaultError }
 import type { IsolationFinding } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
 import type { OnRead } from './lookup.ts'
+import type { StandIn } from './stand-in.ts'
 import { entriesOfProject } from '../../hub/entry-groups.ts'
 import { addHint } from '../../hub/external.ts'
 
@@ -195,11 +196,33 @@ export async function tryCheck(
   check: Check,
   loginPath: string,
   signal?: AbortSignal,
-  onFound?: (entry: DeclaredEntry, data: SecretData) => void,
+  onFound?: OnFound,
   onRead?: OnRead,
 ): Promise<IsolationFinding> {
-  const { role, subject, expected, method, path } = check
+  return findingOf(check, await answerTo(client, check, loginPath, signal, onRead), onFound)
+}
+
+/** Runs one check without the role's login. Returns undefined if the user's token cannot tell the result. */
+export async function simulateCheck(
+  { client, allows }: StandIn,
+  check: Check,
+  loginPath: string,
+  signal?: AbortSignal,
+  onFound?: OnFound,
+  onRead?: OnRead,
+): Promise<IsolationFinding | undefined> {
+  const isAllowed = check.method === 'LIST' ? allows?.('list', `${check.path}/`) : allows?.('read', check.path)
+  if (isAllowed === false) return findingOf(check, { kind: 'denied' })
+  if (check.expected === 'miss' || check.expected === 'refused')
+    return isAllowed && findingOf(check, { kind: 'absent' })
   const answer = await answerTo(client, check, loginPath, signal, onRead)
+  return answer.kind === 'denied' ? undefined : findingOf(check, answer, onFound)
+}
+
+type OnFound = (entry: DeclaredEntry, data: SecretData) => void
+
+function findingOf(check: Check, answer: Answer, onFound?: OnFound): IsolationFinding {
+  const { role, subject, expected, method, path } = check
   if (answer.kind === 'found' && answer.data !== undefined && check.secret !== undefined)
     onFound?.(check.secret.entry, answer.data)
   const problem = answer.kind === 'failed' ? { text: answer.text, hint: undefined } : PROBLEMS[expected](answer, check)

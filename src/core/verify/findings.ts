@@ -50,6 +50,8 @@ export type LookupOutcome =
 
 export interface LookupFinding extends Lookup {
   readonly outcome: LookupOutcome
+  /** True if the role did not log in, and the entry was read with the user's token. */
+  readonly isSimulated?: true
   /** Set if the entry is missing and `plenum restore` can restore it. */
   readonly restoreHint?: string
   /** How to supply a missing entry whose shape is recorded. */
@@ -74,6 +76,8 @@ export interface IsolationFinding {
    * outside a pod.
    */
   readonly lacksToken?: true
+  /** True if this login does not matter, because nothing uses the role or Airflow itself has logged in with it. */
+  readonly isExcused?: true
 }
 
 /** A malformed or missing field value in an entry that is otherwise readable. */

@@ -65,43 +65,63 @@ export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[
 /** Called with the result of each read of an entry or its copy. */
 export type OnRead = (path: string, read: SecretRead) => void
 
+/** Reads a path for a role. `denied` is the role's 403. `hidden` means that the user's token may not find out. */
+export type ReadPath = (path: string) => Promise<SecretRead | 'denied' | 'hidden'>
+
+/** Reads with a client that logs in as the role. A rejected login throws. */
+export function readAsRole(client: VaultClient, mount: string, signal: AbortSignal | undefined): ReadPath {
+  return (path) =>
+    readSecret(client, mount, path, { signal }).catch((error: unknown) => {
+      if (error instanceof VaultError && error.code === 'vault-denied' && !isLoginError(error)) return 'denied'
+      throw error
+    })
+}
+
+export function isLoginError({ path }: VaultError): boolean {
+  return path.startsWith('auth/')
+}
+
 export interface LookupOptions {
-  readonly mount: string
   readonly generation: ProviderGeneration
   readonly key: FingerprintKey | undefined
-  readonly signal: AbortSignal | undefined
   /** Called with the data that the lookup finds. */
   readonly onFound?: (data: SecretData) => void
   readonly onRead?: OnRead | undefined
+  /** Called for every path that is tried, in order. */
+  readonly onStep?: (path: string, result: SecretRead['kind'] | 'denied' | 'hidden') => void
 }
 
+/** @throws {VaultError} */
 export async function makeLookup(
-  client: VaultClient,
+  readPath: ReadPath,
   lookup: PlannedLookup,
   options: LookupOptions,
 ): Promise<LookupOutcome> {
-  const { mount, generation, key, signal, onFound } = options
-  const found = (data: SecretData): LookupOutcome => {
-    onFound?.(data)
-    return outcomeOfStored(lookup, data, generation, key)
-  }
-  try {
-    for (const path of lookup.before ?? []) {
-      const first = await readSecret(client, mount, path, { signal })
-      if (first.kind !== 'found') continue
-      const outcome = found(first.data)
-      return outcome.kind === 'resolved' && !isCopy(first.customMetadata) ? { ...outcome, hiddenBy: path } : outcome
-    }
-    const read = await readSecret(client, mount, lookup.path, { signal })
-    options.onRead?.(lookup.path, read)
-    if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
+  let isHidden = false
+  let deleted = false
+  for (const path of [...(lookup.before ?? []), lookup.path]) {
+    const read = await readPath(path)
+    options.onStep?.(path, typeof read === 'string' ? read : read.kind)
+    if (read === 'denied') return { kind: 'denied' }
+    isHidden ||= read === 'hidden'
+    if (read === 'hidden') continue
+    if (path === lookup.path) options.onRead?.(path, read)
+    deleted = read.kind === 'deleted'
+    if (read.kind !== 'found') continue
     const interrupted = interruptedHistory(read.customMetadata, read.version)
     if (interrupted !== undefined) return { kind: 'failed', text: `${interrupted}: run that command again` }
-    return found(read.data)
-  } catch (error) {
-    if (!(error instanceof VaultError)) throw error
-    return error.code === 'vault-denied' ? { kind: 'denied' } : { kind: 'failed', text: error.message }
+    options.onFound?.(read.data)
+    const outcome = outcomeOfStored(lookup, read.data, options.generation, options.key)
+    const hides = path !== lookup.path && !isCopy(read.customMetadata)
+    return outcome.kind === 'resolved' && hides ? { ...outcome, hiddenBy: path } : outcome
   }
+  return isHidden ? { kind: 'untried', elsewhere: 'use a token that may read the entry' } : { kind: 'missing', deleted }
+}
+
+/** Turns Vault's error into the outcome of one lookup, so that the others can go on. */
+export function outcomeOfError(error: unknown): LookupOutcome {
+  if (!(error instanceof VaultError)) throw error
+  return error.code === 'vault-denied' ? { kind: 'denied' } : { kind: 'failed', text: error.message }
 }
 
 /** Predicts the result that Airflow gets when it reads an entry with this data. Pure. */

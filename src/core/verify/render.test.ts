@@ -32,7 +32,7 @@ const report = (lookups: readonly LookupFinding[], isolation: readonly Isolation
 describe('a report', () => {
   it('has two lines when every check passes', () => {
     expect(renderVerify(report([lookup(resolved)], [held('a'), held('b')]), paint)).toBe(
-      '1 of 1 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
+      '1 of 1 lookups succeeded from this machine (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
     )
   })
 
@@ -40,7 +40,7 @@ describe('a report', () => {
     expect(renderVerify(report([lookup({ kind: 'denied' }), lookup(resolved, 'b')]), paint).split('\n')).toEqual([
       `x connection  project_trading_ibkr  403 on ${request} as role plenum-h-airflow`,
       `${' '.repeat(36)}role plenum-h-airflow or its policy does not match plenum.yaml: run \`plenum apply\` to fix it (add --overwrite to undo changes made outside Plenum). Access that was revoked stays revoked`,
-      '1 of 2 Airflow lookups succeeded (provider 4.8, role airflow)',
+      '1 of 2 lookups succeeded from this machine (provider 4.8, role airflow)',
     ])
   })
 
@@ -85,7 +85,7 @@ describe('a report', () => {
     const text = renderVerify(report([lookup({ kind: 'untried' }), lookup({ kind: 'untried' }, 'b')], [login]), paint)
     expect(text.split('\n')).toEqual([
       'x role        plenum-h-airflow  cannot log in: 400',
-      '0 of 2 Airflow lookups succeeded (provider 4.8, role airflow)',
+      '0 of 2 lookups succeeded from this machine (provider 4.8, role airflow)',
     ])
   })
 

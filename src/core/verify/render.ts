@@ -1,7 +1,8 @@
 /** Renders a verification report as human-readable text or as a JSON document. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
-import type { LookupFinding, LookupOutcome, ValueFinding, VerifyReport } from './findings.ts'
+import type { IsolationFinding, LookupFinding, LookupOutcome, ValueFinding, VerifyReport } from './findings.ts'
 import { deniedHint, missingHint } from './hints.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 import { table } from '../../base/text/table.ts'
 
 /** The colour functions used for terminal output. */
@@ -18,6 +19,7 @@ export interface Line {
   readonly text: string
   readonly hint: string | undefined
   readonly code?: 'value-malformed'
+  readonly isUntried?: boolean
 }
 
 /** Renders one line per finding, each followed by its hint, and then the totals. */
@@ -26,58 +28,57 @@ export function renderVerify(report: VerifyReport, paint: VerifyPaint): string {
 }
 
 /** Returns the summary lines, such as `3 of 3 projects can read their own secrets and nothing else`. */
-export function verifySummaryLines({ lookups, isolation, provider, values = [] }: VerifyReport): string[] {
-  const resolved = lookups.filter(({ outcome }) => outcome.kind === 'resolved').length
-  const elsewhere = lookups.filter(
-    ({ outcome }) => outcome.kind === 'untried' && outcome.elsewhere !== undefined,
-  ).length
-  const sums = [
-    lookups.length === 0
-      ? 'no connections or variables are declared'
-      : elsewhere > 0
-        ? `${elsewhere} of ${lookups.length} lookups were not tested: Airflow's role cannot log in from this machine`
-        : `${resolved} of ${lookups.length} Airflow lookups succeeded (provider ${provider}, ${lookups[0]?.role === undefined ? 'role airflow' : 'using the roles that Airflow uses'})`,
-  ]
-  const projects = new Map<string, boolean>()
-  for (const { subject, problem } of isolation) {
-    if (subject.kind === 'project')
-      projects.set(subject.project, (projects.get(subject.project) ?? true) && problem === undefined)
-  }
-  const passed = [...projects.values()].filter((good) => good).length
-  if (projects.size > 0)
-    sums.push(
-      `${passed} of ${projects.size} ${projects.size === 1 ? 'project can read its' : 'projects can read their'} own secrets and nothing else`,
-    )
-  if (values.length > 0)
-    sums.push(`${values.length} ${values.length === 1 ? 'value is' : 'values are'} malformed or missing`)
-  return [...sums, ...isolationTotals(isolation)]
-}
-
-function isolationTotals(isolation: VerifyReport['isolation']): string[] {
-  const broken = new Set(isolation.flatMap(({ role, problem }) => (problem === undefined ? [] : role)))
-  const rolesOf = (kind: string): string[] => [
-    ...new Set(isolation.flatMap(({ role, subject }) => (subject.kind === kind ? role : []))),
-  ]
+export function verifySummaryLines(report: VerifyReport): string[] {
+  const { isolation, values = [] } = report
+  const roles = [...groupBy(isolation, ({ role }) => role).values()]
+  const statesOf = (kind: string) => roles.filter(([{ subject }]) => subject.kind === kind).map(stateOfRole)
   const sum = (kind: string, what: string): string[] => {
-    const roles = rolesOf(kind)
-    const untried = isolation.filter(({ role, lacksToken }) => lacksToken === true && roles.includes(role)).length
-    const total = `${roles.filter((role) => !broken.has(role)).length} of ${roles.length} ${what}`
-    return roles.length === 0 ? [] : [untried === 0 ? total : `${total} (${untried} not tested)`]
+    const states = statesOf(kind)
+    const count = (...wanted: RoleState[]): number => states.filter((one) => wanted.includes(one)).length
+    const limits = (['by policy only', 'not tested'] as const).flatMap((one) =>
+      count(one) > 0 ? ` (${count(one)} ${one})` : [],
+    )
+    return states.length === 0
+      ? []
+      : [`${count('passed', 'by policy only')} of ${states.length} ${what}${limits.join('')}`]
   }
-  const isMoving = rolesOf('team').length > 0 && rolesOf('airflow').length > 0
+  const ifPassed = (kind: string, text: string): string[] => (statesOf(kind).includes('passed') ? [text] : [])
   return [
+    lookupTotal(report),
+    ...sum(
+      'project',
+      `${statesOf('project').length === 1 ? 'project can read its' : 'projects can read their'} own secrets and nothing else`,
+    ),
+    ...(values.length > 0
+      ? [`${values.length} ${values.length === 1 ? 'value is' : 'values are'} malformed or missing`]
+      : []),
     ...sum('team', 'team roles can read only their own and shared entries'),
     ...sum('team-ci', "team pipelines are blocked from other teams' folders"),
-    ...rolesOf('shared').flatMap((role) =>
-      broken.has(role) ? [] : "the API server's role can read only entries that are shared with all teams",
-    ),
-    ...rolesOf('page').flatMap((role) =>
-      broken.has(role) ? [] : 'the role for the Airflow plugin can list entries but cannot read values',
-    ),
-    ...(isMoving
+    ...ifPassed('shared', "the API server's role can read only entries that are shared with all teams"),
+    ...ifPassed('page', 'the role for the Airflow plugin can list entries but cannot read values'),
+    ...(statesOf('team').length > 0 && statesOf('airflow').length > 0
       ? ['the migration to team isolation is in progress: the `airflow` role can still read everything']
       : []),
   ]
+}
+
+export function lookupTotal({ lookups, provider }: VerifyReport): string {
+  if (lookups.length === 0) return 'no connections or variables are declared'
+  const count = (kind: LookupOutcome['kind']): number => lookups.filter(({ outcome }) => outcome.kind === kind).length
+  if (count('untried') === lookups.length)
+    return `${lookups.length} of ${lookups.length} lookups were not tested: Airflow's role cannot log in from this machine`
+  const roles = lookups[0]?.role === undefined ? 'role airflow' : "Airflow's roles"
+  const reader = lookups.some(({ isSimulated }) => isSimulated) ? `your token in place of ${roles}` : roles
+  const untried = count('untried') === 0 ? '' : `, ${count('untried')} not tested`
+  return `${count('resolved')} of ${lookups.length} lookups succeeded from this machine (provider ${provider}, ${reader})${untried}`
+}
+
+type RoleState = 'passed' | 'failed' | 'by policy only' | 'not tested'
+
+function stateOfRole(findings: readonly IsolationFinding[]): RoleState {
+  if (findings.some(({ problem, isUntried, isExcused }) => problem && !isUntried && !isExcused)) return 'failed'
+  if (findings.every(({ expected }) => expected !== 'login')) return 'passed'
+  return findings.some(({ expected }) => expected === 'refused') ? 'by policy only' : 'not tested'
 }
 
 /** Returns the report's problems as unformatted lines. */
@@ -91,7 +92,14 @@ export function problemsOf(report: VerifyReport): Line[] {
 
 /** Returns the formatted lines for the report's problems, without the totals. */
 export function findingLines(report: VerifyReport, paint: VerifyPaint): string[] {
-  return problemTable(problemsOf(report), paint)
+  // A clone lacks the credentials of every role, which takes one line to say.
+  const lines = [...groupBy(problemsOf(report), (line) => (line.isUntried ? line.text : line)).values()]
+  return problemTable(
+    lines.map(([first, ...same]) =>
+      same.length === 0 ? first : { ...first, name: `${first.name} and ${same.length} more` },
+    ),
+    paint,
+  )
 }
 
 export function problemTable(problems: readonly Line[], paint: VerifyPaint): string[] {
@@ -109,12 +117,13 @@ export function verifyDocument({ provider, role, lookups, isolation, values = []
     ok,
     provider,
     role,
-    lookups: lookups.map(({ kind, id, project, request, role, outcome }) => ({
+    lookups: lookups.map(({ kind, id, project, request, role, outcome, isSimulated }) => ({
       kind,
       id,
       project,
       request,
       ...(role === undefined ? {} : { role }),
+      ...(isSimulated && { simulated: true }),
       outcome: outcomeDocument(outcome),
     })),
     isolation: {
@@ -179,7 +188,7 @@ function lookupLine(
     case 'failed':
       return line('x', outcome.text)
     case 'untried':
-      return outcome.elsewhere === undefined ? [] : line('!', 'not tested from this machine', outcome.elsewhere)
+      return []
   }
 }
 
@@ -195,9 +204,9 @@ function valueLine({ kind, id, severity, text, hint }: ValueFinding): Line {
 }
 
 function isolationLines({ isolation }: VerifyReport): Line[] {
-  return isolation.flatMap(({ role, problem, isUntried }): Line[] =>
-    problem === undefined
+  return isolation.flatMap(({ role, problem, isUntried = false, isExcused = false }): Line[] =>
+    problem === undefined || (isUntried && isExcused)
       ? []
-      : [{ mark: isUntried === true ? '!' : 'x', kind: 'role', name: role, text: problem.text, hint: problem.hint }],
+      : [{ mark: isUntried || isExcused ? '!' : 'x', kind: 'role', name: role, ...problem, isUntried }],
   )
 }

@@ -2,8 +2,8 @@
  * Verifies that a hub's secrets can be read by the clients that need them, and by no one else. Plenum logs in as
  * Airflow and as each project's services, and sends the requests that they would send.
  *
- * Invariant: the requests never use Plenum's own permissions, and they never write. Apart from logins, there is one
- * request per lookup, as in VaultBackend.
+ * Invariant: the requests never write, and only `standIn` uses Plenum's own permissions. Apart from logins, there is
+ * one request per lookup, as in VaultBackend.
  *
  * Verification does not compare values with plenum.yaml (`plenum plan` does), so it has no references to resolve.
  */
@@ -23,11 +23,12 @@ import {
 } from '../../hub/index.ts'
 import { type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
 import { type SecretData, type VaultClient, VaultError } from '../../vault/index.ts'
-import { type Check, checksOf, tryCheck } from './checks.ts'
+import { type Check, checksOf, simulateCheck, tryCheck } from './checks.ts'
 import { differingFields } from './digest.ts'
 import type { IsolationFinding, LookupFinding, ValueFinding, VerifyReport } from './findings.ts'
 import { explainRefusedLogin, type LoginFacts, refusedTokenHint } from './refused-login.ts'
-import { lookupsOf, makeLookup, type OnRead } from './lookup.ts'
+import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole } from './lookup.ts'
+import { readThrough, type StandIn, standInFor } from './stand-in.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
 import { addHint } from '../../hub/external.ts'
 
@@ -41,6 +42,8 @@ export interface VerifyOptions {
    * once per role. `verifyHub` closes the client.
    */
   readonly clientFor: (role: HubRole) => VaultClient | Elsewhere
+  /** The user's own client, which reads for the roles that cannot log in. Default: those roles are skipped. */
+  readonly standIn?: VaultClient | undefined
   /** Reads the details that explain a rejected login, if permissions allow. Default: no details are read. */
   readonly factsOf?: ((role: HubRole) => Promise<LoginFacts>) | undefined
   /** The hint to show when a role's credentials are rejected. The default suggests `plenum up`. */
@@ -85,6 +88,7 @@ interface RoleLoginResult {
   readonly inside: { readonly client: VaultClient; readonly rest: readonly Check[] } | undefined
   /** If the role cannot log in from this machine, describes where it can. */
   readonly elsewhere?: string
+  readonly outside?: { readonly standIn: StandIn; readonly checks: readonly Check[] }
 }
 
 export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
@@ -97,9 +101,13 @@ export async function verifyHub(options: VerifyOptions): Promise<VerifyReport> {
       if (!(client instanceof Elsewhere)) clients.push(client)
       return { role, client, checks }
     })
-    const entered = await mapBounded(roles, concurrency, async ({ role, client, checks }) =>
-      client instanceof Elsewhere ? skipRole(role, client, checks) : logInAndCheck(role, client, checks, options),
-    )
+    const entered = await mapBounded(roles, concurrency, async ({ role, client, checks }) => {
+      const isElsewhere = client instanceof Elsewhere
+      const result = isElsewhere ? skipRole(role, client, checks) : await logInAndCheck(role, client, checks, options)
+      if (result.inside !== undefined || options.standIn === undefined) return result
+      const standIn = await standInFor(options.standIn, role, options.signal)
+      return { ...(isElsewhere ? skipRole(role, client, checks, standIn) : result), outside: { standIn, checks } }
+    })
     return await verifyLoggedInRoles(entered, options)
   } finally {
     await Promise.all(clients.map((client) => client.close()))
@@ -114,8 +122,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   const readers = entered.filter(({ role }) => isReader(role.purpose))
   const part = project === undefined ? hub : hubOfProject(hub, project)
   const declared = readers.flatMap((reader) => lookupsOf(part, reader.role).map((lookup) => ({ reader, lookup })))
-  const checks = entered.flatMap(({ inside }) =>
-    inside === undefined ? [] : inside.rest.map((check) => ({ client: inside.client, check })),
+  const checks = entered.flatMap(({ inside, outside }) =>
+    (inside?.rest ?? outside?.checks ?? []).map((check) => ({ inside, outside, check })),
   )
   const total = declared.length + checks.length
   let done = 0
@@ -141,19 +149,16 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 
   const { generation, version } = providerOf(hub.airflow.provider)
   const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
-    const { inside, elsewhere } = reader
+    const { inside, outside, elsewhere } = reader
     const { path: _path, before: _before, entry, ...shown } = lookup
-    if (inside === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
+    const { mount } = hub.vault
+    const read = inside
+      ? readAsRole(inside.client, mount, signal)
+      : outside && readThrough(outside.standIn, mount, signal)
+    if (read === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
     const onFound = (data: SecretData) => checkValues(entry, data)
-    const outcome = await makeLookup(inside.client, lookup, {
-      mount: hub.vault.mount,
-      generation,
-      key,
-      signal,
-      onFound,
-      onRead,
-    })
-    return count(Object.assign(shown, { outcome }))
+    const outcome = await makeLookup(read, lookup, { generation, key, onFound, onRead }).catch(outcomeOfError)
+    return count(Object.assign(shown, { outcome }, outside && { isSimulated: true as const }))
   })
   // A `plenum restore` hint needs the source entry's version number, but some roles see only their team's copy. So add
   // the hints last, after a role with access to the source entry has looked it up.
@@ -163,12 +168,16 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     if (hint !== undefined) return { ...one, restoreHint: hint }
     return entry?.shape === undefined ? one : { ...one, addHint: addHint(entry) }
   })
-  const rest = await mapBounded(checks, concurrency, async ({ client, check }) => {
-    const found = count(await tryCheck(client, check, loginPathOf(check.role), signal, checkValues, onRead))
+  const rest = await mapBounded(checks, concurrency, async ({ inside, outside, check }) => {
+    const how = [check, loginPathOf(check.role), signal, checkValues, onRead] as const
+    const found = count(
+      await (inside ? tryCheck(inside.client, ...how) : outside && simulateCheck(outside.standIn, ...how)),
+    )
+    if (found === undefined) return []
     const hint = restoreHintOf(check.secret?.entry)
     return hint === undefined || found.problem === undefined ? found : { ...found, problem: { ...found.problem, hint } }
   })
-  const isolation = [...entered.map(({ first }) => first), ...rest]
+  const isolation = [...entered.map(({ first }) => first), ...rest.flat()]
   const role = readers[0]?.role.name ?? ''
   const report = { provider: version, role, lookups, isolation, values: distinctFindings(values) }
   return { ...report, ok: isOk(report) }
@@ -229,9 +238,15 @@ async function logInAndCheck(
   }
 }
 
-function skipRole(role: HubRole, { text, hint, lacksToken }: Elsewhere, [first]: readonly Check[]): RoleLoginResult {
+function skipRole(
+  role: HubRole,
+  { text, hint, lacksToken }: Elsewhere,
+  [first]: readonly Check[],
+  standIn?: StandIn,
+): RoleLoginResult {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
-  const problem = { text: `permissions were not tested from this machine: ${text}`, hint }
+  const untested = standIn?.allows === undefined ? 'permissions were' : 'its policy was checked, but its login was'
+  const problem = { text: `${untested} not tested from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
   return { role, first: finding, inside: undefined, elsewhere: hint }
 }

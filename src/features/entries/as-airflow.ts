@@ -1,61 +1,44 @@
 /**
- * Reads a Vault path with one of Airflow's roles, to see what Airflow would get. If the user cannot log in with that
- * role, the read is simulated. Plenum then evaluates the role's policy locally, and reads the secret's field names with
- * the user's token.
+ * Reads Vault with one of Airflow's roles. If the user cannot log in with that role, the user's token stands in for it.
+ * A token that may not read values reads only the field names.
  */
-import { unlessDenied } from '../../core/apply/index.ts'
-import type { HubAccess, HubRole } from '../../hub/index.ts'
-import { compileAcl } from '../../server/policy/acl.ts'
-import { parsePolicy } from '../../server/policy/parse.ts'
-import { readPolicy, readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
+import { unlessDenied, unreadablePaths } from '../../core/apply/unreadable.ts'
+import { accessOf, type HubRole, type ObjectKind } from '../../hub/index.ts'
+import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import { borrowOne } from '../../core/credentials/borrowed-credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Content, readNames } from '../../core/entries/content.ts'
-import type { Entry } from '../../core/entries/entry.ts'
+import { readNames, withPlaceholders } from '../../core/entries/content.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { connect } from '../../core/runtime/connect.ts'
-
-/**
- * What Airflow gets when it reads a path. `refused` is a 403, and undefined is a 404. `hidden` means unknown: the
- * user's token lacks the permissions to find out.
- */
-export type RoleReadResult = Content | 'refused' | 'hidden' | undefined
+import { readAsRole, type ReadPath } from '../../core/verify/lookup.ts'
+import { readThrough, standInFor } from '../../core/verify/stand-in.ts'
 
 export interface RoleReader {
   /** The reason why Plenum could not make the same request as Airflow. Undefined if it could. */
   readonly limit: string | undefined
-  ask(place: Pick<Entry, 'kind' | 'path'>): Promise<RoleReadResult>
+  readonly read: ReadPath
+  /** True once `read` has returned placeholders instead of values. */
+  readonly isNamesOnly: () => boolean
   close(): Promise<void>
 }
 
-export async function roleReaderFor(session: Session, access: HubAccess, role: HubRole): Promise<RoleReader> {
-  const { mount, signal } = session
-  const client = await clientOf(session, access, role)
-  if (client === undefined) return byPolicy(session, role)
-  return {
-    limit: undefined,
-    async ask({ path }) {
-      try {
-        const read = await readSecret(client, mount, path, { signal })
-        return read.kind === 'found' ? { data: read.data, fields: new Map() } : undefined
-      } catch (error) {
-        if (error instanceof VaultError && error.code === 'vault-denied' && !isLoginError(error)) return 'refused'
-        throw error
-      }
-    },
-    close: () => client.close(),
-  }
-}
-
-export function isLoginError({ path }: VaultError): boolean {
-  return path.startsWith('auth/')
+export async function roleReaderFor(
+  session: Session,
+  role: HubRole,
+  kind: ObjectKind,
+  mayBorrow: boolean,
+): Promise<RoleReader> {
+  const client = await clientOf(session, role, mayBorrow)
+  if (client === undefined) return standInReader(session, role, kind)
+  const read = readAsRole(client, session.mount, session.signal)
+  return { limit: undefined, read, isNamesOnly: () => false, close: () => client.close() }
 }
 
 /**
  * Logs in with the role's credentials on this machine. If there are none, logs in with a new secret ID that expires
  * after a minute. Returns undefined if neither login is possible.
  */
-async function clientOf(session: Session, access: HubAccess, role: HubRole): Promise<VaultClient | undefined> {
+async function clientOf(session: Session, role: HubRole, mayBorrow: boolean): Promise<VaultClient | undefined> {
   const { client, endpoint, signal } = session
   try {
     return connect(session, { as: role, endpoint })
@@ -63,25 +46,31 @@ async function clientOf(session: Session, access: HubAccess, role: HubRole): Pro
     if (!(error instanceof CommandError) || !['credentials-missing', 'platform-token-missing'].includes(error.code))
       throw error
   }
-  if (role.login !== undefined) return undefined
-  const borrowed = await unlessDenied(() => borrowOne(client, access, role, signal))
+  if (role.login !== undefined || !mayBorrow) return undefined
+  const borrowed = await unlessDenied(() => borrowOne(client, accessOf(session.hub, session.target), role, signal))
   return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
-async function byPolicy(session: Session, { name }: HubRole): Promise<RoleReader> {
-  const text = await unlessDenied(() => readPolicy(session.client, name, session.signal))
-  const acl = text === 'hidden' ? undefined : compileAcl([parsePolicy(name, text ?? '')], undefined, Date.now())
+export async function standInReader(session: Session, role: HubRole, kind: ObjectKind): Promise<RoleReader> {
+  const { hub, client, mount, signal } = session
+  const standIn = await standInFor(client, role, signal)
+  let isNamesOnly = false
   return {
-    limit: `your token does not let Plenum log in as role ${name}${acl === undefined ? " or read the role's policy" : ", so the role's policy was evaluated locally"}`,
-    async ask(place) {
-      const request = {
-        path: `${session.mount}/data/${place.path}`,
-        operation: 'read',
-        data: undefined,
-        wrapTtlSeconds: undefined,
-      } as const
-      return acl?.authorize(request).allowed === false ? 'refused' : readNames(session, place)
+    limit: `your token does not let Plenum log in as role ${role.name}${standIn.allows === undefined ? " or read the role's policy" : ", so the role's policy was evaluated locally"}`,
+    async read(path) {
+      if (standIn.allows?.('read', `${mount}/data/${path}`) === false) return 'denied'
+      // Ask first, because the audit log would show a denied read as an attempt to get the value.
+      const mayRead = (await unreadablePaths(client, hub, [path], signal)).size === 0
+      const read = mayRead ? await readThrough(standIn, mount, signal)(path) : 'hidden'
+      if (read !== 'hidden') return read
+      const names = await readNames(session, { kind, path })
+      if (typeof names !== 'object') return names ?? { kind: 'absent' }
+      const stored = await unlessDenied(() => readSecretVersions(client, mount, path, signal))
+      const { currentVersion: version = 0, customMetadata = {} } = typeof stored === 'object' ? stored : {}
+      isNamesOnly = true
+      return { kind: 'found', data: withPlaceholders(kind, names.fields), version, customMetadata, createdAt: 0 }
     },
+    isNamesOnly: () => isNamesOnly,
     close: async () => undefined,
   }
 }

@@ -88,7 +88,7 @@ describe('verification', () => {
   it('finds nothing wrong in a healthy hub', async () => {
     const report = await verify()
     expect(renderVerify(report, PAINT)).toBe(
-      '2 of 2 Airflow lookups succeeded (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
+      '2 of 2 lookups succeeded from this machine (provider 4.8, role airflow)\n2 of 2 projects can read their own secrets and nothing else',
     )
     expect(report.ok).toBe(true)
     expect(JSON.stringify(report)).not.toContain('planted-value')
@@ -183,7 +183,7 @@ describe('verification', () => {
     expect(lines.filter((line) => line.startsWith('x'))).toHaveLength(1)
     expect(lines[0]).toContain('cannot log in')
     expect(lines.join('\n')).not.toContain('wrong-secret-id')
-    expect(lines).toContain('0 of 2 Airflow lookups succeeded (provider 4.8, role airflow)')
+    expect(lines).toContain('0 of 2 lookups succeeded from this machine (provider 4.8, role airflow)')
     expect(lines).toContain('2 of 2 projects can read their own secrets and nothing else')
   })
 })

@@ -67,7 +67,7 @@ function results({ status, adopted, files, compared: { lookups, services }, proo
   if (services.length > 0 && lookups > 0)
     lines.push(
       visible(
-        `Compared ${plural(lookups, 'lookup', 'lookups')} in ${someOf(services)} before and after adoption: all results are the same.`,
+        `Compared ${plural(lookups, 'lookup', 'lookups')} in ${someOf(services)} before and after adoption: all results are the same (from the project's files, not checked in Airflow).`,
       ),
     )
   if (proof === undefined) return lines

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT, YES } from '../../../terminal/shared-options.ts'
 
 export const CHANGE_OPTIONS = {
   ...YES,
@@ -47,6 +47,10 @@ export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 
 export const WHY_OPTIONS = {
   '--project <name>': "with `teams: apart`, simulate a lookup by this project's tasks (default: the entry's project)",
+  ...NO_AIRFLOW,
+  ...STRICT,
+  ...KUBECTL,
+  ...RELEASE,
 } as const
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 

@@ -5,7 +5,6 @@
 import type { EntryReview } from '../../../core/entries/review.ts'
 import type { EntrySummary } from '../../../core/entries/summary.ts'
 import type { ShownEntry } from '../show.ts'
-import type { ExplainedLookUp } from '../why.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { describeAuthor, describeFields, describeVia } from '../../../hub/change-authors.ts'
@@ -60,28 +59,6 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
 function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>, prefix: string, now: number): string {
   const by = describeAuthor(prefix, writtenBy, reported) || 'unknown'
   return `copied here ${ageOf(at, now)} ago by ${by} via ${describeVia(reported ?? {})}`
-}
-
-export function lookupText({ kind, id, outcome, message, reason, mend, steps }: ExplainedLookUp, paint: Paint): string {
-  const gets = `Airflow can read ${kind} ${visible(id)} from Vault`
-  const heads = {
-    found: reason === null ? paint.good(gets) : paint.bad(`${gets}, but cannot use it`),
-    unknown: paint.warn(`cannot determine whether ${gets}`),
-    'not-found': paint.bad(visible(message ?? '')),
-  }
-  return [
-    heads[outcome],
-    ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
-    ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
-    '',
-    ...table(steps.map(({ step, status, text }) => ['', status, step, text])),
-    ...(kind === 'connection' && outcome === 'found'
-      ? [
-          '',
-          `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the connection itself`,
-        ]
-      : []),
-  ].join('\n')
 }
 
 /** Describes the change in a phrase such as `change connection warehouse in dev`. */

@@ -50,11 +50,11 @@ export const WHY_COMMAND = defineCommand({
   name: 'why',
   summary: 'Explain why Airflow does or does not find an id',
   description:
-    "Traces Airflow's lookup of an id step by step. If the lookup fails, explains why and how to fix it. Exits with status 1 if it cannot confirm that Airflow can read the entry from Vault.",
+    "Traces the lookup of an id from this machine, then asks Airflow which source it gets the id from. If the lookup fails, explains why and how to fix it. Exits with status 1 if the entry cannot be read, or if Airflow does not get Vault's value.",
   arguments: ID,
   options: WHY_OPTIONS,
   examples: ['plenum why warehouse', 'plenum why variable:region --project analytics'],
-  run: async (options, screen, { id }) => (await see()).why(options, screen, id),
+  run: async (options, screen, { id }) => (await import('./why.ts')).why(options, screen, id),
 })
 
 export const SET_COMMAND = defineCommand({

@@ -1,4 +1,4 @@
-/** Implements the read-only commands `plenum list`, `show` and `why`. */
+/** Implements the read-only commands `plenum list` and `show`. */
 import type { EntryOptions } from '../../../core/entries/find.ts'
 import { listEntries } from '../list.ts'
 import { revealField, showEntry } from '../show.ts'
@@ -6,12 +6,11 @@ import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
 import { namePrefix } from '../../../hub/index.ts'
 import { DECLARE_HINT } from '../../../hub/external.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { entryText, listText, lookupText } from './output.ts'
+import { entryText, listText } from './output.ts'
 import type { GlobalOptions } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { ListFlags, ShowFlags, WhyFlags } from './options.ts'
-import { withAliases } from '../../../terminal/aliases.ts'
+import type { ListFlags, ShowFlags } from './options.ts'
 
 export async function list(options: ListFlags, screen: Screen, find: string | undefined): Promise<number> {
   const entries = await runReadOnly(options, screen, (hub, how) => listEntries(hub, { ...options, ...how, find }))
@@ -38,17 +37,6 @@ export async function show(options: ShowFlags, screen: Screen, name: string): Pr
   screen.verbatim(screen.io.stdout.isTTY === true ? value.split('\n').map(visible).join('\n') : value)
   screen.document({ field, value })
   return 0
-}
-
-export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
-  const { explainLookUp } = await import('../why.ts')
-  const found = await runReadOnly(options, screen, (hub, how) =>
-    explainLookUp(hub, name, { ...how, project: options.project }),
-  )
-  const lookup = { ...found, mend: found.mend === null ? null : screen.calls(found.mend) }
-  screen.print(screen.calls(lookupText(found, screen.paint)))
-  screen.document(withAliases(lookup, { mend: 'hint' }))
-  return lookup.outcome === 'found' && lookup.reason === null ? 0 : 1
 }
 
 function runReadOnly<T>(

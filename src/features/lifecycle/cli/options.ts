@@ -1,7 +1,7 @@
 /** The options of `plenum up`, `down`, `run`, `plan`, `apply`, `verify` and `airflow`. */
 import { parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { DRY_RUN, KUBECTL, RELEASE, YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT, YES } from '../../../terminal/shared-options.ts'
 
 const PORT = {
   '--port <port>': {
@@ -67,7 +67,10 @@ export const APPLY_OPTIONS = {
 export type ApplyFlags = Flags<typeof APPLY_OPTIONS>
 
 export const VERIFY_OPTIONS = {
-  '--airflow <python>': "compare the results with Airflow's own VaultBackend, run by this Python interpreter",
+  '--airflow <python>':
+    "repeat the lookups from this machine with this Python's VaultBackend, instead of asking Airflow",
+  ...NO_AIRFLOW,
+  ...STRICT,
   '--project <name>': "check only this project's entries and who can read them",
   ...KUBECTL,
   ...RELEASE,

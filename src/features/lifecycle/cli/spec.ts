@@ -77,9 +77,9 @@ export const VERIFY_COMMAND = defineCommand({
   name: 'verify',
   summary: 'Check that Airflow can look up every declared entry',
   description:
-    "Logs in with Airflow's role and looks up every declared connection and variable, exactly as VaultBackend does. Then checks that each project can read its own secrets and nothing else. With --kubectl, logs in with short-lived service account tokens, and also checks the workloads of the Helm release. Exits with status 1 if any check fails.",
+    'Reads every declared entry from this machine, and checks that each role can read its own entries and nothing else. Then asks the running Airflow (see airflow_location) whether it gets the same values from Vault. With --kubectl, also checks the Helm release and its service accounts. Exits with status 1 if a check finds a problem.',
   options: VERIFY_OPTIONS,
-  examples: ['plenum verify', 'plenum verify -e prod --kubectl', 'plenum verify --airflow ~/airflow/venv/bin/python'],
+  examples: ['plenum verify', 'plenum verify -e prod --kubectl', 'plenum verify --strict --trust'],
   run: async (options, screen) => (await import('./verify.ts')).verify(options, screen),
 })
 

@@ -16,7 +16,11 @@ export function renderUp(report: UpReport, paint: Paint): string {
   return [
     ...vaultLines(report),
     ...block('apply', [applySummary(report.apply), ...applyProblems(report, paint)]),
-    ...block('verify', [...verifySummaryLines(report.verify), ...findingLines(report.verify, paint)]),
+    ...block('verify', [
+      ...verifySummaryLines(report.verify),
+      ...findingLines(report.verify, paint),
+      'not checked in Airflow: start Airflow, then run `plenum verify`',
+    ]),
     ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
     '',
     ...(report.teams === undefined ? airflowLines(report) : teamLines(report.teams, report.airflow)),

@@ -1,11 +1,11 @@
-/**
- * `plenum verify`: looks up every declared entry the way Airflow does, and checks that no role can read more than it
- * should.
- */
+/** `plenum verify`: prints what this machine read, then the other checks and Airflow's own answer. */
 import { versionWarnings } from '../../../airflow/index.ts'
 import { findingsOfVerification } from '../../../core/reconcile/report-findings.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { isVerified, verifyOpenHub } from '../../../core/reconcile/verify-hub.ts'
+import { isFromReport, isVerified } from '../../../core/reconcile/verified.ts'
+import { locationOf } from '../../../core/workloads/find.ts'
+import { checkLines } from '../../../terminal/check-lines.ts'
+import { verifyOpenHub } from '../verify.ts'
 import type { RealReport } from '../../../core/reconcile/verify-interpreter.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { problemTable, renderVerify, verifyDocument } from '../../../core/verify/index.ts'
@@ -25,15 +25,29 @@ import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
     const hub = openHub(options, observer, 'unchecked')
-    const { airflow: python, project } = options
+    const { airflow, project } = options
+    const python = typeof airflow === 'string' ? airflow : undefined
     const place = { release: options.release, namespace: options.namespace }
     const verified = await interruptible(async (signal) => {
-      const kubectl = (await requestedKubectl(hub, options, signal)) ?? (await offerKubectl(hub, screen, signal))
+      // A recorded location has its own prompt for consent.
+      const location = locationOf(hub)
+      const kubectl =
+        (await requestedKubectl(hub, options, signal)) ??
+        (location ? undefined : await offerKubectl(hub, screen, signal))
       if (kubectl === undefined && (place.release ?? place.namespace) !== undefined)
         throw usageError('--release and --namespace require access to the cluster', 'add --kubectl')
-      return verifyOpenHub(hub, { python, project, kubectl, ...place, observer, signal })
+      return verifyOpenHub(hub, {
+        python,
+        asksAirflow: airflow !== false,
+        project,
+        kubectl,
+        ...place,
+        observer,
+        signal,
+      })
     })
-    const { report, real, release } = verified
+    const { report, real, release, checks } = verified
+    const ok = isVerified(verified, options)
     for (const warning of versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider)) screen.warn(warning)
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
@@ -44,20 +58,25 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
       ? undefined
       : await interruptible((signal) => verifyUndeclared(hub, { project, observer: screen, signal }))
     if (undeclared !== undefined) screen.print(screen.calls(undeclared))
-    if (report.lookups.some(({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved')) {
-      const scope = project === undefined ? '--all' : `--project ${project}`
-      screen.print(
-        screen.calls(
-          `lookups were checked, but connections were not tested: run \`plenum test ${scope}\` to test them`,
-        ),
-      )
-    }
+    const lines = checkLines(
+      checks.filter((one) => !isFromReport(one)),
+      screen.paint,
+    )
+    const hasConnections = report.lookups.some(
+      ({ kind, outcome }) => kind === 'connection' && outcome.kind === 'resolved',
+    )
+    const scope = project === undefined ? '--all' : `--project ${project}`
+    if (ok && hasConnections) lines.push(`connections were not tested: run \`plenum test ${scope}\` to test them`)
+    if (ok) lines.push(screen.paint.dim('for drift, expiry, rotations and backups, run `plenum status`'))
+    screen.print(screen.calls(lines.join('\n')))
     screen.document({
       ...(verifyDocument(report) as object),
+      ok,
       ...(real === undefined ? {} : { real: withAliases(real, { causes: MESSAGE }) }),
-      ...(release && { ok: report.ok && release.ok, release: withAliases(release, { findings: MESSAGE }) }),
+      ...(release && { release: withAliases(release, { findings: MESSAGE }) }),
+      checks,
     })
-    return { status: isVerified(verified) ? 0 : 1, findings: findingsOfVerification(hub.hub, verified) }
+    return { status: ok ? 0 : 1, findings: findingsOfVerification(hub.hub, verified, options) }
   })
 }
 
@@ -67,7 +86,7 @@ function renderReal({ airflow, provider, findings, causes }: RealReport, paint: 
   return [
     ...table(rows, { minWidths: ['connection'.length] }).map((line) => `${paint.bad('x')} ${line}`),
     ...causes.flatMap(({ text, hint }) => [`${paint.bad('x')} ${text}`, `  ${paint.dim(hint)}`]),
-    `${findings.length - different.length} of ${findings.length} lookups return the same result in Plenum and in Airflow's VaultBackend (Airflow ${airflow}, provider ${provider})`,
+    `${findings.length - different.length} of ${findings.length} lookups return the same result in Plenum and in Airflow's VaultBackend (Airflow ${airflow}, provider ${provider}), from this machine`,
   ].join('\n')
 }
 

@@ -1,0 +1,80 @@
+/** `plenum why`: prints the verdict, the lookup from this machine, and what each of Airflow's workloads got. */
+import { shellQuote } from '../../../airflow/index.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { table } from '../../../base/text/table.ts'
+import { VERDICT } from '../../../core/health/probe-runs.ts'
+import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
+import type { Paint } from '../../../core/plan/index.ts'
+import { describeCheck } from '../../../core/reconcile/report-findings.ts'
+import { isFromReport } from '../../../core/reconcile/verified.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { withAliases } from '../../../terminal/aliases.ts'
+import { checkLines } from '../../../terminal/check-lines.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { type ExplainedLookUp, explainLookUp } from '../why.ts'
+import type { LookupStep } from '../why-trace.ts'
+import { stepOf } from '../why-verdict.ts'
+import type { WhyFlags } from './options.ts'
+
+export async function why(options: WhyFlags, screen: Screen, name: string): Promise<number> {
+  const hub = openHub(options, screen, 'unchecked')
+  const { project, release, namespace, strict = false, airflow: asksAirflow } = options
+  const found = await interruptible(async (signal) => {
+    const kubectl = await requestedKubectl(hub, options, signal)
+    return explainLookUp(hub, name, {
+      project,
+      kubectl,
+      release,
+      namespace,
+      strict,
+      asksAirflow,
+      observer: screen,
+      signal,
+    })
+  })
+  screen.print(screen.calls(lookupText(found, strict, screen.paint)))
+  screen.document(
+    withAliases({ ...found, mend: found.mend === null ? null : screen.calls(found.mend) }, { mend: 'hint' }),
+  )
+  return found.ok ? 0 : 1
+}
+
+function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): string {
+  const { ok, kind, id, reason, mend, steps, workloads, checks } = found
+  const others = checks
+    .filter((one) => one.state !== 'ok' && !isFromReport(one) && describeCheck(one) !== reason)
+    // Most people's tokens cannot run the operator's checks, which says nothing about this id.
+    .filter(({ code, state }) => strict || state !== 'not-checked' || code.startsWith('airflow-'))
+  const verdict = [
+    headline(found, paint),
+    ...(reason === null ? [] : [`reason: ${visible(reason)}`]),
+    ...(mend === null ? [] : [`fix:    ${mend.split('\n').map(visible).join('\n        ')}`]),
+  ]
+  const untested = `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the connection itself`
+  return [
+    verdict,
+    [...stepLines('from this machine:', steps), ...stepLines('in Airflow:', workloads.map(stepOf))],
+    [...checkLines(others, paint), ...(ok && kind === 'connection' ? [untested] : [])],
+  ]
+    .flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n')))
+    .join('\n\n')
+}
+
+function headline({ kind, id, outcome, message, reason, checks }: ExplainedLookUp, paint: Paint): string {
+  const entry = `${kind} ${visible(id)}`
+  if (outcome === 'unknown') return paint.warn(`cannot determine whether Airflow can read ${entry} from Vault`)
+  if (outcome === 'not-found')
+    return paint.bad(message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message))
+  if (reason !== null) return paint.bad(`${entry} is in Vault, but Airflow cannot rely on it`)
+  const states = new Set(checks.flatMap(({ code, state }) => (code === VERDICT ? state : [])))
+  return states.has('ok') && !states.has('not-checked')
+    ? paint.good(`Airflow gets ${entry} from Vault`)
+    : paint.warn(
+        `${entry} was found from this machine, but ${states.has('ok') ? 'only partly' : 'not'} checked in Airflow`,
+      )
+}
+
+function stepLines(title: string, steps: readonly LookupStep[]): string[] {
+  return steps.length === 0 ? [] : [title, ...table(steps.map(({ step, status, text }) => ['', status, step, text]))]
+}

@@ -1,0 +1,186 @@
+/**
+ * Verifies a hub: runs the health checks that concern lookups, reads every declared entry from this machine, checks that
+ * no role can read more than it should, and asks Airflow what it gets.
+ */
+import { ProblemsError, usageError } from '../../base/findings/failure.ts'
+import { fingerprintKey } from '../../base/sensitive/index.ts'
+import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
+import { warnOfExpiringCredentials } from '../../core/credentials/expiry-warnings.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { type CheckName, runChecks } from '../../core/health/checks.ts'
+import { type AirflowOptions, consultAirflow } from '../../core/health/consult-airflow.ts'
+import { checkRoleFiles } from '../../core/health/role-files.ts'
+import { requestRoleTokens } from '../../core/kubernetes/account-tokens.ts'
+import { type ReleaseOptions, resolveReleaseName } from '../../core/kubernetes/release.ts'
+import { checksOfInterpreter, checksOfRelease, type Verified } from '../../core/reconcile/verified.ts'
+import { compareWithReal } from '../../core/reconcile/verify-interpreter.ts'
+import { verifyRelease } from '../../core/reconcile/verify-release.ts'
+import { requireVaultReachable, verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
+import { openClient } from '../../core/runtime/endpoint.ts'
+import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
+import { requireCredentials } from '../../core/runtime/role-files.ts'
+import { checkServing, withVault } from '../../core/runtime/with-vault.ts'
+import { judgeReport } from '../../core/verify/results.ts'
+import { locationOf } from '../../core/workloads/find.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
+import {
+  accessOf,
+  type HubRole,
+  isRoleInUse,
+  projectOfRole,
+  readerOfProject,
+  readersOf,
+  roleOf,
+  shortRoleName,
+} from '../../hub/index.ts'
+import { noToken, type VaultClient } from '../../vault/index.ts'
+import { findDagIds } from '../uses/index.ts'
+import { type UserLogin, withUserLogin } from './verify-login.ts'
+
+/** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
+export interface VerifyHubOptions extends OperationOptions, ReleaseOptions, AirflowOptions {
+  /**
+   * Path of a Python interpreter that has Airflow installed. If set, the lookups are repeated through its secrets
+   * backend with this machine's settings, and the environment's `airflow_location` is not asked.
+   */
+  readonly python?: string | undefined
+  /** Verifies only this project's entries and who can read them. Default: the whole hub. */
+  readonly project?: string | undefined
+}
+
+/** @throws {CommandError | ProblemsError | VaultError} */
+export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Promise<Verified> {
+  const { python, project, kubectl, observer, signal } = options
+  if (project !== undefined) requireProject(hub.hub, project)
+  if (kubectl !== undefined && hub.target.kind === 'embedded')
+    throw usageError(
+      'pods cannot reach the embedded server',
+      'use -e to select an environment that has a Vault address',
+    )
+  if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
+  await checkServing(hub, observer)
+  const recorded = kubectl && locationOf(hub)?.kubernetes
+  const { release = recorded?.release, namespace = recorded?.namespace } = options
+  const asksAirflow = options.asksAirflow !== false && (python === undefined || kubectl !== undefined)
+  let anonymous: VaultClient | undefined
+  return withVault({
+    hub,
+    observer,
+    signal,
+    // Airflow's Python backend connects over HTTP, but a `readOnly` server has no HTTP listener.
+    readOnly: python === undefined,
+    enter: (endpoint) => (anonymous = openClient(endpoint, noToken)),
+    intent: 'none',
+    async work(endpoint, client) {
+      await requireVaultReachable(endpoint, signal)
+      const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+      const verify = (user: UserLogin): Promise<Verified> =>
+        verifyIn(user instanceof Error ? session : { ...session, client: user }, user, {
+          ...options,
+          release,
+          namespace,
+          asksAirflow,
+        })
+      return client === anonymous ? withUserLogin(session, verify) : verify(client)
+    },
+  })
+}
+
+async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOptions): Promise<Verified> {
+  const { hub, target, endpoint, observer, signal } = session
+  const { python, project, kubectl } = options
+  const [access, key, startedAt] = [accessOf(hub, target), fingerprintKey(), Date.now()]
+  const readers = project === undefined ? readersOf(access) : [roleOf(access, readerOfProject(hub, project))]
+  const roles = access.roles.filter(
+    (role) => project === undefined || readers.includes(role) || projectOfRole(role) === project,
+  )
+  const earlier = await runListed(session, user, project, roles)
+  requireRevocationsEnforced(earlier)
+  await warnOfExpiringCredentials(session, access, endpoint.storeId, observer)
+
+  const release = kubectl && (await verifyRelease(session, { ...options, kubectl, endpoint, roles: readers }))
+  const tokens =
+    kubectl && (await requestRoleTokens(session, kubectl, { ...resolveReleaseName(session, options), roles: readers }))
+  const how = { access, endpoint, key, tokens, observer, signal }
+  const found = await verifyWithCredentials(session, { ...how, project, user })
+  const real = python === undefined ? undefined : await compareWithReal(session, { ...how, python, report: found })
+
+  const logins = new Map(found.isolation.flatMap((one) => (one.expected === 'login' ? [[one.role, one]] : [])))
+  const rejected = readers.filter(({ name }) => logins.has(name) && !logins.get(name)?.isUntried)
+  const airflow = await consultAirflow(session, {
+    ...options,
+    key,
+    lookups: found.lookups,
+    startedAt,
+    rejected,
+    earlier,
+  })
+  // A run that could check nothing must not pass.
+  if (
+    airflow.answers.length === 0 &&
+    found.isolation.every(({ isUntried }) => isUntried) &&
+    found.lookups.every(({ outcome }) => outcome.kind === 'untried')
+  ) {
+    if (user instanceof Error && user.code !== 'token-missing') throw user
+    for (const role of readers) if (role.login === undefined) requireCredentials(session, role, endpoint.storeId)
+  }
+
+  const unused = access.roles.filter((role) => !isRoleInUse(hub, role)).map(({ name }) => name)
+  const { report, checks: here } = judgeReport(found, new Set([...unused, ...airflow.confirmed]))
+  const loggedIn = roles.filter(({ name }) => !logins.has(name) || airflow.confirmed.has(name)).map(shortRoleName)
+  const isProven = ({ code, state, subject }: CheckResult): boolean =>
+    code === 'role-secret-id' && state === 'not-checked' && loggedIn.includes(subject ?? '')
+  const checks = [
+    ...here,
+    ...checksOfInterpreter(real),
+    ...checksOfRelease(release),
+    ...airflow.checks.filter((one) => !isProven(one)),
+  ]
+  return { report, real, ...(release && { release }), checks }
+}
+
+const OWN: readonly CheckName[] = ['server', 'login', 'entries', 'values', 'role-logins', 'airflow', 'airflow-address']
+const NEED_LOGIN: readonly CheckName[] = [
+  'role-files',
+  'role-secret-id',
+  'unfinished',
+  'revocations',
+  'revoked-values',
+  'dag-ids',
+]
+
+async function runListed(
+  session: Session,
+  user: UserLogin,
+  project: string | undefined,
+  roles: readonly HubRole[],
+): Promise<CheckResult[]> {
+  if (!(user instanceof Error))
+    return runChecks(session, {
+      checks: [...NEED_LOGIN, 'masking'],
+      own: OWN,
+      project,
+      roles,
+      readsValues: true,
+      findDagIds,
+    })
+  const message = `revocations, unfinished operations and ids in DAGs were not checked: ${user.message}`
+  return [
+    ...(await checkRoleFiles({ ...session, client: undefined }, roles)),
+    ...(await runChecks(session, { checks: ['masking'], own: [...OWN, ...NEED_LOGIN] })),
+    { code: 'login', state: 'not-checked', subject: null, evidence: null, message, hint: user.hint ?? null },
+  ]
+}
+
+const REVOCATION_ERRORS = ['revocation-pending', 'revocation-not-enforced', 'record-damaged'] as const
+
+/** These end the run with their own error codes, before a revoked credential is used to log in. */
+function requireRevocationsEnforced(checks: readonly CheckResult[]): void {
+  const problems = REVOCATION_ERRORS.flatMap((code) =>
+    checks
+      .filter((one) => one.code === code && one.state === 'problem')
+      .map(({ message, hint }) => ({ code, message, hint: hint ?? undefined })),
+  )
+  if (problems.length > 0) throw new ProblemsError(problems)
+}
