@@ -2,7 +2,7 @@
  * Tests the actions of a local `plenum ui`. The connections point to an HTTP server that this file starts on 127.0.0.1.
  */
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -12,6 +12,7 @@ import { bringUpHere, openHub, type ServedUi, serveUi, type ServeUiOptions, sile
 import { testConnections } from '../../../src/features/test/index.ts'
 import type { StatusSection } from '../../../src/hub/status-format.ts'
 import { certify } from '../../support/certificate.helper.ts'
+import { setValue } from '../../../src/hub/index.ts'
 import { agreeing, smallPage, tokenOf } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 import { needs } from '../../support/needs.helper.ts'
@@ -127,6 +128,20 @@ it('reads no values for the status unless requested, and checks only what the to
   expect(reads()).toEqual([])
   expect(await status(operator, true)).toMatchObject({ drift: 'ok' })
   expect(reads().join()).toContain(BROKER)
+})
+
+it('does not run the command that leads to Airflow, even with consent', async () => {
+  const [file, started] = ['plenum.yaml', 'started'].map((name) => join(hub.folder, name))
+  onTestFinished(() => void hub.declare())
+  const keys = ['environments', 'dev', 'airflow_location']
+  writeFileSync(file, setValue(readFileSync(file, 'utf8'), keys, { command: ['sh', '-c', ': >started'] }))
+  const open = { ...hub.open(), consent: { obtain: async () => true, isWithheld: () => false } }
+  const options = { port: (await another({}, open)).port, token: await tokenOf(hub, `plenum-${hub.name}-operator`) }
+  expect(await ask('', { ...options, path: '/local/dev/status', body: '{"readsValues":true}' })).toMatchObject({
+    code: 200,
+  })
+  expect(await ask(BROKER, options)).toMatchObject({ status: 'ok' })
+  expect(existsSync(started)).toBe(false)
 })
 
 it("returns the declarations in plenum.yaml only for the token's projects", async () => {

@@ -1,0 +1,132 @@
+import { describe, expect, it } from 'vitest'
+import { chooseContainers, type Container, type ContainerSearch } from './containers.ts'
+import { roleFoldersIn } from './role-folders.ts'
+
+function container(id: string, more: Partial<Container> = {}): Container {
+  return {
+    id,
+    project: 'hub',
+    service: id,
+    number: 1,
+    folder: '/hub',
+    files: ['/hub/compose.yaml'],
+    status: 'running',
+    entrypoint: '/entrypoint',
+    command: 'scheduler',
+    isAirflowImage: true,
+    hasAirflowVariables: true,
+    roleFolders: [],
+    configuration: id,
+    ...more,
+  }
+}
+
+const mounts = (role: string, hub = '/hub') => ({
+  roleFolders: roleFoldersIn([`${hub}/.plenum/credentials/${role}/container`]),
+})
+
+function choose(containers: Container[], search: Partial<ContainerSearch> = {}) {
+  const owner = {
+    folders: ['/hub'],
+    environment: 'dev',
+    teams: new Map([
+      ['team-a', 'a'],
+      ['team-b', 'b'],
+    ]),
+  }
+  return chooseContainers(containers, {
+    owner,
+    location: {},
+    others: [],
+    isInCheckout: (folder) => folder === '/hub',
+    ...search,
+  })
+}
+
+/** Returns the IDs of the chosen containers, then the causes of the obstacles. */
+function outcome(...given: Parameters<typeof choose>): string[] {
+  const { chosen, obstacles } = choose(...given)
+  return [...chosen.map(({ id }) => id), ...obstacles.map(({ cause }) => cause)]
+}
+
+describe('the component of a container', () => {
+  const custom = { isAirflowImage: false }
+  it.each([
+    ['tasks', 'celery worker', custom, 'worker'],
+    ['web', 'webserver', {}, 'api-server'],
+    ['main', 'bash -c (airflow db upgrade || airflow upgradedb) && airflow triggerer', custom, 'triggerer'],
+    ['main', 'bash -c airflow webserver & airflow scheduler', {}, 'all'],
+    ['airflow_dag_processor', '/start.sh', custom, 'dag-processor'],
+    ['etl', '/start.sh', { ...custom, ...mounts('dev/airflow') }, 'all'],
+    ['airflow-init', 'version', {}, undefined],
+    ['airflow-cli', 'bash -c airflow', {}, undefined],
+    ['watch', 'celery flower', {}, undefined],
+    ['db-migration', 'airflow db migrate', custom, undefined],
+    ['seed', 'users create', { status: 'exited' }, undefined],
+    ['warehouse', 'postgres', custom, undefined],
+    ['spark-worker', '/start.sh', custom, undefined],
+  ])('%s with the command %s', (service, command, more, component) => {
+    const { chosen, obstacles } = choose([container(service, { command, ...more }), container('other')])
+    expect([chosen.find(({ id }) => id === service)?.component, obstacles]).toEqual([component, []])
+  })
+})
+
+it('asks one of several equal replicas, and a stale one too', () => {
+  const replicas = ['new', 'new', 'old'].map((configuration, at) =>
+    container(`w${at}`, { service: 'worker', number: at, configuration }),
+  )
+  expect(outcome(replicas)).toEqual(['w0', 'w2'])
+})
+
+it.each(['exited', 'paused', 'restarting', 'created'])('reports a container that is %s while others run', (status) => {
+  expect(outcome([container('a'), container('b', { status })])).toEqual(['a', 'not-running'])
+})
+
+it("takes a worker's team from its queue, or else from its credentials", () => {
+  const all = [
+    container('x'),
+    container('y', mounts('dev/team-a')),
+    container('z', { ...mounts('dev/team-a'), command: 'celery worker --queues b' }),
+  ]
+  expect(choose(all).chosen.map(({ project }) => project)).toEqual([undefined, 'a', 'b'])
+  expect(outcome(all, { team: 'b' })).toEqual(['x', 'z'])
+})
+
+it('asks only the listed services, whatever they run', () => {
+  const all = [container('a'), container('init', { command: 'sleep' })]
+  expect(outcome(all, { location: { services: ['init', 'gone'] } })).toEqual(['init', 'not-running'])
+})
+
+describe('the Compose project', () => {
+  it("is never another checkout's, even with the same name", () => {
+    const other = container('a', {
+      folder: '/old/hub',
+      files: ['/old/hub/compose.yaml'],
+      ...mounts('dev/airflow', '/old/hub'),
+    })
+    for (const location of [{}, { project: 'hub' }, { files: ['/hub/compose.yaml'] }])
+      expect(outcome([other], { location })).toEqual(['not-running'])
+  })
+
+  it("is never another environment's", () => {
+    const prod = container('b', mounts('prod/airflow'))
+    expect(outcome([container('a'), prod])).toEqual(['not-running'])
+    expect(outcome([container('a', mounts('dev/airflow')), prod])).toEqual(['a', 'failed'])
+    expect(outcome([container('a')], { others: [{ project: 'hub' }] })).toEqual(['no-location'])
+  })
+
+  it('is the one that mounts the credentials, including its containers that do not', () => {
+    const away = { folder: '/deploy', project: 'named' }
+    expect(
+      outcome([container('a'), container('b', { ...away, ...mounts('dev/airflow') }), container('c', away)]),
+    ).toEqual(['b', 'c'])
+  })
+
+  it('is not guessed if several match', () => {
+    const files = ['/hub/compose.yaml', '/hub/dev.yaml']
+    const all = [container('a'), container('b', { project: 'second', files })]
+    expect(outcome(all)).toEqual(['no-location'])
+    expect(outcome(all, { location: { project: 'hub' } })).toEqual(['a'])
+    expect(outcome(all, { location: { files } })).toEqual(['b'])
+  })
+})
