@@ -63,7 +63,7 @@ const FORMAT = 1
 /** After this time, a probe that passed no longer counts. A daily `plenum verify` stays within it. */
 export const MAX_PROBE_AGE_MS: number = 36 * 3_600_000
 
-export function statusText(sections: readonly DatedSection[], probes: readonly object[] = []): string {
+export function statusText(sections: readonly DatedSection[], probes?: readonly object[]): string {
   return JSON.stringify({ format: FORMAT, sections, probes })
 }
 

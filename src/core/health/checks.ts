@@ -8,7 +8,7 @@ import type { Session } from '../entries/find.ts'
 import { checkAirflowAddress } from './airflow-address.ts'
 import { checkBackup } from './backup.ts'
 import { type CheckContext, type CheckOptions, createContext } from './context.ts'
-import { checkCredentials, checkFiles, checkLiveSecretIds } from './credentials.ts'
+import { checkCredentials, checkFiles, checkLiveSecretIds, checkManagedSettings } from './credentials.ts'
 import { isDenied } from './denied.ts'
 import { checkDrift } from './drift.ts'
 import { checkDagIds, checkEntries } from './entries.ts'
@@ -36,6 +36,7 @@ export type CheckName =
   | 'credentials'
   | 'role-files'
   | 'role-secret-id'
+  | 'managed-settings'
   | 'role-logins'
   | 'airflow'
   | 'airflow-address'
@@ -72,6 +73,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   credentials: { title: 'expiry', run: checkCredentials, needsOperator: true },
   'role-files': { title: 'credential files', run: checkFiles },
   'role-secret-id': { title: 'secret IDs', run: checkLiveSecretIds, needsOperator: true },
+  'managed-settings': { title: 'managed services', run: checkManagedSettings },
   airflow: { title: 'lookups in Airflow', run: checkLastProbe, command: 'verify' },
   'airflow-address': {
     title: 'airflow_address',
@@ -127,7 +129,7 @@ async function runOne(
     return await run(context, earlier)
   } catch (error) {
     context.session.signal.throwIfAborted()
-    return { findings: isDenied(error) ? denied : problemsOf(error), failure: { error, isDenied: isDenied(error) } }
+    return { findings: isDenied(error) ? denied : problemsOf(error), failure: { error } }
   }
 }
 

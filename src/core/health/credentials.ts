@@ -41,7 +41,6 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   const findings = [
     ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
     ...ofCertificates.flatMap(certificateFindings),
-    ...managedChanges(session).map(({ text, hint }) => problem(text, hint)),
   ]
   if (hidden.length > 0) findings.push(notChecked(`${plural(hidden.length, 'role')} that your token cannot see`))
   else if (credentials.every(({ kind }) => kind === 'role')) findings.push(note('no secret ID or certificate'))
@@ -63,13 +62,18 @@ export async function checkFiles({ session, roles }: CheckContext): Promise<Outc
   }
 }
 
+export function checkManagedSettings({ session }: CheckContext): Outcome {
+  return { findings: managedChanges(session).map(({ text, hint }) => problem(text, hint)) }
+}
+
 export async function checkLiveSecretIds({ session, roles }: CheckContext): Promise<Outcome> {
   const results = await checkSecretIds(session, roles)
-  // A stopped server issues a new role's credentials when it starts.
+  // A stopped server issues a new role's credentials when it starts, and `role-files` says so.
   const isNew = (role: string): boolean =>
     session.endpoint.connection.local !== undefined &&
     !existsSync(session.run.credentials(session.environment, role).folder)
-  return { findings: findingsOf(results).map((one) => (isNew(one.subject ?? '') ? { ...one, state: 'note' } : one)) }
+  const findings = findingsOf(results.filter(({ subject }) => !isNew(subject ?? '')))
+  return { summary: 'no role in use has lost its secret IDs', findings }
 }
 
 /** Whether the role is of a team or project that has nothing to read. */

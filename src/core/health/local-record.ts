@@ -9,16 +9,17 @@ import { readStoredFile } from '../../base/text/index.ts'
 import type { Session } from '../entries/find.ts'
 import { warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { isReadable } from '../runtime/role-files.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
 
 type Kind = 'probes' | 'answered'
 
 const pathOf = ({ run, environment }: OpenHub, kind: Kind): string => join(run.path, `${kind}.${environment}.json`)
 
-/** A damaged or newer record counts as missing, which never makes a check pass. */
+/** An unreadable, damaged or newer record counts as missing, which never makes a check pass. */
 export function readLocalRecord<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T>): T | undefined {
   const path = pathOf(hub, kind)
-  const stored = existsSync(path) ? parseRecord(readStoredFile(path).toString()) : undefined
+  const stored = isReadable(path) ? parseRecord(readStoredFile(path).toString()) : undefined
   return stored?.['version'] === 1 ? schema.safeParse(stored).data : undefined
 }
 

@@ -18,6 +18,7 @@ export const METRICS = {
   plenum_recent_fallbacks: 'Recent lookups for which Airflow may have fallen back to its database',
   plenum_recent_login_failures: 'Recent logins that were rejected',
   plenum_verify_failures: 'Lookups and permissions that fail verification',
+  plenum_airflow_problems: "Failures in the last probe of Airflow, and at Airflow's address of Vault",
   plenum_drift: 'Entries, policies and roles that differ from plenum.yaml',
   plenum_entries_expiring: 'Entries that Vault will delete because of delete_version_after',
   plenum_credential_left_seconds: 'Time until a secret ID expires',

@@ -16,8 +16,8 @@ export interface Outcome extends Checked {
   /** Describes what passed. */
   readonly summary?: string | undefined
   readonly findings: readonly Finding[]
-  /** Set if the check ended with an error. */
-  readonly failure?: { readonly error: unknown; readonly isDenied: boolean }
+  /** Set if the check ended with an error, for which the monitor alerts. A check that may be denied handles that. */
+  readonly failure?: { readonly error: unknown }
 }
 
 type FindingFactory = (message: string, hint?: string, more?: Partial<Finding>) => Finding

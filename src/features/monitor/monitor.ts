@@ -22,7 +22,7 @@ import { type CheckName as HealthCheck, measure, resultsOf } from '../../core/he
 import { notChecked, type Outcome, problem } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
-import { VERIFICATION, verificationOf } from './model/verification.ts'
+import { countProblems, GROUPS } from './model/groups.ts'
 import { checkReview, checkSync } from './own-checks.ts'
 
 /** All durations are in milliseconds. */
@@ -153,14 +153,17 @@ export class Monitor {
         await this.#runCheck('review', () => checkReview(session))
       })
     } catch (error) {
-      for (const name of [...SHARED, 'verify', 'review'] as const) this.#fail(name, error)
+      for (const name of [...SHARED, 'verify', 'airflow', 'review'] as const) this.#fail(name, error)
       const findings = describeFailure(error).problems.map(({ message, hint }) => notChecked(message, hint))
       this.#outcomes = new Map(this.#selected().map((name) => [name, { findings }]))
     }
   }
 
   #selected(): HealthCheck[] {
-    return [...SHARED.filter((name) => this.#results.has(name)), ...(this.#results.has('verify') ? VERIFICATION : [])]
+    return [
+      ...SHARED.filter((name) => this.#results.has(name)),
+      ...GROUPS.flatMap(({ name, checks }) => (this.#results.has(name) ? checks : [])),
+    ]
   }
 
   async #healthChecks(session: Session): Promise<void> {
@@ -170,17 +173,15 @@ export class Monitor {
       if (failure === undefined) this.#saveResult(name, { samples, gaps })
       else this.#fail(name, failure.error)
     }
-    const parts = VERIFICATION.flatMap((name) => this.#outcomes.get(name) ?? [])
-    // A denial raises no alert, because a role from an earlier release lacks the newer permissions.
-    const failed = parts.filter(({ failure }) => failure?.isDenied === false)
-    const verified = verificationOf(
-      session.hub,
-      parts.filter((one) => !failed.includes(one)),
-      Date.now(),
-    )
-    // An incomplete round can raise an alert, but not resolve one.
-    if (failed.length === 0 || verified.samples?.some(({ value }) => value > 0)) this.#saveResult('verify', verified)
-    for (const { failure } of failed) this.#fail('verify', failure?.error)
+    for (const { name, metric, checks } of GROUPS) {
+      const parts = checks.flatMap((one) => this.#outcomes.get(one) ?? [])
+      const finished = parts.filter(({ failure }) => failure === undefined)
+      const counted = countProblems(metric, session.hub, finished, Date.now())
+      // An incomplete round can raise an alert, but not resolve one.
+      if (finished.length === parts.length || counted.samples?.some(({ value }) => value > 0))
+        this.#saveResult(name, counted)
+      for (const { failure } of parts) if (failure !== undefined) this.#fail(name, failure.error)
+    }
   }
 
   async #runCheck(name: CheckName, check: () => Checked | Promise<Checked>): Promise<void> {

@@ -38,7 +38,7 @@ it('does not report ok for anything that a new hub does not have yet', async () 
     shown.push(ran.stdout)
   }
   expect(shown[1]).toMatch(/nothing to check yet[^]*-- +Entries +none declared/)
-  expect(shown[3]).toMatch(/-- +Credentials +this folder has no credential files/)
+  expect(shown[3]).toMatch(/-- +Credentials [^]*this folder has no credential files/)
 })
 
 it('gives the same advice as the other commands for declared entries that were removed', async () => {
@@ -59,7 +59,7 @@ it('finds nothing wrong with a hub that is up', async () => {
   await plenum(place, [...UP, '--detach'])
   // A secret ID is valid for 30 days and its expiry is precise to the second, so the output may show 29 or 30 days.
   expect((await status(0)).replace(/:\d+/, ':PORT').replace('in 30 days', 'in 29 days')).toMatchInlineSnapshot(`
-    "demo (dev): no problems
+    "demo (dev): no problems found here; not checked in Airflow
 
     ok  Server       embedded, running at http://127.0.0.1:PORT
     ok  Login        the operator role
@@ -69,6 +69,8 @@ it('finds nothing wrong with a hub that is up', async () => {
     --  Rotations    none declared
     --  Backup       none recorded since Vault was created or restored
                      > \`plenum backup --to DIR --recipient KEY --prove\`
+    ??  Airflow      not checked in Airflow: no probe has run
+                     > run \`plenum verify\`
     "
   `)
 })
@@ -90,13 +92,16 @@ it('reports that values were not compared when .env is missing', async () => {
   renameSync(at('.env'), at('away'))
   const shown = await status(0)
   renameSync(at('away'), at('.env'))
-  expect(shown).toMatch(/no problems found \(some checks were skipped\)[^]*\?\? +Drift +not checked: values/)
+  expect(shown).toMatch(/\?\? +Drift +not checked: values/)
 })
 
-it('reports an active revocation', async () => {
+it('reports an active revocation, and its value until that is replaced', async () => {
   await run('revoke fresh --yes')
   expect(await status(1)).toContain('`plenum revoke variable:fresh --lift`')
   await run('revoke variable:fresh --lift --yes')
+  expect(await status(1)).toContain('`plenum set fresh`')
+  edit('fresh: one', 'fresh: two')
+  await run('apply --yes')
   await status(0)
 })
 
@@ -104,9 +109,7 @@ it('reports deleted credential files while the server runs', async () => {
   renameSync(join(place.run, 'credentials'), at('away'))
   const shown = await status(1)
   renameSync(at('away'), join(place.run, 'credentials'))
-  expect(shown).toMatch(
-    /!! +Credentials +this folder has no credential files for these roles: airflow,\s+project-trading[^]*`plenum up`/,
-  )
+  expect(shown).toMatch(/!! +Credentials +this folder has no credential files for role airflow[^]*`plenum up`/)
 })
 
 it('reads the store of a stopped server without changing it', async () => {

@@ -40,6 +40,12 @@ export const ALERTS: readonly Alert[] = [
     6,
     'a lookup, a role or a stored value fails verification',
   ),
+  critical(
+    'PlenumAirflowFailing',
+    ['plenum_airflow_problems', '>', 0],
+    6,
+    'Airflow may not be getting its values from Vault',
+  ),
   critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret ID no longer works'),
   critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'a backup failed its restore test'),
   critical(

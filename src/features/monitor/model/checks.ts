@@ -3,6 +3,7 @@ export const CHECKS = [
   'hub',
   'credentials',
   'verify',
+  'airflow',
   'drift',
   'rotations',
   'backup',
