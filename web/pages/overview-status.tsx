@@ -26,6 +26,7 @@ const TITLES: Readonly<Record<SectionName, string>> = {
   credentials: 'Credentials',
   rotations: 'Rotations',
   backup: 'Backup',
+  airflow: 'Airflow',
 }
 const PUBLISHED: readonly SectionName[] = ['credentials', 'rotations', 'backup']
 

@@ -27,7 +27,9 @@ export async function status(options: Flags<typeof STRICT>, screen: Screen): Pro
 }
 
 function cleanVerdict(checks: readonly CheckResult[]): string {
-  if (!checks.some(({ code, state }) => code === VERDICT && state === 'ok'))
-    return `no problems found here; ${NOT_ASKED}`
-  return passes(checks, true) ? 'no problems' : 'no problems found (some checks were skipped)'
+  const others = checks.filter(({ code }) => code !== VERDICT)
+  const isWhole = passes(others, true)
+  if (checks.some(({ code, state }) => code === VERDICT && state === 'ok'))
+    return isWhole ? 'no problems' : 'partly checked'
+  return `${isWhole ? 'no problems found here' : 'partly checked'}; ${NOT_ASKED}`
 }
