@@ -11,6 +11,8 @@ def look_up(backends, kind, name):
     for backend in backends:
         try:
             found = backend.get_connection(conn_id=name) if kind == "connection" else backend.get_variable(key=name)
+            if kind == "connection" and found is not None:
+                found.get_uri()  # Airflow caches the URI, and tries the next backend if it cannot be built.
         except Exception as error:
             ignored = ignored or error
             continue
