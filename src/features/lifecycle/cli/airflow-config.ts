@@ -60,7 +60,7 @@ async function managedConfig(options: AirflowConfigFlags, screen: Screen, servic
   screen.say('They replace any secrets backend that the service currently uses.')
   screen.print(config.steps.flatMap(({ text, commands }, index) => [`# ${index + 1}. ${text}`, ...commands]).join('\n'))
   screen.say(
-    `Before you load the file, check the secret ID with \`${commandLineFor('verify', hub)}\`. To confirm that the service can reach Vault, you must run a task on ${title}.`,
+    `Before you load the file, check the secret ID with \`${commandLineFor('verify', hub)}\`. To confirm that the service can reach Vault, run the DAG that \`${commandLineFor('airflow dag', hub)}\` prints on ${title}.`,
   )
   screen.document(config)
   return 0

@@ -1,4 +1,5 @@
 /** The options of `plenum up`, `down`, `run`, `plan`, `apply`, `verify` and `airflow`. */
+import { type Period, PERIODS } from '../../../core/schedule/periods.ts'
 import { parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT, YES } from '../../../terminal/shared-options.ts'
@@ -103,3 +104,12 @@ export const AIRFLOW_CONFIG_OPTIONS = {
   '--kubernetes-host <url>': 'with --setup: the Kubernetes API URL for Vault to use (default: from the kubeconfig)',
 } as const
 export type AirflowConfigFlags = Flags<typeof AIRFLOW_CONFIG_OPTIONS>
+
+export const AIRFLOW_DAG_OPTIONS = {
+  '--project <name>': "check only this project's entries, and those shared with it",
+  '--every <period>': {
+    help: 'how often the DAG runs (default: only when triggered)',
+    choices: Object.keys(PERIODS) as Period[],
+  },
+} as const
+export type AirflowDagFlags = Flags<typeof AIRFLOW_DAG_OPTIONS>

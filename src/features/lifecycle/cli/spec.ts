@@ -2,6 +2,7 @@
 import { defineCommand } from '../../../terminal/command.ts'
 import {
   AIRFLOW_CONFIG_OPTIONS,
+  AIRFLOW_DAG_OPTIONS,
   APPLY_OPTIONS,
   PLAN_OPTIONS,
   RUN_OPTIONS,
@@ -86,8 +87,8 @@ export const VERIFY_COMMAND = defineCommand({
 export const AIRFLOW_COMMAND = defineCommand({
   name: 'airflow',
   summary: 'Print the settings that connect Airflow to Vault',
-  description: 'Commands for configuring Airflow.',
-  examples: ['plenum airflow config'],
+  description: 'Commands for configuring and checking Airflow.',
+  examples: ['plenum airflow config', 'plenum airflow dag'],
   commands: [
     defineCommand({
       name: 'config',
@@ -124,6 +125,15 @@ export const AIRFLOW_COMMAND = defineCommand({
       ],
       run: async (options, screen, { format }) =>
         (await import('./airflow-config.ts')).airflowConfig(options, screen, format),
+    }),
+    defineCommand({
+      name: 'dag',
+      summary: 'Print a DAG that checks that tasks read from Vault',
+      description:
+        "Prints a DAG that looks up every declared connection and variable, and fails if one does not come from Vault. Use it on Astro, Amazon MWAA and Cloud Composer, or for unattended checks. The DAG contains IDs but no secrets. With `teams: apart`, it has one task for each team, on that team's queue.",
+      options: AIRFLOW_DAG_OPTIONS,
+      examples: ['plenum airflow dag -e prod > dags/plenum_check.py', 'plenum airflow dag --every hour'],
+      run: async (options, screen) => (await import('./airflow-dag.ts')).airflowDag(options, screen),
     }),
   ],
 })
