@@ -129,7 +129,7 @@ const TABLE = parseTable({
   'features/services/cli': 'features/lifecycle/cli',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
-  'features/test/model': 'airflow airflow/db airflow/detect hub',
+  'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
   'features/ui': 'features/entries features/monitor features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',

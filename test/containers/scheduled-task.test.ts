@@ -64,6 +64,12 @@ it('a scheduled task logs in to PostgreSQL with the password that adopt moved to
   expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
 })
 
+it('`plenum test` connects from the worker, because only the containers can reach the database', async () => {
+  expect(JSON.parse(await output('plenum test warehouse --strict --json')).results).toMatchObject([
+    { status: 'ok', hook: 'PostgresHook', evidence: 'container airflow-worker' },
+  ])
+})
+
 it('the password is in no file of the project, and in the settings and log of no container', async () => {
   await expect(user.run(`grep -rlF ${FIRST} .`)).rejects.toMatchObject({ code: 1, stdout: '' })
   expect(await output('docker inspect $(docker compose ps -aq); docker compose logs')).not.toContain(FIRST)

@@ -34,7 +34,7 @@ export function ConnectionTest({ env, entry }: Props) {
   if (isLocal) return <LocalTest key={`${env}/${entry.path}`} env={env} entry={entry} />
   return (
     <div class="connection-test">
-      <small>Test this connection from a machine that can reach the host:</small>
+      <small>Test this connection from a machine that can reach Airflow or the host:</small>
       <Command text={commandOf({ env, entry })} />
     </div>
   )
@@ -93,7 +93,7 @@ function LocalTest({ env, entry }: Props) {
       <ErrorNotice error={error ?? recheck.error} />
       {isIncomplete && (
         <>
-          <small>For more options, including a test with Airflow’s own hooks, run:</small>
+          <small>To test where Airflow’s tasks run:</small>
           <Command text={commandOf({ env, entry })} />
         </>
       )}
@@ -120,7 +120,8 @@ function Outcome({ status, method, message, address, note, hint, differs, versio
             {' '}
             against <code>{address}</code>
           </>
-        )}
+        )}{' '}
+        from this machine, not checked in Airflow
       </p>
       {[note, hint, difference].map(
         (text) =>

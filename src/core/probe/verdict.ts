@@ -154,7 +154,7 @@ function isOwnVault(target: Deployment['target'], address: string, namespace: st
   )
 }
 
-const EFFECTS: Readonly<Record<Exclude<Source, 'vault'>, string>> = {
+export const EFFECTS: Readonly<Record<Exclude<Source, 'vault'>, string>> = {
   environment: 'Airflow uses an environment variable instead of Vault',
   database: 'Airflow uses its database instead of Vault',
   other: 'Airflow uses another source instead of Vault',

@@ -32,7 +32,7 @@ export function digestsOf(
 type Connection = Extract<AirflowReading, { kind: 'connection' }>['connection']
 
 /** Returns a connection's fields under Airflow's field names. */
-function connectionFields(connection: Connection): Readonly<Record<string, Json | Sensitive<Json> | undefined>> {
+export function connectionFields(connection: Connection): Readonly<Record<string, Json | Sensitive<Json> | undefined>> {
   const { connType, description, host, login, password, schema, port, extra } = connection
   return { conn_type: connType, description, host, login, password, schema, port, extra }
 }

@@ -7,7 +7,7 @@ import { testRequest } from './http.ts'
 import { addressOf } from './model/address.ts'
 import { planLogin } from './model/database.ts'
 import { planRequest } from './model/http.ts'
-import { outcomeOf, type TestOutcome, untested, unverified } from './model/result.ts'
+import { NO_ADDRESS, outcomeOf, PORT_OPEN, type TestOutcome } from './model/result.ts'
 import { fieldOf, type Subject } from './model/subject.ts'
 import { type Limits, probe } from './reach.ts'
 
@@ -40,9 +40,6 @@ export async function testBuiltin(subject: Subject, options: BuiltinOptions): Pr
 
 export async function testReachability(subject: Subject, limits: Limits, note: string | null): Promise<TestOutcome> {
   const address = addressOf(subject)
-  if (address === 'no-host') return outcomeOf('none', untested('the connection has no host to connect to'), note)
-  if (address === 'no-port')
-    return outcomeOf('none', untested('the connection has no valid port, and its type has no default port'), note)
-  const failure = await probe(address, limits)
-  return outcomeOf('reachability', failure ?? unverified('the port is open; the credentials were not tested'), note)
+  if (typeof address === 'string') return outcomeOf('none', NO_ADDRESS[address], note)
+  return outcomeOf('reachability', (await probe(address, limits)) ?? PORT_OPEN, note)
 }

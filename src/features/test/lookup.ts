@@ -2,7 +2,7 @@
  * Selects the connections to test and reads them from Vault. The tests always connect with the values from Vault. The
  * values in plenum.yaml are used only for comparison.
  */
-import { providerOf, readStoredConnection } from '../../airflow/index.ts'
+import { providerOf, type ReadConnection, readStoredConnection } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError, describeFailure, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -29,6 +29,7 @@ export interface Selection {
 
 export interface FoundConnection {
   readonly entry: Entry
+  readonly connection: ReadConnection
   readonly subject: Subject
   readonly differs: readonly string[]
 }
@@ -119,7 +120,12 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
     )
   const subject = subjectOf(reading.connection)
   if (subject.type === '') return failure('the connection has no conn_type, so Airflow cannot choose a hook')
-  return { entry, subject, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
+  return {
+    entry,
+    connection: reading.connection,
+    subject,
+    differs: differingFields(session, entry, fieldsOf(entry, secret.data)),
+  }
 }
 
 /**

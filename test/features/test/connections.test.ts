@@ -225,16 +225,36 @@ describe('plenum test', () => {
   })
   const test = (...args: string[]) => hub.run(['test', '--no-airflow', ...args])
 
+  it('tests from this machine if Airflow cannot be asked, which only --strict fails', async () => {
+    const environments = { dev: { vault: 'embedded', airflow_location: { command: ['/bin/false'] } } }
+    const located = await new TestedHub().declare({ warehouse: pg() }, { environments }).applied()
+    for (const [flags, expected] of [
+      [[], 0],
+      [['--trust'], 0],
+      [['--strict'], 1],
+    ] as const) {
+      const { status, stdout } = await located.run(['test', 'warehouse', '--json', ...flags])
+      expect({ status, ...JSON.parse(stdout) }).toMatchObject({
+        status: expected,
+        ok: expected === 0,
+        results: [{ status: 'ok', evidence: 'this machine' }],
+        checks: [{ code: 'airflow-lookup', state: 'not-checked' }],
+      })
+    }
+  })
+
   it('reports which kind of test ran for each connection', async () => {
     const { status, stdout } = await test('warehouse', 'stale', 'cache')
     expect(stdout.replaceAll(/:\d+/g, ':PORT')).toMatchInlineSnapshot(`
       "ok          warehouse  logged in and ran SELECT 1
-                             built-in postgres test, 127.0.0.1:PORT
+                             built-in postgres test, 127.0.0.1:PORT, from this machine
       failed      stale      login: the server rejected the credentials
-                             built-in postgres test, 127.0.0.1:PORT
+                             built-in postgres test, 127.0.0.1:PORT, from this machine
       unverified  cache      the port is open; the credentials were not tested
-                             reachability test, 127.0.0.1:PORT
+                             reachability test, 127.0.0.1:PORT, from this machine
       1 ok, 1 failed, 1 unverified
+      not checked in Airflow: --no-airflow tests from this machine
+        omit --no-airflow to test where tasks run
       "
     `)
     expect(status).toBe(1)

@@ -1,12 +1,16 @@
 /** The options of `plenum test`. */
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
+import { KUBECTL, RELEASE } from '../../../terminal/shared-options.ts'
 
 export const TEST_OPTIONS = {
   '--all': 'test every connection',
   '--project <name>': "test this project's connections",
-  '--airflow <python>': 'Python interpreter with Airflow (default: from `airflow` on PATH, or the active virtualenv)',
-  '--no-airflow': 'use only the built-in tests',
+  '--airflow <python>': "test from this machine, with the hooks of this Python interpreter's Airflow",
+  '--no-airflow': 'test from this machine, with only the built-in tests',
+  ...KUBECTL,
+  ...RELEASE,
+  '--strict': 'exit with status 1 if a connection could not be tested where its tasks run',
   '--timeout <duration>': { help: 'timeout for each connection attempt', parse: parseDuration, default: '10s' },
   '--http-path <path>': 'path to request for HTTP connections (default: the base URL)',
   '--allow-unverified': 'exit with status 0 if nothing failed, even if some credentials could not be tested',

@@ -2,6 +2,7 @@
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { Paint } from '../../../core/plan/index.ts'
+import { THIS_MACHINE } from '../../../hub/check-result.ts'
 import type { ConnectionTest, TestStatus, TestStep } from '../model/result.ts'
 import type { TestedConnections } from '../test-connections.ts'
 
@@ -14,7 +15,7 @@ const STATUSES: Readonly<Record<TestStatus, string>> = {
 
 const STEPS: Readonly<Partial<Record<TestStep, string>>> = { dns: 'DNS', tcp: 'TCP', tls: 'TLS' }
 
-export function resultsText({ airflow, results }: TestedConnections, paint: Paint): string {
+export function resultsText({ airflow, results, checks }: TestedConnections, paint: Paint): string {
   const rows = results.flatMap((result) => {
     const { status, id, step, message, hint, note, differs } = result
     const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
@@ -31,15 +32,23 @@ export function resultsText({ airflow, results }: TestedConnections, paint: Pain
     const count = results.filter((one) => one.status === status).length
     return count === 0 ? [] : `${count} ${name}`
   })
-  return [...table(rows, { colored: true }), ...(results.length > 1 ? [totals.join(', ')] : [])].join('\n')
+  const gaps = checks.flatMap(({ message, hint }) => [
+    paint.warn(message),
+    ...(hint === null ? [] : [`  ${paint.dim(hint)}`]),
+  ])
+  return [...table(rows, { colored: true }), ...(results.length > 1 ? [totals.join(', ')] : []), ...gaps].join('\n')
 }
 
-function methodText({ method, hook, type, address }: ConnectionTest, version: string | undefined): string | null {
+function methodText(
+  { method, hook, type, address, evidence }: ConnectionTest,
+  version: string | undefined,
+): string | null {
   if (method === 'none') return null
+  const isHere = evidence === THIS_MACHINE
   const names = {
-    airflow: `${hook ?? 'VaultBackend'} from Airflow ${version}`,
+    airflow: isHere ? `${hook ?? 'VaultBackend'} from Airflow ${version}` : (hook ?? 'lookup'),
     builtin: `built-in ${type} test`,
     reachability: 'reachability test',
   }
-  return address === null ? names[method] : `${names[method]}, ${address}`
+  return [names[method], address ?? [], `${isHere ? 'from' : 'in'} ${evidence}`].flat().join(', ')
 }

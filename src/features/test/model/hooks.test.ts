@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { addressOf, shownAddress } from './address.ts'
-import { classifyMessage, isForHook, verdictOfPassedHook, checkHookUsable, localKeysOf } from './hooks.ts'
+import { failureOf, HOOK_RULES, isForHook, verdictOfPassedHook, checkHookUsable, localKeysOf } from './hooks.ts'
 import { outcomeOf, passed } from './result.ts'
 import { subjectOf } from './subject.ts'
 
@@ -14,12 +14,14 @@ const subject = (connType: string, { password, extra, ...rest }: Record<string, 
     extra: extra && sensitive(extra),
   })
 
+const matched = (message: string) => ({ pattern: HOOK_RULES.patterns.findIndex((one) => one.test(message)) })
+
 it.each([
   ['postgres', undefined, 'ok'],
   ['postgres', { kind: 'no-method', hook: 'PostgresHook' }, 'ok'],
   ['postgresql+psycopg2', undefined, 'unverified'],
   ['postgres', { kind: 'no-provider' }, 'unverified'],
-  ['mysql', { kind: 'failed', hook: 'MySqlHook', message: sensitive("No module named 'MySQLdb'") }, 'unverified'],
+  ['mysql', { kind: 'failed', hook: 'MySqlHook', ...matched("No module named 'MySQLdb'") }, 'unverified'],
 ])('reports a working login as ok only if a task can get its hook: %s, %o', (type, answer, status) => {
   expect(checkHookUsable(subject(type), outcomeOf('builtin', passed('logged in')), answer).status).toBe(status)
 })
@@ -38,7 +40,7 @@ it.each([
   ["No module named 'MySQLdb'", 'no-driver'],
   ['something else', undefined],
 ])('classifies %s', (message, step) => {
-  const found = classifyMessage(sensitive(message))
+  const found = failureOf(matched(message))
   expect(typeof found === 'object' ? found.step : found).toBe(step)
 })
 

@@ -1,19 +1,13 @@
 /** Decides which hooks to call and interprets their results. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
-import { formOf } from '../../../airflow/index.ts'
-import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { formOf, shellQuote } from '../../../airflow/index.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import type { HookResult, HookRules, HookTest } from '../../../core/probe/hooks.ts'
+import { addressOf } from './address.ts'
 import { checkDatabaseHost } from './database.ts'
-import { planRequest } from './http.ts'
+import { PLAIN_HEADER, planRequest } from './http.ts'
 import { FAILURES, failed, PASSWORD_NOT_USED, passed, type TestOutcome, unverified, type Verdict } from './result.ts'
 import { fieldOf, hasSecret, type Subject } from './subject.ts'
-
-export type HookResult =
-  /** `tester` is the class that defines `test_connection`. `usedPassword` is known only for PostgreSQL. */
-  | { readonly kind: 'passed'; readonly hook: string; readonly tester: string; readonly usedPassword?: boolean }
-  /** The message may contain a secret. */
-  | { readonly kind: 'failed'; readonly hook: string; readonly message: Sensitive<string> }
-  | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
-  | { readonly kind: 'no-provider' | 'not-found' }
 
 /**
  * The hook classes whose `test_connection` method is skipped, with the reason for each. Subclasses that inherit the
@@ -46,7 +40,7 @@ const NEEDING_LOGIN: ReadonlySet<string> = new Set(['FTPHook', 'SmtpHook'])
 const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mysql', 'postgres', 'smtp', 'trino'])
 
 /**
- * Returns whether to test the connection with its Airflow hook. The hook is skipped if the settings already show that
+ * Returns whether to call the connection's hook on this machine. The hook is skipped if the settings already show that
  * the test cannot pass. SQLite's hook is always skipped, because it creates the database file if none exists.
  */
 export function isForHook(subject: Subject): boolean {
@@ -114,7 +108,7 @@ export function verdictOfPassedHook(
 export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, answer: HookResult): TestOutcome {
   if (builtin.status === 'ok') return hook.status === 'ok' ? { ...hook, message: builtin.message } : hook
   // The hook's test fails on HTTP statuses such as 404, but such a status does not mean that the connection is wrong.
-  const isStatus = answer.kind === 'failed' && /^4\d\d:/.test(answer.message.reveal())
+  const isStatus = answer.kind === 'failed' && String(answer.status).startsWith('4')
   return builtin.status === 'unverified' && hook.status === 'failed' && !isStatus ? hook : builtin
 }
 
@@ -135,7 +129,7 @@ export function checkHookUsable(
       'get_hook() fails in this Python environment',
       `install apache-airflow-providers-${type} with its dependencies`,
     )
-  if (answer?.kind === 'failed' && classifyMessage(answer.message) === 'no-driver')
+  if (answer?.kind === 'failed' && failureOf(answer) === 'no-driver')
     return unusable('the hook fails in this Python environment', `install the driver that ${answer.hook} needs`)
   if (type === storedType) return outcome
   return unusable(
@@ -148,7 +142,7 @@ export function checkHookUsable(
  * Patterns that classify a hook's error message. The first match wins. Login errors often mention TLS, so they come
  * before TLS errors.
  */
-const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
+const MESSAGES: readonly (readonly [RegExp, Verdict | 'no-driver'])[] = [
   [
     /invalid (?:dsn|connection option|sslmode|integer value)/i,
     failed('settings', "the driver rejected one of the connection's settings", 'check the port and the keys in extra'),
@@ -187,12 +181,70 @@ const MESSAGES: readonly (readonly [RegExp, Verdict])[] = [
   [/server does(?: not|n't) support (?:SSL|it)\b/i, FAILURES.noTls],
   [/read timed out/i, failed('request', 'no response within extra.timeout', 'increase extra.timeout')],
   [/certificate|\[SSL|SSL(?: |\/TLS )?(?:connection )?error|TLS\/SSL error|STARTTLS/i, FAILURES.tls],
+  [/^No module named|do not have `[\w-]+` (?:package )?installed|pip install /i, 'no-driver'],
 ]
 
-const MISSING_DRIVER = /^No module named|do not have `[\w-]+` (?:package )?installed|pip install /i
+/** Returns undefined if the hook's message was not recognised. */
+export function failureOf({ pattern }: { readonly pattern?: number | undefined }): Verdict | 'no-driver' | undefined {
+  return pattern === undefined ? undefined : MESSAGES[pattern]?.[1]
+}
 
-/** Classifies a hook's error message. Returns undefined if the message is not recognised. */
-export function classifyMessage(message: Sensitive<string>): Verdict | 'no-driver' | undefined {
-  const text = message.reveal()
-  return MESSAGES.find(([pattern]) => pattern.test(text))?.[1] ?? (MISSING_DRIVER.test(text) ? 'no-driver' : undefined)
+export function portFailure({ port }: HookResult): Verdict | undefined {
+  return port && { open: undefined, dns: FAILURES.dns, refused: FAILURES.refused, timeout: FAILURES.tcpTimeout }[port]
+}
+
+/** Converts a hook's result to a test outcome, or to the reason why the hook could not test the connection. */
+export function interpretHookResult(
+  subject: Subject,
+  answer: HookResult,
+  place: 'here' | 'workload',
+): TestOutcome | string {
+  const by = (verdict: Verdict, hook: string): TestOutcome => ({ ...verdict, method: 'airflow', hook, note: null })
+  switch (answer.kind) {
+    case 'not-called':
+      return 'the hook was not called'
+    case 'no-provider':
+      return `no installed provider has a usable hook for ${visible(subject.type)}`
+    case 'no-method':
+      return `${answer.hook} has no test_connection method`
+    case 'skipped':
+      return `skipped ${answer.hook}.test_connection because it ${SKIPPED_TESTERS[answer.hook]}`
+    case 'other-connection':
+      return `${answer.hook}.test_connection depends on another connection`
+    case 'passed':
+      return by(verdictOfPassedHook(subject, answer), answer.hook)
+    case 'timeout':
+      return by(portFailure(answer) ?? (answer.port === 'open' ? FAILURES.silent : HOOK_TIMEOUT), answer.hook)
+    case 'failed': {
+      const known = failureOf(answer)
+      if (known === 'no-driver') return `the driver for ${answer.hook} is not installed`
+      return by(known ?? portFailure(answer) ?? unknownFailure(subject, place), answer.hook)
+    }
+  }
+}
+
+const HOOK_TIMEOUT = failed('hook', 'timed out', 'increase --timeout to wait longer')
+
+function unknownFailure({ id, type }: Subject, place: 'here' | 'workload'): Verdict {
+  const command = (line: string): string => (place === 'here' ? `\`plenum run -- ${line}\`` : `\`${line}\` there`)
+  return failed(
+    'hook',
+    "the hook's test failed; its message is hidden because it may contain a secret",
+    // For HTTP, do not suggest `airflow connections test`, because it sends a POST request.
+    type === 'http'
+      ? `to see the message, call HttpHook("GET", ID).run() in ${command('python')}`
+      : `to see the message, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run ${command(`airflow connections test ${visible(shellQuote(id))}`)}`,
+  )
+}
+
+/** Returns what the probe needs for one test. */
+export function hookTestOf(subject: Subject): HookTest {
+  const address = addressOf(subject)
+  return { id: subject.id, address: typeof address === 'string' ? null : address, callsHook: true }
+}
+
+export const HOOK_RULES: HookRules = {
+  skipped: Object.keys(SKIPPED_TESTERS),
+  patterns: MESSAGES.map(([pattern]) => pattern),
+  plainHeader: PLAIN_HEADER,
 }

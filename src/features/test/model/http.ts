@@ -46,13 +46,20 @@ export type HttpPlan =
 const OPTIONS =
   /^(?:stream|cert|proxies|proxy|timeout|verify|verify_ssl|allow_redirects|max_redirects|trust_env|check_response|srv_lookup)$/
 const MAX_REDIRECTS = 5
-const PLAIN_HEADER = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
+/** The headers that carry no credential. */
+export const PLAIN_HEADER: RegExp = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
 /** Builds the test request for a connection. `path` is appended to the base URL, like HttpOperator's `endpoint`. */
 export function planRequest(subject: Subject, path = ''): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
     return { kind: 'unsupported', reason: 'the built-in test does not support proxies or SRV records' }
+  return planHookRequest(subject, path)
+}
+
+/** Builds the request that HttpHook sends, whichever way it reaches the server. */
+export function planHookRequest(subject: Subject, path = ''): HttpPlan {
+  const extra = subject.extra.reveal()
   const fault = urlFault(subject) ?? optionFault(extra)
   if (fault !== undefined) return fault
   const url = urlOf(subject, path)

@@ -31,7 +31,12 @@ export interface TestOutcome extends Verdict {
   readonly note: string | null
 }
 
-export interface ConnectionTest extends TestOutcome {
+export interface PlacedOutcome extends TestOutcome {
+  /** Where the test ran, such as `this machine` or `container worker`. */
+  readonly evidence: string
+}
+
+export interface ConnectionTest extends PlacedOutcome {
   readonly id: string
   readonly project: string | null
   readonly type: string | null
@@ -78,7 +83,7 @@ export const FAILURES: Readonly<
     'connection refused or host unreachable',
     'check the host and port, and that the server is running',
   ),
-  tcpTimeout: failed('tcp', 'timed out', 'check whether a firewall blocks this machine, or increase --timeout'),
+  tcpTimeout: failed('tcp', 'timed out', 'check whether a firewall blocks the connection, or increase --timeout'),
   silent: failed(
     'login',
     'the port is open, but the server did not respond in time',
@@ -102,7 +107,7 @@ export const FAILURES: Readonly<
   login: failed('login', 'the server rejected the credentials'),
   origin: failed(
     'login',
-    'the server does not accept this user from this machine',
+    'the server does not accept this user from this address',
     "check pg_hba.conf (PostgreSQL) or the account's host (MySQL), and whether the server requires TLS",
   ),
   database: failed(
@@ -112,9 +117,16 @@ export const FAILURES: Readonly<
   ),
 }
 
+export const NO_ADDRESS: Readonly<Record<'no-host' | 'no-port', Verdict>> = {
+  'no-host': untested('the connection has no host to connect to'),
+  'no-port': untested('the connection has no valid port, and its type has no default port'),
+}
+
+export const PORT_OPEN: Verdict = unverified('the port is open; the credentials were not tested')
+
 export const PASSWORD_NOT_USED: Verdict = unverified(
   'connected, but the server did not ask for the password',
-  'pg_hba.conf trusts this machine, so a wrong password would pass too',
+  'pg_hba.conf trusts this client, so a wrong password would pass too',
 )
 
 /**

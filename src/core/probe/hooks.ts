@@ -1,0 +1,126 @@
+/** Runs the probe with its hooks part, which tests connections. */
+import { z } from 'zod'
+import type { ReadConnection } from '../../airflow/index.ts'
+import { type FingerprintKey, type Json, Sensitive } from '../../base/sensitive/index.ts'
+import { connectionFields } from '../verify/digest.ts'
+import type { Workload } from '../workloads/workload.ts'
+import type { ProbeAnswer } from './answer.ts'
+import { HOOKS_PART } from './hooks-part.ts'
+import { runProbe } from './run.ts'
+
+export const CONCURRENT_TESTS = 8
+
+export interface HookTest {
+  readonly id: string
+  /** Tried unless the hook's test passes. */
+  readonly address: { readonly host: string; readonly port: number } | null
+  readonly callsHook: boolean
+  /** If given, a connection with other values is not tested. */
+  readonly digests?: Readonly<Record<string, string>>
+  /** Replaces the lookup. Only a running task can ask Airflow 3's API server. */
+  readonly served?: ReadConnection
+}
+
+/** The probe matches the patterns, ignoring case, so they must mean the same in Python. */
+export interface HookRules {
+  /** The classes whose `test_connection` must not be called. */
+  readonly skipped: readonly string[]
+  /** Classify a failed hook's message. */
+  readonly patterns: readonly RegExp[]
+  /** The headers that an HTTP request without credentials keeps. */
+  readonly plainHeader: RegExp
+}
+
+export interface HooksOrder extends HookRules {
+  readonly key: FingerprintKey
+  readonly tests: readonly HookTest[]
+  readonly httpPath: string | undefined
+  /** For each attempt. */
+  readonly timeoutMs: number
+  /** Hides the user's own credentials from the hooks. */
+  readonly isolated: boolean
+}
+
+export type HookResult = {
+  readonly port?: 'open' | 'dns' | 'refused' | 'timeout' | undefined
+  /** The HTTP status with and without credentials. */
+  readonly status?: number | undefined
+  readonly anonymous?: number | undefined
+} & (
+  | PassedHook
+  | { readonly kind: 'failed'; readonly hook: string; readonly pattern?: number | undefined }
+  | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
+  | { readonly kind: 'no-provider' | 'not-called' }
+)
+
+interface PassedHook {
+  readonly kind: 'passed'
+  readonly hook: string
+  /** The class that defines `test_connection`. */
+  readonly tester: string
+  /** Known only for PostgreSQL. */
+  readonly usedPassword?: boolean | undefined
+}
+
+export type HooksAnswer = ProbeAnswer & {
+  readonly hasFailedLogin: boolean
+  /** True if the executor sends tasks to workers or pods. A scheduler then tests nothing. */
+  readonly hasRemoteExecutor: boolean
+  readonly hooks: ReadonlyMap<string, HookResult>
+}
+
+const hook = z.string()
+const number = z.number().optional()
+const COMMON = z.object({
+  port: z.enum(['open', 'dns', 'refused', 'timeout']).optional(),
+  status: number,
+  anonymous: number,
+})
+const RECORD = z.object({
+  kind: z.literal('hook'),
+  id: z.string(),
+  result: z.union([
+    COMMON.extend({ kind: z.literal('passed'), hook, tester: hook, usedPassword: z.boolean().optional() }),
+    COMMON.extend({ kind: z.literal('failed'), hook, pattern: number }),
+    COMMON.extend({ kind: z.enum(['timeout', 'no-method', 'skipped', 'other-connection']), hook }),
+    COMMON.extend({ kind: z.enum(['no-provider', 'not-called']) }),
+  ]),
+})
+
+export async function probeHooks(workload: Workload, order: HooksOrder, signal: AbortSignal): Promise<HooksAnswer> {
+  const { key, tests, skipped, patterns, plainHeader, httpPath = '', timeoutMs, isolated } = order
+  const extension = {
+    program: HOOKS_PART,
+    order: {
+      key: key.reveal().toString('hex'),
+      tests: tests.map(({ served, ...test }) => ({ ...test, ...(served && { fields: fieldsOf(served) }) })),
+      skipped,
+      patterns: patterns.map(({ source }) => source),
+      plainHeader: plainHeader.source,
+      httpPath,
+      timeout: timeoutMs / 1000,
+      concurrency: CONCURRENT_TESTS,
+      isolated,
+      isScheduler: workload.component === 'scheduler',
+    },
+    // One attempt for the hook, and one for the port.
+    timeoutMs: 2 * Math.ceil(tests.length / CONCURRENT_TESTS) * timeoutMs,
+  }
+  const lookups = tests.flatMap(({ id, served }) => (served ? [] : [{ kind: 'connection', id } as const]))
+  const answer = await runProbe(workload, { key, lookups, extension }, { signal })
+  const records = answer.kind === 'answered' ? answer.records : []
+  return {
+    ...answer,
+    hasRemoteExecutor: records.some(({ kind }) => kind === 'remote-executor'),
+    hooks: new Map(records.flatMap((one) => RECORD.safeParse(one).data ?? []).map(({ id, result }) => [id, result])),
+  }
+}
+
+/** Returns the arguments of Airflow's Connection. */
+function fieldsOf(connection: ReadConnection): Json {
+  const fields = Object.entries(connectionFields(connection))
+  const clear = fields.map(
+    ([name, value = null]) => [name, value instanceof Sensitive ? value.reveal() : value] as const,
+  )
+  return { ...Object.fromEntries(clear), extra: JSON.stringify(connection.extra?.reveal() ?? {}) }
+}

@@ -1,0 +1,34 @@
+/** Consent for a connection whose `extra` can do more than connect. */
+import { visible } from '../../base/sensitive/index.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { localKeysOf } from './model/hooks.ts'
+import type { Subject } from './model/subject.ts'
+
+export const NO_CONSENT =
+  "settings in the connection's `extra` could make the test run a program or use local credentials; pass --trust to allow that"
+
+/**
+ * Asks for consent if the test could run a program or use local credentials. Anyone who can edit the connection
+ * controls its `extra`, so the user must consent again when a value in `extra` changes.
+ */
+export async function confirmLocalAccess(
+  { hub, consent }: OpenHub,
+  subject: Subject,
+  by: 'hook' | 'builtin' | 'workload',
+): Promise<boolean> {
+  const keys = localKeysOf(subject, by === 'builtin' ? by : 'hook')
+  if (keys.length === 0 || consent === undefined) return true
+  const names = keys.map((key) => `extra.${key}`).join(', ')
+  const owner = by === 'workload' ? "Airflow's workers" : 'this machine'
+  return consent.obtain({
+    folder: hub.folder,
+    kind: 'command',
+    target: visible(`the test of ${subject.id}, whose ${names} may run a program or use credentials of ${owner}`),
+    sends: [],
+    detail: JSON.stringify([
+      subject.type,
+      subject.fields.get('host')?.reveal(),
+      keys.map((key) => subject.extra.reveal()[key]),
+    ]),
+  })
+}

@@ -1,0 +1,168 @@
+/** Tests connections from this machine: with Airflow's hooks if Airflow is installed, or else with the built-in tests. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { inSession } from '../../core/entries/find.ts'
+import { CONCURRENT_TESTS, type HookResult } from '../../core/probe/hooks.ts'
+import { TRUST_HINT } from '../../core/runtime/consent.ts'
+import {
+  findAirflowPython,
+  isInRepository,
+  PROVIDER_PACKAGE,
+  probeAirflow,
+  pythonEnv,
+} from '../../core/runtime/find-python.ts'
+import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
+import { confirmLocalAccess, NO_CONSENT } from './consent.ts'
+import { callHooks, type LocalAirflow } from './hooks.ts'
+import type { FoundConnection } from './lookup.ts'
+import { USE_AIRFLOW } from './model/database.ts'
+import { checkHookUsable, combineHttpOutcomes, interpretHookResult, isForHook } from './model/hooks.ts'
+import { failed, outcomeOf, type TestOutcome } from './model/result.ts'
+import type { Subject } from './model/subject.ts'
+import { projectReading } from '../../core/entries/team-copies.ts'
+
+export interface TestOptions extends OperationOptions {
+  /** Tests from this machine: with this interpreter's Airflow, or with only the built-in tests if false. */
+  readonly python?: string | false | undefined
+  /** The timeout for each connection attempt. */
+  readonly timeoutMs: number
+  /** The path to request for HTTP connections, relative to their base URL. */
+  readonly httpPath?: string | undefined
+}
+
+type HookAnswer = HookResult | 'no-consent' | 'not-found'
+
+const NOT_FOUND = outcomeOf(
+  'airflow',
+  failed('lookup', "Airflow's VaultBackend could not retrieve the connection", 'run `plenum why` to trace the lookup'),
+)
+
+export async function testFromHere(
+  hub: OpenHub,
+  connections: readonly FoundConnection[],
+  options: TestOptions,
+): Promise<{ airflow: LocalAirflow | null; outcomes: ReadonlyMap<FoundConnection, TestOutcome> }> {
+  const { observer, signal, python: named } = options
+  if (connections.length === 0) return { airflow: null, outcomes: new Map() }
+  const forHooks = connections.filter(({ subject }) => isForHook(subject))
+  const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
+  const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
+  const answers = airflow === null ? undefined : await runHookTests(hub, airflow, forHooks, options)
+  // Show all consent prompts before the progress line starts.
+  const refused = new Set<FoundConnection>()
+  for (const one of connections) {
+    // If the user already allowed the test with Airflow's hook, do not ask again for the built-in test.
+    if (!hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
+    if (!(await confirmLocalAccess(hub, one.subject, 'builtin'))) refused.add(one)
+  }
+  const results = await withStep(observer, 'test', (onProgress) => {
+    let done = 0
+    return mapBounded(connections, CONCURRENT_TESTS, async (one) => {
+      signal.throwIfAborted()
+      const answer = answers?.get(one)
+      const outcome =
+        answer === 'not-found'
+          ? NOT_FOUND
+          : checkHookUsable(one.subject, await testOne(hub, one.subject, answer, refused.has(one), options), answer)
+      onProgress((done += 1), connections.length)
+      return [one, outcome] as const
+    })
+  })
+  signal.throwIfAborted()
+  return { airflow, outcomes: new Map(results) }
+}
+
+async function testOne(
+  hub: OpenHub,
+  subject: Subject,
+  answer: HookResult | 'no-consent' | undefined,
+  isRefused: boolean,
+  options: TestOptions,
+): Promise<TestOutcome> {
+  const judged = answer === 'no-consent' ? NO_CONSENT : answer && interpretHookResult(subject, answer, 'here')
+  if (typeof judged === 'object' && subject.type !== 'http') return judged
+  if (isRefused) return testReachability(subject, options, NO_CONSENT)
+  const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
+  if (typeof judged === 'object')
+    return typeof answer === 'object' ? combineHttpOutcomes(outcome, judged, answer) : judged
+  // Do not suggest --airflow if Airflow was found.
+  const instead = answer === 'no-consent' ? "pass --trust to test with Airflow's own driver" : null
+  const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
+  return { ...outcome, hint, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
+}
+
+/**
+ * Checks that the Python interpreter has Airflow and the HashiCorp provider installed. A missing package is an error if
+ * the user specified the interpreter. For an auto-detected interpreter, the function returns null instead.
+ */
+async function usableAirflow(
+  { hub, env, consent }: OpenHub,
+  python: string,
+  { python: named, observer, signal }: TestOptions,
+): Promise<LocalAirflow | null> {
+  const isNamed = named !== undefined
+  if (!isNamed && isInRepository(hub.folder, python)) {
+    const request = { folder: hub.folder, kind: 'command', target: `the Python at ${python}`, sends: [] } as const
+    if ((await consent?.obtain(request)) === false) {
+      warn(
+        observer,
+        `using the built-in tests: the Python interpreter ${shown(python)} is inside the repository and is not trusted`,
+        TRUST_HINT,
+      )
+      return null
+    }
+  }
+  const installed = await probeAirflow(python, pythonEnv(env.all(), hub.folder), signal)
+  if (installed?.airflow !== undefined && installed.provider !== undefined)
+    return { python, version: installed.airflow, provider: installed.provider }
+  const install = `install it: ${python} -m pip install ${PROVIDER_PACKAGE}`
+  if (!isNamed) {
+    if (installed?.airflow !== undefined)
+      warn(observer, `using the built-in tests: ${python} has Airflow, but not ${PROVIDER_PACKAGE}`, install)
+    return null
+  }
+  const hint = 'use --airflow to specify a Python interpreter that has Airflow installed'
+  if (installed === undefined)
+    throw new CommandError('python-not-started', `${python} is not a working Python interpreter`, { hint })
+  const lacksAirflow = installed.airflow === undefined
+  throw new CommandError(
+    'python-backend-broken',
+    `${lacksAirflow ? 'Airflow' : PROVIDER_PACKAGE} is not installed in ${python}`,
+    {
+      hint: lacksAirflow ? hint : install,
+    },
+  )
+}
+
+/**
+ * Tests connections with Airflow's hooks. Each Vault role needs a separate Python process, because an Airflow process
+ * has only one secrets backend.
+ */
+async function runHookTests(
+  hub: OpenHub,
+  airflow: LocalAirflow,
+  found: readonly FoundConnection[],
+  { timeoutMs, httpPath, observer, signal }: TestOptions,
+): Promise<Map<FoundConnection, HookAnswer>> {
+  const answers = new Map<FoundConnection, HookAnswer>()
+  for (const one of found) if (!(await confirmLocalAccess(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
+  const allowed = found.filter((one) => !answers.has(one))
+  const teamOf = ({ entry }: FoundConnection): string | undefined =>
+    hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
+  // Use 'change' mode although the test only reads. A read-only session might load the embedded server's data without
+  // listening on a port, and Airflow's secrets backend could then not connect.
+  await inSession(hub, { observer, signal }, 'change', (session) =>
+    withStep(observer, "Airflow's hooks", async (onProgress) => {
+      for (const project of new Set(allowed.map(teamOf))) {
+        onProgress(answers.size, found.length)
+        const group = allowed.filter((one) => teamOf(one) === project)
+        const order = { ...airflow, project, connections: group, httpPath, timeoutMs, signal }
+        const byId = await callHooks(session, order)
+        for (const one of group) answers.set(one, byId.get(one.entry.id) ?? 'not-found')
+      }
+    }),
+  )
+  return answers
+}

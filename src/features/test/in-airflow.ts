@@ -1,0 +1,254 @@
+/**
+ * Tests connections in the workloads that run their tasks. Nothing here connects to a connection's server from this
+ * machine. A workload learns nothing about a connection that its team may not read.
+ */
+import { type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { projectReading } from '../../core/entries/team-copies.ts'
+import { type Answered, type LookupResult, type ProbeAnswer, subjectOf } from '../../core/probe/answer.ts'
+import { explainFailure } from '../../core/probe/causes.ts'
+import { type HooksAnswer, type HookTest, probeHooks } from '../../core/probe/hooks.ts'
+import { runProbe } from '../../core/probe/run.ts'
+import { notChecked } from '../../core/probe/verdict.ts'
+import { withStep } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { digestsOf } from '../../core/verify/digest.ts'
+import type { Workload } from '../../core/workloads/workload.ts'
+import type { CheckResult } from '../../hub/check-result.ts'
+import { type Hub, lookupFoldersOf } from '../../hub/index.ts'
+import { confirmLocalAccess, NO_CONSENT } from './consent.ts'
+import type { TestOptions } from './from-here.ts'
+import type { FoundConnection } from './lookup.ts'
+import { HOOK_RULES, hookTestOf } from './model/hooks.ts'
+import { failed, outcomeOf, type PlacedOutcome, type TestOutcome } from './model/result.ts'
+import { checkLookup, checkSettings, mayRunTasks, outcomeInWorkload, workloadsFor, worstOf } from './model/workloads.ts'
+
+export interface TestedInAirflow {
+  /** Lacks the connections that no workload could test. */
+  readonly outcomes: ReadonlyMap<FoundConnection, PlacedOutcome>
+  readonly checks: readonly CheckResult[]
+}
+
+interface Planned {
+  readonly found: FoundConnection
+  readonly test: HookTest & Pick<LookupResult, 'digests'>
+  /** Why the hook is not called. */
+  readonly skipped: string | undefined
+  readonly workloads: readonly Workload[]
+  readonly outcomes: PlacedOutcome[]
+}
+
+interface Run extends TestOptions {
+  readonly key: FingerprintKey
+  readonly checks: CheckResult[]
+  /** The teams whose login Vault rejected. Five rejections lock a role out, so workloads are asked one at a time. */
+  readonly rejected: Set<string | undefined>
+  askApiServer(): Promise<ProbeAnswer | undefined>
+}
+
+const START_WORKER = 'start a worker, and include it in airflow_location'
+
+export async function testInAirflow(
+  hub: OpenHub,
+  located: readonly Workload[],
+  connections: readonly FoundConnection[],
+  options: TestOptions,
+): Promise<TestedInAirflow> {
+  const run = startRun(located, connections, options)
+  const workloads = await withTeams(hub.hub, located.filter(mayRunTasks), connections, run)
+  const planned: Planned[] = []
+  for (const one of connections) planned.push(await plan(hub, one, workloads, run.key))
+  const unplaced = planned.filter((one) => one.workloads.length === 0).map(({ test }) => visible(test.id))
+  if (unplaced.length > 0) run.checks.push(notChecked(`found no worker for ${abridged(unplaced, 5)}`, START_WORKER))
+  const chosen = [...new Set(planned.flatMap((one) => one.workloads))]
+  await withStep(options.observer, 'test in Airflow', async (onProgress) => {
+    for (const [done, workload] of chosen.entries()) {
+      onProgress(done, chosen.length)
+      const own = planned.filter((one) => one.workloads.includes(workload))
+      if (!run.rejected.has(workload.project) && run.rejected.size < 2) await testIn(workload, own, run)
+      else
+        run.checks.push(
+          notChecked(
+            `skipped ${workload.name}, because more rejected logins could lock Airflow's role out`,
+            'fix the rejected login, then test again',
+          ),
+        )
+    }
+  })
+  const tested = planned.filter(({ outcomes }) => outcomes.length > 0)
+  return { outcomes: new Map(tested.map(({ found, outcomes }) => [found, worstOf(outcomes)])), checks: run.checks }
+}
+
+function startRun(workloads: readonly Workload[], connections: readonly FoundConnection[], options: TestOptions): Run {
+  const key = fingerprintKey()
+  const server = workloads.find(({ component }) => component === 'api-server')
+  const lookups = connections.map(({ entry: { id } }) => ({ kind: 'connection', id }) as const)
+  let answer: ProbeAnswer | undefined
+  const askApiServer = async () =>
+    (answer ??= server && (await runProbe(server, { key, lookups }, { signal: options.signal })))
+  return { ...options, key, checks: [], rejected: new Set(), askApiServer }
+}
+
+/** If a team seems to have no workload, finds the team of each unassigned one from the folder that its backend reads. */
+async function withTeams(
+  hub: Hub,
+  workloads: readonly Workload[],
+  connections: readonly FoundConnection[],
+  { key, checks, signal }: Run,
+): Promise<readonly Workload[]> {
+  const known = new Set(workloads.map(({ project }) => project))
+  if (hub.teams === undefined || connections.every(({ entry }) => known.has(projectReading(hub, entry))))
+    return workloads
+  const teams = new Map(
+    hub.projects.map(({ name }) => [lookupFoldersOf(hub, { kind: 'team', project: name }, 'connection')[0], name]),
+  )
+  const assigned: Workload[] = []
+  for (const workload of workloads) {
+    const answer =
+      workload.project === undefined ? await runProbe(workload, { key, lookups: [] }, { signal }) : undefined
+    if (answer !== undefined && answer.kind !== 'answered') checks.push(gapOf(workload, answer))
+    else assigned.push(answer ? { ...workload, project: teams.get(answer.folder) } : workload)
+  }
+  return assigned
+}
+
+async function plan(
+  open: OpenHub,
+  found: FoundConnection,
+  all: readonly Workload[],
+  key: FingerprintKey,
+): Promise<Planned> {
+  const { entry, subject, connection } = found
+  const workloads = workloadsFor(open.hub, projectReading(open.hub, entry), entry.declared?.sharedWith ?? [], all)
+  let skipped =
+    subject.type === 'sqlite' ? "SQLite's hook would create a missing database" : checkSettings(subject)?.message
+  if (skipped === undefined && workloads.length > 0 && !(await confirmLocalAccess(open, subject, 'workload')))
+    skipped = NO_CONSENT
+  const test = {
+    ...hookTestOf(subject),
+    callsHook: skipped === undefined,
+    digests: digestsOf({ kind: 'connection', connection }, key),
+  }
+  return { found, test, skipped, workloads, outcomes: [] }
+}
+
+async function testIn(workload: Workload, planned: readonly Planned[], run: Run): Promise<void> {
+  const { name, component } = workload
+  const answer = await callHooksIn(
+    workload,
+    planned.map(({ test }) => test),
+    run,
+  )
+  if (answer.kind !== 'answered') return recordUnanswered(workload, planned, answer, run)
+  if (component === 'scheduler' && answer.hasRemoteExecutor) {
+    run.checks.push(notChecked(`${name} runs no tasks, and no worker was found`, START_WORKER))
+    return
+  }
+  if (answer.changedFiles.length > 0)
+    run.checks.push(
+      notChecked(
+        `${name} started before ${answer.changedFiles.join(', ')} changed, so its tasks may use other settings than the test`,
+        'restart Airflow, then test again',
+      ),
+    )
+  const left: Planned[] = []
+  for (const one of planned) {
+    if (await isLeftToApiServer(workload, answer, one, run)) left.push(one)
+    else record(workload, one, lookupFailure(answer, one) ?? hookOutcome(answer, one))
+  }
+  if (left.length > 0) await testThroughApiServer(workload, left, run)
+}
+
+async function isLeftToApiServer(
+  { component }: Workload,
+  answer: Answered & HooksAnswer,
+  one: Planned,
+  run: Run,
+): Promise<boolean> {
+  const { source, failure, asksApiServer } = lookupOf(answer, one)
+  // A host that is reached with a command may be a worker too.
+  const mayBeWorker = component === 'all' && answer.hasRemoteExecutor && !answer.airflow.startsWith('2.')
+  if (!answer.backend.isVault) return asksApiServer || (mayBeWorker && source === 'none')
+  if (!asksApiServer || answer.hasFailedLogin) return false
+  // A failure of the worker's own backend stands, unless the API server is known to make up for it.
+  const server = await run.askApiServer()
+  return server?.kind === 'answered' ? lookupOf(server, one).source !== 'none' : failure === undefined
+}
+
+/** Checks that the API server gets Vault's values, and then gives them to the worker, as the API server would. */
+async function testThroughApiServer(workload: Workload, planned: readonly Planned[], run: Run): Promise<void> {
+  const server = await run.askApiServer()
+  if (server?.kind !== 'answered') {
+    run.checks.push(
+      notChecked(
+        `${workload.name} leaves lookups to the API server, which could not be asked`,
+        'start the API server and include it in airflow_location; `plenum verify` shows the cause',
+      ),
+    )
+    return
+  }
+  const served: Planned[] = []
+  for (const one of planned) {
+    const failure = lookupFailure(server, one)
+    if (failure === undefined) served.push(one)
+    else record(workload, one, { ...failure, note: 'tasks get this connection from the API server' })
+  }
+  if (served.length === 0) return
+  const answer = await callHooksIn(
+    workload,
+    served.map(({ test, found }) => ({ ...test, served: found.connection })),
+    run,
+  )
+  if (answer.kind !== 'answered') return recordUnanswered(workload, served, answer, run)
+  for (const one of served) record(workload, one, hookOutcome(answer, one))
+}
+
+async function callHooksIn(workload: Workload, tests: readonly HookTest[], run: Run): Promise<HooksAnswer> {
+  const { key, httpPath, timeoutMs, signal } = run
+  const answer = await probeHooks(workload, { ...HOOK_RULES, key, tests, httpPath, timeoutMs, isolated: false }, signal)
+  if (answer.hasFailedLogin) run.rejected.add(workload.project)
+  return answer
+}
+
+function lookupOf({ results }: Answered, { test: { id } }: Planned): LookupResult {
+  const result = results.get(subjectOf({ kind: 'connection', id }))
+  if (result === undefined) throw new RangeError(`the probe's answer lacks connection ${id}`)
+  return result
+}
+
+function lookupFailure(answer: Answered, one: Planned): TestOutcome | undefined {
+  const verdict = checkLookup(lookupOf(answer, one), one.test.digests, answer.backend)
+  return verdict && outcomeOf('airflow', verdict)
+}
+
+function hookOutcome({ hooks }: HooksAnswer, { found, test, skipped }: Planned): TestOutcome {
+  const result = hooks.get(test.id)
+  return result
+    ? outcomeInWorkload(found.subject, result, skipped)
+    : outcomeOf('airflow', failed('hook', 'the test returned no result'))
+}
+
+function record({ name }: Workload, { outcomes }: Planned, outcome: TestOutcome): void {
+  outcomes.push({ ...outcome, evidence: name })
+}
+
+function recordUnanswered(
+  workload: Workload,
+  planned: readonly Planned[],
+  answer: Exclude<ProbeAnswer, Answered>,
+  run: Run,
+): void {
+  if (answer.kind === 'unasked' || ['no-airflow', 'startup'].includes(answer.failure.cause)) {
+    run.checks.push(gapOf(workload, answer))
+    return
+  }
+  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  const outcome = outcomeOf('airflow', failed('lookup', `Airflow cannot read from Vault: ${text}`, hint))
+  for (const one of planned) record(workload, one, outcome)
+}
+
+function gapOf({ name }: Workload, answer: Exclude<ProbeAnswer, Answered>): CheckResult {
+  if (answer.kind === 'unasked') return notChecked(answer.obstacle.message, answer.obstacle.hint)
+  const { text, hint } = explainFailure(answer.failure, answer.kwargsFrom)
+  return notChecked(`${text} (${name})`, hint)
+}

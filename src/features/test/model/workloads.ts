@@ -1,0 +1,103 @@
+/** Decides in which workloads a connection is tested, and what their answers mean. Pure. */
+import type { BackendInfo, LookupResult } from '../../../core/probe/answer.ts'
+import { causesOf, explainFailure } from '../../../core/probe/causes.ts'
+import type { HookResult } from '../../../core/probe/hooks.ts'
+import { EFFECTS } from '../../../core/probe/verdict.ts'
+import { differingFields } from '../../../core/verify/digest.ts'
+import type { Workload } from '../../../core/workloads/workload.ts'
+import type { DeclaredEntry, Hub } from '../../../hub/index.ts'
+import { addressOf } from './address.ts'
+import { checkDatabaseHost } from './database.ts'
+import { checkHookUsable, interpretHookResult, portFailure } from './hooks.ts'
+import { planHookRequest, verdictOfHttpStatus } from './http.ts'
+import {
+  failed,
+  NO_ADDRESS,
+  outcomeOf,
+  type PlacedOutcome,
+  PORT_OPEN,
+  type TestOutcome,
+  type TestStatus,
+  unverified,
+  type Verdict,
+} from './result.ts'
+import type { Subject } from './subject.ts'
+
+export function mayRunTasks({ component }: Workload): boolean {
+  return component === 'worker' || component === 'all' || component === 'scheduler'
+}
+
+/** Returns the team's workers, or else its scheduler. If it has neither, those of the teams that share the connection. */
+export function workloadsFor(
+  { teams }: Pick<Hub, 'teams'>,
+  team: string | undefined,
+  sharedWith: NonNullable<DeclaredEntry['sharedWith']>,
+  workloads: readonly Workload[],
+): Workload[] {
+  const runners = workloads.filter(mayRunTasks)
+  const own = runners.filter(({ project }) => project === team || (teams !== 'apart' && project === undefined))
+  const sharing = runners.filter(({ project }) => sharedWith === 'all' || sharedWith.some((one) => one === project))
+  const choices = [own, sharing].flatMap((all) => [all.filter(({ component }) => component !== 'scheduler'), all])
+  return choices.find(({ length }) => length > 0) ?? []
+}
+
+/** Returns a failure unless Airflow got the `expected` values from Vault. */
+export function checkLookup(
+  { source, digests, failure }: LookupResult,
+  expected: LookupResult['digests'],
+  backend: BackendInfo,
+): Verdict | undefined {
+  const trace = 'run `plenum why ID` to trace the lookup'
+  if (source === 'vault') {
+    const fields = differingFields(expected, digests).join(', ')
+    return fields === ''
+      ? undefined
+      : failed('lookup', `what Airflow gets differs from the current entry in ${fields}`, trace)
+  }
+  const cause = failure
+    ? explainFailure(failure, backend.kwargsFrom)
+    : causesOf(backend, 'the settings that `plenum airflow config` prints')[0]
+  return cause
+    ? failed('lookup', `${EFFECTS[source]}: ${cause.text}`, cause.hint)
+    : failed('lookup', EFFECTS[source], trace)
+}
+
+/** Returns a failure if the connection cannot work anywhere. */
+export function checkSettings(subject: Subject): Verdict | undefined {
+  const plan = subject.type === 'http' ? planHookRequest(subject) : undefined
+  return plan?.kind === 'invalid' ? plan.verdict : checkDatabaseHost(subject)
+}
+
+/** `skipped` is the reason why the hook was not to be called, if there is one. */
+export function outcomeInWorkload(subject: Subject, answer: HookResult, skipped: string | undefined): TestOutcome {
+  const fault = checkSettings(subject)
+  if (fault !== undefined) return outcomeOf('none', fault)
+  const judged = skipped ?? interpretHookResult(subject, answer, 'workload')
+  if (typeof judged === 'object') return checkHookUsable(subject, withHttpStatus(subject, judged, answer), answer)
+  const address = addressOf(subject)
+  if (typeof address === 'string') return outcomeOf('none', NO_ADDRESS[address], judged)
+  return outcomeOf('reachability', portFailure(answer) ?? PORT_OPEN, judged)
+}
+
+/** HttpHook's test passes on a public page and fails on a missing one, whatever the credentials are. */
+function withHttpStatus(subject: Subject, outcome: TestOutcome, { status, anonymous }: HookResult): TestOutcome {
+  const plan = subject.type === 'http' ? planHookRequest(subject) : undefined
+  if (plan?.kind !== 'request' || (outcome.status === 'failed' && (status ?? 0) < 400)) return outcome
+  if (status === undefined)
+    return { ...outcome, ...unverified("the hook's test passed, but its response was not seen") }
+  return { ...outcome, ...verdictOfHttpStatus(plan, status, anonymous) }
+}
+
+const WORST_FIRST: readonly TestStatus[] = ['failed', 'untested', 'unverified', 'ok']
+
+/** Returns the worst of a connection's outcomes, because a task may run in any of the workloads. */
+export function worstOf(outcomes: readonly PlacedOutcome[]): PlacedOutcome {
+  const worst = outcomes.reduce((a, b) => (WORST_FIRST.indexOf(b.status) < WORST_FIRST.indexOf(a.status) ? b : a))
+  const same = outcomes.filter(({ message }) => message === worst.message)
+  const others = outcomes.filter((one) => !same.includes(one)).map(({ status, evidence }) => `${status} in ${evidence}`)
+  return {
+    ...worst,
+    evidence: same.map(({ evidence }) => evidence).join(', '),
+    note: [worst.note ?? [], others].flat().join('; ') || null,
+  }
+}
