@@ -138,7 +138,7 @@ describe('consent', () => {
       .write(SMALL)
       .declare({ command: ['hop'] })
       .install('hop')
-    const { status, stderr } = await machine.plenum('adopt --yes --skip database proof')
+    const { status, stderr } = await machine.plenum('adopt --yes --skip database --skip proof')
     expect(status, stderr).toBe(0)
     expect([await machine.hasConsent(), machine.hasStarted()]).toEqual([false, false])
   })
