@@ -85,7 +85,7 @@ const TABLE = parseTable({
   'core/plan': 'airflow hub',
   'core/probe': 'airflow core/audit-log core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow core/probe core/workloads base/system core/admin core/apply core/backups core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
+    'airflow core/probe core/workloads base/system core/admin core/apply core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
   'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',

@@ -62,6 +62,19 @@ export const APPLY = {
       'a role cannot log in, or has more or fewer permissions than expected. This is a warning instead of an error if the role could not be tested from this machine',
     fix: 'run `plenum up` to fix the roles and issue new credentials',
   },
+  'airflow-lookup': {
+    happened:
+      "the running Airflow does not get an entry's current value from Vault. This is a warning instead of an error if Airflow could not be asked",
+    fix: 'run `plenum why ID` to see where each container or pod gets the entry from',
+  },
+  'role-files': {
+    happened: 'a settings or credentials file that Airflow or a service reads is missing or wrong',
+    fix: 'run `plenum up` to rewrite the file, then restart its clients',
+  },
+  'role-secret-id': {
+    happened: 'a role in use has no live secret ID',
+    fix: "run `plenum up` to issue one, and give it to the role's clients",
+  },
   'verify-backend': {
     happened:
       'with `--airflow`, both Plenum and Airflow looked up the same entry with the same Vault role, but got different results',

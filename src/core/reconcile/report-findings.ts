@@ -20,13 +20,17 @@ export function findingsOfPlan(hub: Hub, plan: Plan): Finding[] {
   ])
 }
 
-/** A check that could not run is a warning, or an error with `strict`. */
+/** With `strict`, a check that could not run is an error. Otherwise it is a warning, if it concerns lookups or logins. */
 export function findingsOfVerification(
   hub: Hub,
   { checks }: Verified,
   { strict }: { readonly strict?: boolean | undefined } = {},
 ): Finding[] {
-  const reported = checks.filter(({ state, omitted }) => state !== 'ok' && !omitted)
+  const reported = checks
+    .filter(({ state, omitted }) => state !== 'ok' && !omitted)
+    .filter(
+      (one) => strict === true || one.state !== 'not-checked' || isFromReport(one) || one.code.startsWith('airflow-'),
+    )
   return located(
     hub,
     reported.map((one): ReportedFinding => {

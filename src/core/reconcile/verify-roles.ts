@@ -124,7 +124,7 @@ export function elsewhereOf(
   return platformMethods(access).length === 0 ? undefined : missingCredentials(hub, role, endpoint)
 }
 
-function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoint): Elsewhere | undefined {
+export function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoint): Elsewhere | undefined {
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
   return new Elsewhere(

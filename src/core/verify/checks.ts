@@ -204,13 +204,14 @@ export async function tryCheck(
 
 /** Runs one check without the role's login. Returns undefined if the user's token cannot tell the result. */
 export async function simulateCheck(
-  { client, allows }: StandIn,
+  { client, allows, isComplete }: StandIn,
   check: Check,
   loginPath: string,
   signal?: AbortSignal,
   onFound?: OnFound,
   onRead?: OnRead,
 ): Promise<IsolationFinding | undefined> {
+  if (check.expected === 'refused' && !isComplete) return undefined
   const isAllowed = check.method === 'LIST' ? allows?.('list', `${check.path}/`) : allows?.('read', check.path)
   if (isAllowed === false) return findingOf(check, { kind: 'denied' })
   if (check.expected === 'miss' || check.expected === 'refused')

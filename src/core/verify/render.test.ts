@@ -85,7 +85,7 @@ describe('a report', () => {
     const text = renderVerify(report([lookup({ kind: 'untried' }), lookup({ kind: 'untried' }, 'b')], [login]), paint)
     expect(text.split('\n')).toEqual([
       'x role        plenum-h-airflow  cannot log in: 400',
-      '0 of 2 lookups succeeded from this machine (provider 4.8, role airflow)',
+      "2 of 2 lookups were not tested: Airflow's role cannot log in from this machine",
     ])
   })
 
@@ -99,14 +99,11 @@ describe('a report', () => {
   })
 })
 
-it('lists lookups that can only be tested from another machine, and shows how to test them', () => {
+it('counts lookups that can only be tested from another machine', () => {
   const elsewhere = 'run `plenum verify -e prod` in a pod'
   const untried = report([lookup({ kind: 'untried', elsewhere }), lookup({ kind: 'untried', elsewhere }, 'b')])
   const text = renderVerify(untried, paint)
-  expect(text).toMatch(/! connection {2}project_trading_ibkr +not tested from this machine\n/)
-  expect(text).toMatch(/! connection {2}b +not tested from this machine\n +run `plenum verify -e prod` in a pod\n/)
   expect(text).toContain('2 of 2 lookups were not tested')
-  expect(text).not.toContain('succeeded')
   expect(verifyDocument(untried)).toMatchObject({
     ok: false,
     lookups: [{ outcome: { kind: 'untried', elsewhere } }, {}],

@@ -14,6 +14,8 @@ export interface StandIn {
   readonly client: VaultClient
   /** Undefined if the role's policies cannot be read. A role that does not exist is allowed nothing. */
   readonly allows: ((operation: 'read' | 'list', path: string) => boolean) | undefined
+  /** True if `allows` covers every policy of the role. Someone may have attached one that the token cannot read. */
+  readonly isComplete: boolean
 }
 
 /** @throws {VaultError} */
@@ -22,13 +24,21 @@ export async function standInFor(client: VaultClient, role: HubRole, signal?: Ab
   const attached = settings === 'hidden' ? role.policies : settings?.['token_policies']
   const names = (Array.isArray(attached) ? attached : []).map(String).filter((name) => name !== 'default')
   const texts = await Promise.all(names.map((name) => unlessDenied(() => readPolicy(client, name, signal))))
-  if (texts.includes('hidden')) return { client, allows: undefined }
+  const hidden = names.filter((_, index) => texts[index] === 'hidden')
+  const unknown = { client, allows: undefined, isComplete: false }
+  if (hidden.includes(role.name)) return unknown
   try {
-    const acl = aclOf(names.map((name, index) => parsePolicy(name, texts[index] ?? '')))
-    return { client, allows: (operation, path) => grantedBy(acl, operation, path).length > 0 }
+    const acl = aclOf(
+      names.flatMap((name, index) => (hidden.includes(name) ? [] : parsePolicy(name, texts[index] ?? ''))),
+    )
+    return {
+      client,
+      allows: (operation, path) => grantedBy(acl, operation, path).length > 0,
+      isComplete: hidden.length === 0,
+    }
   } catch (error) {
     // Vault Enterprise has syntax that Plenum cannot evaluate.
-    if (error instanceof PolicySyntaxError) return { client, allows: undefined }
+    if (error instanceof PolicySyntaxError) return unknown
     throw error
   }
 }

@@ -245,7 +245,7 @@ function skipRole(
   standIn?: StandIn,
 ): RoleLoginResult {
   if (first === undefined) throw new Error(`no checks for role ${role.name}`)
-  const untested = standIn?.allows === undefined ? 'permissions were' : 'its policy was checked, but its login was'
+  const untested = standIn?.isComplete ? 'its policy was checked, but its login was' : 'permissions were'
   const problem = { text: `${untested} not tested from this machine: ${text}`, hint }
   const finding = { ...loginFinding(role, first, problem), isUntried: true as const, ...(lacksToken && { lacksToken }) }
   return { role, first: finding, inside: undefined, elsewhere: hint }

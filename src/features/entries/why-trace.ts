@@ -1,6 +1,8 @@
 /** Traces one lookup from this machine. If it fails, explains why and how to fix it. */
 import { checkConnectionId, checkVariableKey, providerOf } from '../../airflow/index.ts'
 import { type FingerprintKey, visible } from '../../base/sensitive/index.ts'
+import { unreadablePaths } from '../../core/apply/unreadable.ts'
+import { differingFields } from '../../core/verify/digest.ts'
 import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import { entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { readLoginFacts } from '../../core/reconcile/login-facts.ts'
@@ -8,7 +10,7 @@ import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
 import type { LookupFinding } from '../../core/verify/findings.ts'
 import { deniedHint, explainRefusedLogin, type RefusedLogin, refusedTokenHint } from '../../core/verify/index.ts'
-import { isLoginError, makeLookup } from '../../core/verify/lookup.ts'
+import { isLoginError, makeLookup, readAsRole } from '../../core/verify/lookup.ts'
 import { valueFindings } from '../../core/verify/values.ts'
 import {
   type HubRole,
@@ -117,6 +119,7 @@ async function traceReads(
     ...(hub.teams && { role: role.name }),
   }
   const steps = [login]
+  let served: string | undefined
   let malformed: ValueProblem | undefined
   const outcome = await makeLookup(
     reader.read,
@@ -125,6 +128,7 @@ async function traceReads(
       generation: providerOf(hub.airflow.provider).generation,
       key,
       onStep(tried, result) {
+        served = tried
         const [status, text] = READ_STATUSES[result]
         steps.push({ step: 'ask Vault', status, text: `GET ${mount}/data/${tried}: ${text}` })
       },
@@ -156,8 +160,12 @@ async function traceReads(
         ? 'field names are valid (values were not checked)'
         : `valid for provider ${hub.airflow.provider}`
       const parsed = { step, status: 'ok', text } as const
-      if (malformed === undefined) return end(FOUND, parsed)
-      return end({ ...FOUND, reason: malformed.text, mend: malformed.hint }, parsed, unusable(malformed.text))
+      const isCopy = served !== entry?.path && !reader.isNamesOnly()
+      const flaw =
+        malformed ?? (isCopy ? await differenceFromOriginal(session, asked, lookup, outcome.digests) : undefined)
+      return flaw
+        ? end({ ...FOUND, reason: flaw.text, mend: flaw.hint }, parsed, unusable(flaw.text))
+        : end(FOUND, parsed)
     }
     case 'lost': {
       const text = visible(outcome.reason)
@@ -173,6 +181,26 @@ async function traceReads(
     case 'untried':
       return end(whyHidden(session, asked))
   }
+}
+
+/** Compares a team's copy with the shared entry, if the user's token may read that. */
+async function differenceFromOriginal(
+  { hub, client, mount, signal }: Session,
+  { entry, role, key }: LookupRequest,
+  lookup: LookupFinding,
+  digests: Readonly<Record<string, string>>,
+): Promise<Pick<ValueProblem, 'text' | 'hint'> | undefined> {
+  if (entry?.declared === undefined || !isMeantFor(role.purpose, entry.declared)) return undefined
+  if ((await unreadablePaths(client, hub, [entry.path], signal)).size > 0) return undefined
+  const { generation } = providerOf(hub.airflow.provider)
+  const original = await makeLookup(
+    readAsRole(client, mount, signal),
+    { ...lookup, path: entry.path },
+    { generation, key },
+  )
+  const fields = original.kind === 'resolved' ? differingFields(original.digests, digests) : []
+  const text = `role ${role.name} reads a value for ${fields.join(', ')} that differs from the shared entry`
+  return fields.length === 0 ? undefined : { text, hint: "run `plenum apply` to update the team's copy" }
 }
 
 function whyHidden(session: Session, asked: LookupRequest): Verdict {

@@ -2,7 +2,7 @@
  * Verifies a hub: runs the health checks that concern lookups, reads every declared entry from this machine, checks that
  * no role can read more than it should, and asks Airflow what it gets.
  */
-import { ProblemsError, usageError } from '../../base/findings/failure.ts'
+import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
 import { warnOfExpiringCredentials } from '../../core/credentials/expiry-warnings.ts'
@@ -15,12 +15,13 @@ import { type ReleaseOptions, resolveReleaseName } from '../../core/kubernetes/r
 import { checksOfInterpreter, checksOfRelease, type Verified } from '../../core/reconcile/verified.ts'
 import { compareWithReal } from '../../core/reconcile/verify-interpreter.ts'
 import { verifyRelease } from '../../core/reconcile/verify-release.ts'
-import { requireVaultReachable, verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
+import { missingCredentials, requireVaultReachable, verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireCredentials } from '../../core/runtime/role-files.ts'
 import { checkServing, withVault } from '../../core/runtime/with-vault.ts'
+import type { VerifyReport } from '../../core/verify/index.ts'
 import { judgeReport } from '../../core/verify/results.ts'
 import { locationOf } from '../../core/workloads/find.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
@@ -116,19 +117,17 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
     rejected,
     earlier,
   })
-  // A run that could check nothing must not pass.
-  if (
-    airflow.answers.length === 0 &&
-    found.isolation.every(({ isUntried }) => isUntried) &&
-    found.lookups.every(({ outcome }) => outcome.kind === 'untried')
-  ) {
-    if (user instanceof Error && user.code !== 'token-missing') throw user
-    for (const role of readers) if (role.login === undefined) requireCredentials(session, role, endpoint.storeId)
-  }
+  if (airflow.answers.length === 0) requireSomeLogin(session, user, readers, found)
 
   const unused = access.roles.filter((role) => !isRoleInUse(hub, role)).map(({ name }) => name)
   const { report, checks: here } = judgeReport(found, new Set([...unused, ...airflow.confirmed]))
-  const loggedIn = roles.filter(({ name }) => !logins.has(name) || airflow.confirmed.has(name)).map(shortRoleName)
+  // A login shows that a role has a live secret ID, unless the secret ID was borrowed for this run.
+  const loggedIn = roles
+    .filter(
+      (role) =>
+        airflow.confirmed.has(role.name) || (!logins.has(role.name) && !missingCredentials(session, role, endpoint)),
+    )
+    .map(shortRoleName)
   const isProven = ({ code, state, subject }: CheckResult): boolean =>
     code === 'role-secret-id' && state === 'not-checked' && loggedIn.includes(subject ?? '')
   const checks = [
@@ -138,6 +137,22 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
     ...airflow.checks.filter((one) => !isProven(one)),
   ]
   return { report, real, ...(release && { release }), checks }
+}
+
+/** A run that could check nothing must not pass. */
+function requireSomeLogin(session: Session, user: UserLogin, readers: readonly HubRole[], report: VerifyReport): void {
+  if (report.isolation.some(({ isUntried }) => !isUntried)) return
+  if (report.lookups.some(({ outcome }) => outcome.kind !== 'untried')) return
+  if (!(user instanceof Error))
+    throw new CommandError(
+      'credentials-missing',
+      "Airflow's credentials are not on this machine, and your token may not read the entries",
+      {
+        hint: 'the token may have expired: run `plenum whoami` to check it, and use one with the `ci` or `operator` role',
+      },
+    )
+  if (user.code !== 'token-missing') throw user
+  for (const role of readers) if (role.login === undefined) requireCredentials(session, role, session.endpoint.storeId)
 }
 
 const OWN: readonly CheckName[] = ['server', 'login', 'entries', 'values', 'role-logins', 'airflow', 'airflow-address']

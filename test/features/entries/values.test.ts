@@ -158,6 +158,6 @@ it('`up` and `import` warn about malformed values and write them, while `verify`
   ])
   expect((await plenum('monitor --once')).stdout).toContain('connection db: conn_type contains upper-case letters')
   const why = await plenum('why cloud')
-  expect([why.status, why.stdout]).toEqual([1, expect.stringContaining('but cannot use it')])
+  expect([why.status, why.stdout]).toEqual([1, expect.stringContaining('extra.keyfile_dict is not a JSON object')])
   expect((await plenum('set cloud password --yes', 'another field')).status).toBe(0)
 })

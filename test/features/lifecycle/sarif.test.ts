@@ -73,7 +73,10 @@ it('logs nothing for a healthy hub, and locates findings of plan and verify at t
     ['verify', 'verify-lookup'],
   ] as const) {
     const { stderr, results } = await check(command)
-    expect(results).toMatchObject([{ ruleId, locations: [{ physicalLocation: { region: { startLine: 12 } } }] }])
+    expect(results.slice(1)).toMatchObject(command === 'plan' ? [] : [{ ruleId: 'airflow-lookup', level: 'warning' }])
+    expect(results.slice(0, 1)).toMatchObject([
+      { ruleId, locations: [{ physicalLocation: { region: { startLine: 12 } } }] },
+    ])
     expect(stderr).toContain(`line=12,col=7,title=plenum ${ruleId}::variable absent`)
   }
 })

@@ -183,7 +183,7 @@ describe('verification', () => {
     expect(lines.filter((line) => line.startsWith('x'))).toHaveLength(1)
     expect(lines[0]).toContain('cannot log in')
     expect(lines.join('\n')).not.toContain('wrong-secret-id')
-    expect(lines).toContain('0 of 2 lookups succeeded from this machine (provider 4.8, role airflow)')
+    expect(lines).toContain("2 of 2 lookups were not tested: Airflow's role cannot log in from this machine")
     expect(lines).toContain('2 of 2 projects can read their own secrets and nothing else')
   })
 })

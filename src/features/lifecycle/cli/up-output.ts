@@ -19,7 +19,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
     ...block('verify', [
       ...verifySummaryLines(report.verify),
       ...findingLines(report.verify, paint),
-      'not checked in Airflow: start Airflow, then run `plenum verify`',
+      'not checked in Airflow: run `plenum verify` while Airflow is running',
     ]),
     ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
     '',

@@ -1,0 +1,63 @@
+/** `why` and `verify` with an Airflow on another host, which has its own credentials. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { parse, stringify } from 'yaml'
+import { explainLookUp, silent } from '../../src/index.ts'
+import { sensitive } from '../../src/vault/index.ts'
+import { BACKEND } from '../health/site.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { pythonOf } from './airflow.helper.ts'
+
+useTeamsTarget()
+
+async function deployed(commandIn: (folder: string) => string[]) {
+  const hub = await new TeamsHub().declare({ teams: 'together', projects: 'shop: { variables: { day: monday } }' }).up()
+  const file = join(hub.folder, 'plenum.yaml')
+  const declared = parse(readFileSync(file, 'utf8'))
+  declared.environments.dev.airflow_location = { command: commandIn(hub.folder) }
+  writeFileSync(file, stringify(declared))
+  const plenum = async (...args: string[]) => {
+    const env = { ...process.env, HOME: hub.folder }
+    const { status, stdout } = await runPlenum([...args, '--trust', '--json'], { cwd: hub.folder, env })
+    return { status, ...JSON.parse(stdout) }
+  }
+  return { hub, plenum }
+}
+
+it("trusts Airflow's answer over this machine's login, and names the source of an undeclared id", async () => {
+  const { hub, plenum } = await deployed((folder) => [
+    'env',
+    `AIRFLOW_HOME=${folder}`,
+    'AIRFLOW_VAR_LEGACY=old',
+    pythonOf('3.3'),
+  ])
+  const kwargs = JSON.stringify(JSON.parse(readFileSync(hub.file('airflow', 'backend_kwargs.json'), 'utf8')))
+  writeFileSync(join(hub.folder, 'airflow.cfg'), `[secrets]\nbackend = ${BACKEND}\nbackend_kwargs = ${kwargs}\n`)
+  expect(await plenum('why', 'legacy')).toMatchObject({
+    status: 1,
+    kind: 'variable',
+    message: null,
+    workloads: [{ source: 'environment' }],
+  })
+  writeFileSync(hub.file('airflow', 'secret_id'), 'retired')
+  expect(await plenum('verify', '--no-airflow')).toMatchObject({ status: 1 })
+  expect(await plenum('verify', '--strict')).toMatchObject({ status: 0, lookups: [{ simulated: true }] })
+  expect(await plenum('why', 'day')).toMatchObject({ status: 0, workloads: [{ source: 'vault' }] })
+})
+
+it('starts no probe with --no-airflow, for a visitor of the web UI, or if its login could lock the role', async () => {
+  const { hub, plenum } = await deployed((folder) => ['touch', join(folder, 'started'), '--'])
+  const started = join(hub.folder, 'started')
+  await plenum('why', 'day')
+  rmSync(started)
+  for (const words of [['verify'], ['why', 'day']]) expect((await plenum(...words, '--no-airflow')).status).toBe(0)
+  const consent = { obtain: async () => true, isWithheld: () => false }
+  const visited = { ...hub.open(), consent, onlyToken: sensitive(hub.target.token) }
+  await explainLookUp(visited, 'day', { observer: silent, signal: AbortSignal.timeout(60_000) })
+  const body = { secret_id: readFileSync(hub.file('airflow', 'secret_id'), 'utf8') }
+  await hub.target.request('POST', `auth/approle/role/plenum-${hub.name}-airflow/secret-id/destroy`, { body })
+  for (const words of [['verify'], ['why', 'day']]) expect((await plenum(...words)).status).toBe(1)
+  expect(existsSync(started)).toBe(false)
+})
