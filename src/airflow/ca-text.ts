@@ -4,7 +4,7 @@
  * Matches one PEM certificate. Everything else in a CA file is dropped. The rest could contain the CA's private key, or
  * a comment that Helm would treat as a template.
  */
-export const CERTIFICATE: RegExp = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g
+const CERTIFICATE: RegExp = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g
 
 export function certificatesIn(pem: string | undefined): string | undefined {
   return pem?.match(CERTIFICATE)?.join('\n').replaceAll('\r', '')

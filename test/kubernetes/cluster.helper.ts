@@ -101,7 +101,31 @@ export async function startCluster() {
     if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${await answer.text()}`)
     return answer.json()
   }
+  const setPodStatus = async (namespace: string, name: string, status: object): Promise<void> => {
+    const path = `/api/v1/namespaces/${namespace}/pods/${name}/status`
+    await request('PUT', path, { ...(await request('GET', path)), status })
+  }
+  /** Stores a pod of a Deployment, as its controller and a kubelet would. `kubectl exec` into it fails. */
+  const addPod = async (namespace: string, deployment: string, suffix: string, state: object = { running: {} }) => {
+    const { metadata, spec } = await request('GET', `/apis/apps/v1/namespaces/${namespace}/deployments/${deployment}`)
+    const [name, [revision]] = [`${deployment}-${suffix}`, suffix.split('-')]
+    const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: `${deployment}-${revision}`, uid: metadata.uid }
+    await request('POST', `/api/v1/namespaces/${namespace}/pods`, {
+      // The finalizer keeps a deleted pod terminating.
+      metadata: {
+        name,
+        labels: { 'pod-template-hash': revision },
+        ownerReferences: [owner],
+        finalizers: ['test/keep'],
+      },
+      spec: spec.template.spec,
+    })
+    const containerStatuses = [{ name: spec.template.spec.containers[0].name, ready: 'running' in state, state }]
+    await setPodStatus(namespace, name, { phase: 'Running', containerStatuses })
+  }
   return {
+    setPodStatus,
+    addPod,
     address,
     env,
     request,

@@ -194,6 +194,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(text + read('plenum.yaml')).not.toMatch(new RegExp(`7Hq2xP|9Kd4wQ|${work}`))
     expect(parse(text).volumes).toMatchObject([{ name: 'scratch' }, { name: 'plenum' }])
     await upgrade()
+    await cluster.addPod('airflow', 'airflow-scheduler', 'first-a')
     expect(await shell(VERIFY)).toMatch(/workloads, 0 errors/)
   })
 

@@ -62,7 +62,7 @@ environments:
   prod:
     vault:
       address: ${vault.address}
-      airflow_address: https://vault.invalid:8200
+      airflow_address: ${vault.address}
       airflow_auth: { kubernetes: { ${common}, service_accounts: ${JSON.stringify(central)} } }
       team_auth:
         cranes: { kubernetes: { ${common}, service_accounts: [airflow-worker-cranes] } }
@@ -228,7 +228,8 @@ it('reports why it cannot reach the cluster, and does not run kubectl without th
   expect(up.status, up.said).toBe(0)
   expect(up.said).toContain('only their own and shared entries (2 not tested)')
   const plain = await run(['verify'])
-  expect([plain.status, /cannot read \S+ on this machine/.test(plain.said)]).toEqual([1, true])
+  expect([plain.status, /cannot read \S+ on this machine/.test(plain.said)]).toEqual([0, true])
+  expect(plain.said).toContain('not checked in Airflow')
   for (const [env, said] of [
     [{ PATH: place.home }, 'kubectl-missing'],
     [{ KUBECONFIG: await kubeconfigWith({ server: `https://127.0.0.1:${await freePort()}` }) }, 'was refused'],
@@ -249,18 +250,23 @@ it('fails for a release that is not upgraded yet', async () => {
   expect(said).toMatch(
     /! role +plenum-quay-team-docks +the role lists service accounts that do not exist: airflow\/airflow-worker-docks/,
   )
-  expect(said).toMatch(/! role +plenum-quay-team-docks +permissions were not tested .*not found/)
+  expect(said).toMatch(/! role +plenum-quay-team-docks .*not tested .*not found/)
   expect(said).toMatch(
     /! account +airflow\/airflow-triggerer +this account runs DAG code and is allowed to create pods/,
   )
   expect(status).toBe(1)
 })
 
-it('passes the upgraded release, with every role, and leaves no token on disk', async () => {
+it('passes the upgraded release once a pod runs, with every role, and leaves no token on disk', async () => {
   const switches = ['allowPodLaunching=false', 'enableBuiltInSecretEnvVars.AIRFLOW__CORE__FERNET_KEY=false']
   await install((await run(HELM)).stdout, ...switches)
+  const idle = await run(['verify', '--kubectl', '--json'])
+  expect([idle.status, JSON.parse(idle.stdout).ok], idle.said).toEqual([1, false])
+  await cluster.addPod('airflow', 'airflow-scheduler', 'first-a')
   const { stdout, said, status } = await run(['verify', '--kubectl', '--json'])
-  const { ok, release, lookups } = JSON.parse(stdout)
+  const { ok, release, lookups, checks } = JSON.parse(stdout)
+  const inAirflow = checks.filter(({ code }) => code === 'airflow-lookup').map(({ state }) => state)
+  expect(new Set(inAirflow)).toEqual(new Set(['not-checked']))
   // Ignore the finding about the create-user-job service account, which only the official chart has.
   const findings = release.findings.filter(({ text }) => !text.endsWith('exist: airflow/airflow-create-user-job'))
   expect(findings).toMatchObject([{ severity: 'warning', name: 'airflow-triggerer' }])

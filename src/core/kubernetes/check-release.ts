@@ -20,14 +20,10 @@ export interface ReleaseFacts {
   readonly accounts: readonly ServiceAccount[]
 }
 
-/**
- * A login to test. If `isWanted` is true, the service account must be able to log in with the role. Otherwise it must
- * be denied.
- */
-export interface Admission {
+/** A login that Vault must reject, because the service account does not belong to the role's team alone. */
+export interface ForbiddenLogin {
   readonly account: ServiceAccount
   readonly role: HubRole
-  readonly isWanted: boolean
 }
 
 export function namespacesOf({ release, roles }: Pick<ReleaseFacts, 'release' | 'roles'>): string[] {
@@ -73,7 +69,7 @@ function* workloadFindings(facts: ReleaseFacts): Generator<ReleaseFinding> {
       yield {
         ...own,
         severity: 'unchecked',
-        text: 'pods of an older revision are still running, and their settings were not checked',
+        text: 'pods of an older revision are still running, and their role was not checked',
         hint: 'wait for the rollout to finish, or run `kubectl rollout status` to see why it is stuck',
       }
     if (accountsNamedBy(role).length === 0) continue
@@ -172,13 +168,7 @@ function missingWorkers(
   const { executor, localSettings } = release
   if (executor.includes('Kubernetes')) {
     const team = podTeams.find((one) => one.project === project)
-    if (team && teamEnv(team).every(({ value }) => localSettings.includes(JSON.stringify(value))))
-      return team.secret === undefined
-        ? undefined
-        : {
-            severity: 'warning',
-            text: `the team's task pods mount the Secret ${team.secret}, but Plenum did not test the credentials in it`,
-          }
+    if (team && teamEnv(team).every(({ value }) => localSettings.includes(JSON.stringify(value)))) return undefined
     return localSettings.includes('PLENUM_TEAMS')
       ? {
           severity: 'error',
@@ -209,7 +199,8 @@ function missingWorkers(
  * Returns the logins to try against Vault. Checking plenum.yaml is not enough, because someone may have changed a role
  * in Vault.
  */
-export function admissionsToTry(facts: ReleaseFacts): Admission[] {
+export function forbiddenLogins(facts: ReleaseFacts): ForbiddenLogin[] {
+  if (facts.hub.teams !== 'apart') return []
   const users = new Map<string, { account: ServiceAccount; roles: HubRole[] }>()
   for (const { account, role } of facts.release.workloads.filter((one) => exists(one.account, facts))) {
     const { roles = [] } = users.get(accountName(account)) ?? {}
@@ -221,15 +212,9 @@ export function admissionsToTry(facts: ReleaseFacts): Admission[] {
       users.set(accountName(account), { account, roles: [role] })
   return [...users.values()].flatMap(({ account, roles: own }) =>
     facts.roles
-      .filter((role) => accountsNamedBy(role).length > 0)
-      .flatMap((role): Admission[] => [
-        ...(own.some(({ name }) => name === role.name) && admits(role, account)
-          ? [{ account, role, isWanted: true }]
-          : []),
-        ...(facts.hub.teams === 'apart' && role.purpose.kind === 'team' && own.some(({ name }) => name !== role.name)
-          ? [{ account, role, isWanted: false }]
-          : []),
-      ]),
+      .filter((role) => role.purpose.kind === 'team' && accountsNamedBy(role).length > 0)
+      .filter((role) => own.some(({ name }) => name !== role.name))
+      .map((role) => ({ account, role })),
   )
 }
 

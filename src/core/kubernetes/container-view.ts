@@ -5,7 +5,6 @@
 import { posix } from 'node:path'
 import { parseAirflowCfg } from '../../airflow/db/airflow-cfg.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { KUBERNETES_TOKEN } from '../../hub/index.ts'
 import { variableOfOption } from './chart.ts'
 import type { Container, FileSource, Pod } from './workloads.ts'
 
@@ -17,12 +16,9 @@ export type ReadData = (
 
 export type PodFile =
   | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'token'; readonly audience: string | undefined }
   /** A volume is mounted at the path but does not contain the file. */
   | { readonly kind: 'missing' }
-  /** No volume is mounted at the path, so the file can only come from the image. */
-  | { readonly kind: 'unmounted' }
-  /** The file is on a volume whose contents cannot be read through the Kubernetes API. */
+  /** The file can only be in the image, or on a volume that cannot be read through the Kubernetes API. */
   | { readonly kind: 'unknown' }
 
 /** The suffixes of an Airflow option: it can be set directly, by a command, or from the secrets backend. */
@@ -38,8 +34,6 @@ export interface GivenOption {
 export interface ContainerView {
   readonly pod: Pod
   readonly container: Container
-  /** Returns the view of another container in the same pod. */
-  of(other: Container): ContainerView
   file(path: string): Promise<PodFile>
   variableNames(): Promise<string[]>
   /** Returns the setting that takes precedence for the option `section.key`. */
@@ -69,11 +63,7 @@ export function viewOf(pod: Pod, container: Container, readData: ReadData): Cont
   }
 
   const fromSource = async (source: FileSource, path: string): Promise<PodFile | undefined> => {
-    const { configMap, secret, serviceAccountToken: token, downwardAPI } = source
-    if (token?.path === path) return { kind: 'token', audience: token.audience || undefined }
-    const field = downwardAPI?.items?.find((one) => one.path === path)?.fieldRef?.fieldPath
-    const annotation = /^metadata\.annotations\['(.*)'\]$/.exec(field ?? '')?.[1]
-    if (annotation !== undefined) return { kind: 'text', text: pod.metadata?.annotations?.[annotation] ?? '' }
+    const { configMap, secret } = source
     const [object, items] = [configMap?.name ?? secret?.secretName ?? secret?.name, (configMap ?? secret)?.items]
     const key = items === undefined ? path : items.find((one) => one.path === path)?.key
     if (object === undefined || key === undefined) return undefined
@@ -85,12 +75,9 @@ export function viewOf(pod: Pod, container: Container, readData: ReadData): Cont
     const [mount] = (container.volumeMounts ?? [])
       .filter(({ mountPath }) => !posix.relative(mountPath, path).startsWith('..'))
       .toSorted((a, b) => b.mountPath.length - a.mountPath.length)
-    if (mount === undefined)
-      return path === KUBERNETES_TOKEN && pod.spec.automountServiceAccountToken !== false
-        ? { kind: 'token', audience: undefined }
-        : { kind: 'unmounted' }
+    if (mount === undefined) return { kind: 'unknown' }
     const volume = pod.spec.volumes?.find(({ name }) => name === mount.name)
-    if (!(volume?.projected ?? volume?.configMap ?? volume?.secret ?? volume?.downwardAPI)) return { kind: 'unknown' }
+    if (!(volume?.projected ?? volume?.configMap ?? volume?.secret)) return { kind: 'unknown' }
     const inner = posix.join(mount.subPath ?? '', posix.relative(mount.mountPath, path))
     for (const source of volume.projected?.sources ?? [volume]) {
       const found = await fromSource(source, inner)
@@ -110,7 +97,6 @@ export function viewOf(pod: Pod, container: Container, readData: ReadData): Cont
   return {
     pod,
     container,
-    of: (other) => viewOf(pod, other, readData),
     file,
     async variableNames() {
       const names = container.env.map(({ name }) => name)

@@ -8,7 +8,7 @@ import { dirname } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { findProgramOutside } from '../../base/system/programs.ts'
-import { run, type RunOptions, type RunResult } from '../../base/system/run.ts'
+import { run } from '../../base/system/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 
 export interface KubectlOptions {
@@ -29,14 +29,9 @@ export interface Kubectl {
    * @throws {CommandError}
    */
   run(args: readonly string[], input?: Input): Promise<Sensitive<string>>
-  /**
-   * Runs kubectl with the caller's time limit and signal, and returns a failure instead of throwing. Without a signal,
-   * it also works after an interruption. Both output streams may contain secrets.
-   */
-  attempt(args: readonly string[], options: AttemptOptions): Promise<RunResult>
+  /** For callers that need their own time limit and signal. The arguments select the context. */
+  readonly command: { readonly program: string; readonly args: readonly string[]; readonly env: NodeJS.ProcessEnv }
 }
-
-type AttemptOptions = Pick<RunOptions, 'input' | 'signal'> & { readonly timeoutMs: number }
 
 /** The timeout is long because an exec credential plugin may wait for a browser login. */
 const TIMEOUT_MS = 120_000
@@ -77,7 +72,7 @@ export async function openKubectl({ folder, env, context, signal }: KubectlOptio
     context: name,
     run: async (args, input) => sensitive(await call(args, common, input)),
     // No --request-timeout: `exec` and admission webhooks may take longer than an ordinary request.
-    attempt: (args, options) => run(program, [`--context=${name}`, ...args], { ...options, env, stderr: 'pipe' }),
+    command: { program, args: [`--context=${name}`], env },
   }
 }
 

@@ -5,13 +5,6 @@ import type { ContainerView } from './container-view.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 import type { Container } from './workloads.ts'
 
-interface PodAgent {
-  readonly view: ContainerView
-  readonly file: AgentFile
-  /** The folder that contains the agent's certificates. */
-  readonly folder: string
-}
-
 export function isAgentContainer({ name, image = '', command, args = [] }: Container): boolean {
   const [program = '', first] = [...(command ?? [image]), ...args]
   return first === 'agent' && `${name} ${program}`.includes('plenum')
@@ -21,7 +14,7 @@ export function isAgentContainer({ name, image = '', command, args = [] }: Conta
  * Finds the agent sidecar that listens at `url`, the Vault address in the container's backend kwargs. Returns a problem
  * if the pod has no such sidecar.
  */
-export function findAgent(view: ContainerView, url: Json | undefined): PodAgent | ReleaseProblem {
+export function findAgent(view: ContainerView, url: Json | undefined): { readonly file: AgentFile } | ReleaseProblem {
   const port = typeof url === 'string' ? /^http:\/\/(?:127\.0\.0\.1|localhost):(\d+)\/?$/.exec(url)?.[1] : undefined
   if (port === undefined) return error('outdated settings: url')
   const { containers, initContainers: inits = [] } = view.pod.spec
@@ -41,8 +34,7 @@ export function findAgent(view: ContainerView, url: Json | undefined): PodAgent 
         hint: UPGRADE,
       }
     else if (file === undefined) return error('the agent sidecar has an invalid --config argument')
-    else if ((flagOf(agent, '--port') ?? String(file.port)) === port)
-      return { view: view.of(agent), file, folder: flagOf(agent, '--credentials') ?? '' }
+    else if ((flagOf(agent, '--port') ?? String(file.port)) === port) return { file }
   }
   return problem
 }

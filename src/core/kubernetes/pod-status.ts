@@ -120,8 +120,8 @@ export function onePerRevision(pods: readonly PodStatus[], container: string): P
 
 /** Returns the latest warning about a pod. Only events say why a volume cannot be mounted. @throws {CommandError} */
 export async function lastWarning(kubectl: Kubectl, namespace: string, pod: string): Promise<string | undefined> {
-  // An `Unhealthy` event quotes the output of a container's health check.
-  const fields = `--field-selector=involvedObject.name=${pod},type=Warning,reason!=Unhealthy`
+  // An `Unhealthy` event quotes the output of a health check, and `FailedScheduling` repeats the status.
+  const fields = `--field-selector=involvedObject.name=${pod},type=Warning,reason!=Unhealthy,reason!=FailedScheduling`
   const json = await kubectl.run(['get', 'events', `--namespace=${namespace}`, fields, '--output=json'])
   return parsed(z.object({ items: z.array(REASON) }), json.reveal())
     .items.map(described)

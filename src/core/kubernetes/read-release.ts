@@ -76,8 +76,8 @@ export async function readRelease(
 }
 
 const NO_TEMPLATE: ReleaseProblem = {
-  severity: 'unchecked',
-  text: "could not read the scheduler's pod_template_file, so task pods were not checked",
+  severity: 'warning',
+  text: "could not read the scheduler's pod_template_file, so the role of task pods was not checked",
   hint: 'mount the template from a ConfigMap, as the official chart does',
 }
 

@@ -6,7 +6,6 @@ import { type ReadData, viewOf } from './container-view.ts'
 import { type RoleSettings, settingsProblems } from './workload-settings.ts'
 import type { Container, Pod } from './workloads.ts'
 
-const pem = (text: string): string => `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----`
 const COMMON = { url: 'https://vault', mount_point: 'kv', connections_path: 'shared', verify: '/var/run/plenum/ca.pem' }
 const KWARGS = { ...COMMON, kubernetes_role: 'central', kubernetes_jwt_path: '/var/run/plenum/token' }
 const APPROLE = { ...COMMON, auth_type: 'approle', role_id: 'role', secret_id: 'planted' }
@@ -23,14 +22,11 @@ const WITH_TOKEN: RoleSettings = {
   kwargs: KWARGS,
   addresses: [COMMON.url],
   otherNodes: [],
-  ca: pem('new'),
-  credentials: undefined,
 }
 const WITH_APPROLE: RoleSettings = {
   ...WITH_TOKEN,
   role: { name: 'central' } as HubRole,
   kwargs: APPROLE,
-  credentials: { roleId: 'role', secretId: sensitive('planted') },
 }
 
 type Objects = Record<string, Record<string, string>>
@@ -39,12 +35,12 @@ const reader =
   async (_, name) =>
     sensitive(objects[name])
 
-function podWith(more: Partial<Container> = {}, audience = 'vault'): Pod {
+function podWith(more: Partial<Container> = {}): Pod {
   const volumeMounts = [
     { name: 'config', mountPath: '/opt/airflow/airflow.cfg', subPath: 'airflow.cfg' },
     { name: 'plenum', mountPath: '/var/run/plenum' },
   ]
-  const sources = [{ serviceAccountToken: { path: 'token', audience } }, { secret: { name: 'files' } }]
+  const sources = [{ secret: { name: 'files' } }]
   const volumes = [
     { name: 'config', configMap: { name: 'config' } },
     { name: 'plenum', projected: { sources } },
@@ -58,11 +54,11 @@ const cfg = (line: string): Objects => ({ config: { 'airflow.cfg': `[secrets]\nb
 const inline = (more: object): Objects => cfg(`backend_kwargs = ${JSON.stringify({ ...KWARGS, ...more })}`)
 const inSecret = (more: object): Objects => ({
   ...cfg('backend_kwargs_cmd = cat /var/run/plenum/kwargs'),
-  files: { 'ca.pem': pem('new'), kwargs: JSON.stringify({ ...APPROLE, ...more }) },
+  files: { kwargs: JSON.stringify({ ...APPROLE, ...more }) },
 })
 
 async function problems(objects: Objects, pod = podWith(), wanted = WITH_TOKEN): Promise<string> {
-  const read = reader({ ...inline({}), files: { 'ca.pem': pem('new') }, ...objects })
+  const read = reader({ ...inline({}), ...objects })
   const found = await settingsProblems(viewOf(pod, pod.spec.containers[0] as Container, read), wanted, [wanted], () =>
     expect.unreachable(),
   )
@@ -94,24 +90,11 @@ it('lets a variable override airflow.cfg, even if it comes from envFrom', async 
   )
 })
 
-it('checks the token and the CA that the pod mounts', async () => {
-  expect(await problems({}, podWith({}, 'other'))).toBe(
-    'error: /var/run/plenum/token is not a token for the audience vault',
-  )
-  const ordinary = inline({ kubernetes_jwt_path: '/var/run/secrets/kubernetes.io/serviceaccount/token' })
-  expect(await problems(ordinary)).toContain('is not a token for the audience vault')
-  expect(await problems({ files: {} })).toBe('error: file /var/run/plenum/ca.pem not found in the container')
-  expect(await problems({ files: { 'ca.pem': pem('old') } })).toBe(
-    "error: /var/run/plenum/ca.pem does not contain Vault's CA certificate",
-  )
-})
-
-it("accepts only this machine's AppRole credentials, because only those were tested", async () => {
+it('reads the keyword arguments from a mounted file, and leaves their credentials to the probe', async () => {
   const of = (objects: Objects): Promise<string> => problems(objects, podWith(), WITH_APPROLE)
-  expect(await of(inSecret({ secret_id: 'planted-old' }))).toMatch(/^unchecked: the pod's secret ID differs/)
-  expect(await of(inSecret({ role_id: 'other' }))).toMatch(/^error: the role ID does not belong to role/)
+  expect(await of(inSecret({ secret_id: 'planted-old' }))).toBe('')
   expect(await of({ ...inSecret({}), files: {} })).toBe('error: file /var/run/plenum/kwargs not found in the container')
-  expect(await of(cfg('backend_kwargs_cmd = fetch planted'))).toMatch(/^unchecked: cannot read the keyword arguments/)
+  expect(await of(cfg('backend_kwargs_cmd = fetch planted'))).toMatch(/^warning: /)
 })
 
 const AGENT = {
@@ -126,10 +109,10 @@ const AGENT = {
   platform: { mount: 'k8s', tokenFile: '/var/run/plenum/token' },
 }
 
-function withAgent(file: object = {}, more: Partial<Container> = {}, audience = 'vault'): Pod {
+function withAgent(file: object = {}, more: Partial<Container> = {}): Pod {
   const { verify: _, ...plain } = COMMON
   const value = JSON.stringify({ ...plain, url: 'http://127.0.0.1:8100', auth_type: 'token', token: AGENT_TOKEN })
-  const { spec } = podWith({ env: [{ name: 'AIRFLOW__SECRETS__BACKEND_KWARGS', value }] }, audience)
+  const { spec } = podWith({ env: [{ name: 'AIRFLOW__SECRETS__BACKEND_KWARGS', value }] })
   const agent = {
     name: 'plenum-agent',
     restartPolicy: 'Always',
@@ -149,29 +132,19 @@ it("accepts an agent with the role's settings", async () => {
 })
 
 it.each([
-  [
-    'is missing',
-    { spec: { ...withAgent().spec, initContainers: [] } },
-    {},
-    'but no agent in the pod listens on that port',
-  ],
-  ['uses the wrong port', withAgent({ port: 8101 }), {}, 'but no agent in the pod listens on that port'],
-  ['is not a sidecar', withAgent({}, { restartPolicy: undefined }), {}, 'does not have `restartPolicy: Always`'],
-  ['has an invalid configuration', withAgent({ format: 2 }), {}, 'has an invalid --config'],
-  ['uses the wrong address', withAgent({ addresses: ['https://old'] }), {}, 'outdated settings: addresses'],
-  ['uses the wrong role', withAgent({ role: 'other' }), {}, 'role other, but should use role central'],
+  ['is missing', { spec: { ...withAgent().spec, initContainers: [] } }, 'but no agent in the pod listens on that port'],
+  ['uses the wrong port', withAgent({ port: 8101 }), 'but no agent in the pod listens on that port'],
+  ['is not a sidecar', withAgent({}, { restartPolicy: undefined }), 'does not have `restartPolicy: Always`'],
+  ['has an invalid configuration', withAgent({ format: 2 }), 'has an invalid --config'],
+  ['uses the wrong address', withAgent({ addresses: ['https://old'] }), 'outdated settings: addresses'],
+  ['uses the wrong role', withAgent({ role: 'other' }), 'role other, but should use role central'],
   [
     'has outdated login settings',
     withAgent({ namespace: 'a', mount: 'a', platform: undefined, authority: undefined }),
-    {},
     'outdated settings: namespace, mount, platform, authority',
   ],
-  ['uses the wrong audience', withAgent({}, {}, 'other'), {}, 'is not a token for the audience vault'],
-  ['mounts nothing', withAgent({}, { volumeMounts: [] }), {}, 'file /var/run/plenum/token not found'],
-  ['has no CA', withAgent(), { files: {} }, 'file /var/run/plenum/ca.pem not found'],
-  ['has an old CA', withAgent(), { files: { 'ca.pem': pem('old') } }, "does not contain Vault's CA"],
-])('fails if the agent %s', async (_, pod, objects, text) => {
-  expect(await problems(objects, pod)).toMatch(new RegExp(`^error: .*${text}`))
+])('fails if the agent %s', async (_, pod, text) => {
+  expect(await problems({}, pod)).toMatch(new RegExp(`^error: .*${text}`))
 })
 
 it("checks a container's own paths behind an agent, and does not pass an agent with unknown settings", async () => {

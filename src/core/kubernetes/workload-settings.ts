@@ -1,18 +1,15 @@
 /**
- * Compares a container's settings with the settings that Plenum writes for a role. The container may use different file
- * paths, as long as the files exist in the pod.
+ * Compares the settings in a pod template with the settings that Plenum writes for a role. The probe tests whether
+ * running pods can read, but cannot tell whether they have too wide a role, or what the next pod will get.
  */
-import { posix } from 'node:path'
-import { AGENT_TOKEN, type AirflowSetting, backendKwargs, POD_FILES, secretsSettings } from '../../airflow/index.ts'
+import { AGENT_TOKEN, type AirflowSetting, backendKwargs, secretsSettings } from '../../airflow/index.ts'
 import { parseRecord } from '../../base/json/index.ts'
 import { isSameJson, type Json, sensitive, visible } from '../../base/sensitive/index.ts'
-import { type HubRole, serviceAccountsOf } from '../../hub/index.ts'
+import type { HubRole } from '../../hub/index.ts'
 import type { AgentFile } from '../credentials/agent-file.ts'
-import { type AirflowEndpoint, airflowCredentialFiles, settingsOptions } from '../credentials/airflow-files.ts'
-import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
+import { type AirflowEndpoint, settingsOptions } from '../credentials/airflow-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
-import { CERTIFICATE } from '../../airflow/ca-text.ts'
 import { findAgent } from './pod-agent.ts'
 import { type ReleaseProblem, UPGRADE } from './release-findings.ts'
 
@@ -27,9 +24,6 @@ export interface RoleSettings {
   readonly addresses: readonly (Json | undefined)[]
   /** The addresses of the remaining nodes of the Vault cluster. Only `plenum agent` uses them. */
   readonly otherNodes: readonly string[]
-  readonly ca: string | undefined
-  /** This machine's AppRole credentials for the role. */
-  readonly credentials: Credentials | undefined
 }
 
 export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): RoleSettings {
@@ -47,8 +41,6 @@ export function settingsOfRole(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     kwargs,
     addresses: [kwargs['url'], ...declared],
     otherNodes: endpoint.airflowAddress === undefined ? (endpoint.connection.otherAddresses ?? []) : [],
-    ca: endpoint.connection.caCert,
-    credentials: readCredentials(airflowCredentialFiles(hub, role)),
   }
 }
 
@@ -129,7 +121,7 @@ async function optionProblems(
   return problems
 }
 
-/** Keyword arguments whose values differ between machines. They are checked separately. */
+/** Keyword arguments whose values differ between machines. */
 const LOCAL: ReadonlySet<string> = new Set([
   'kubernetes_jwt_path',
   'jwt_token_path',
@@ -152,8 +144,7 @@ async function kwargsProblems(
   if (typeof named === 'string' && named !== wanted.role.name) return [otherRole(named, wanted)]
   if (kwargs['token'] === AGENT_TOKEN) return agentProblems(view, kwargs, wanted)
   const differing = differingKeys(wanted.kwargs, kwargs, (url) => wanted.addresses.some((one) => one === url))
-  if (differing.length > 0) return [outdated(differing)]
-  return [...(await fileProblems(view, kwargs, wanted)), ...credentialProblems(kwargs, wanted)]
+  return differing.length > 0 ? [outdated(differing)] : []
 }
 
 function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | undefined) => boolean): string[] {
@@ -172,22 +163,20 @@ function differingKeys(wanted: Kwargs, kwargs: Kwargs, isAddress: (url: Json | u
  */
 const WHAT_TO_READ = /^(?:mount_point|kv_engine_version|(?:connections|variables|config|use_team_secrets)_path)$/
 
-async function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSettings): Promise<ReleaseProblem[]> {
+function agentProblems(view: ContainerView, kwargs: Kwargs, wanted: RoleSettings): ReleaseProblem[] {
   const ours = Object.fromEntries(Object.entries(wanted.kwargs).filter(([key]) => WHAT_TO_READ.test(key)))
   const differing = differingKeys({ ...ours, auth_type: 'token' }, kwargs, () => true)
   if (differing.length > 0) return [outdated(differing)]
   const agent = findAgent(view, kwargs['url'])
   if (!('file' in agent)) return [agent]
-  const problems = await agentFileProblems(agent.view, agent.file, agent.folder, wanted)
-  return problems.map((one) => ({ ...one, text: `agent sidecar: ${one.text}` }))
+  return agentFileProblems(agent.file, wanted).map((one) => ({ ...one, text: `agent sidecar: ${one.text}` }))
 }
 
-async function agentFileProblems(
-  view: ContainerView,
+/** An agent with outdated settings may still answer from its cache. */
+function agentFileProblems(
   { role, addresses, namespace, mount, platform, authority, certificate }: AgentFile,
-  folder: string,
   wanted: RoleSettings,
-): Promise<ReleaseProblem[]> {
+): ReleaseProblem[] {
   if (role !== wanted.role.name) return [otherRole(role, wanted)]
   const { kwargs } = wanted
   const bare = (url: Json | undefined): string => (typeof url === 'string' ? url.replace(/\/+$/, '') : '')
@@ -200,15 +189,7 @@ async function agentFileProblems(
     authority: authority !== undefined || typeof kwargs['verify'] !== 'string',
     certificate: certificate !== undefined || kwargs['cert'] === undefined,
   }).flatMap(([key, isRight]) => (isRight ? [] : key))
-  if (differing.length > 0) return [outdated(differing)]
-  if (platform === undefined)
-    return [{ severity: 'unchecked', text: 'the AppRole credentials were not checked', hint: IN_POD }]
-  const at = (name: string | undefined): string | undefined => name && posix.join(folder, name)
-  return fileProblems(
-    view,
-    { jwt_token_path: platform.tokenFile, verify: at(authority), cert: at(certificate) },
-    wanted,
-  )
+  return differing.length > 0 ? [outdated(differing)] : []
 }
 
 function otherRole(name: string, { role }: RoleSettings): ReleaseProblem {
@@ -231,9 +212,9 @@ async function readKwargs(
     if (file?.kind === 'missing') return error(`file ${path} not found in the container`, CREATE_SECRETS)
     if (file?.kind !== 'text')
       return {
-        severity: 'unchecked',
-        text: `cannot read the keyword arguments that ${given.from} refers to`,
-        hint: IN_POD,
+        severity: 'warning',
+        text: `cannot tell the container's role from ${given.from}`,
+        hint: undefined,
       }
     text = file.text
   }
@@ -241,74 +222,8 @@ async function readKwargs(
   return kwargs === undefined ? error(`the keyword arguments in ${given.from} are not a JSON object`) : { kwargs }
 }
 
-async function fileProblems(
-  view: ContainerView,
-  kwargs: Kwargs,
-  { role, ca }: RoleSettings,
-): Promise<ReleaseProblem[]> {
-  const problems: ReleaseProblem[] = []
-  const { login } = role
-  for (const key of ['kubernetes_jwt_path', 'jwt_token_path', 'verify', 'cert']) {
-    const path = kwargs[key]
-    if (typeof path !== 'string') continue
-    const file = await view.file(path)
-    const isToken = key.endsWith('_path')
-    const needsMount = isToken || path.startsWith(`${POD_FILES.folder}/`)
-    if (file.kind === 'missing' || (file.kind === 'unmounted' && needsMount))
-      problems.push(error(`file ${visible(path)} not found in the container`))
-    else if (file.kind === 'unknown' || file.kind === 'unmounted')
-      problems.push({
-        severity: isToken ? 'unchecked' : 'warning',
-        text: `cannot check ${visible(path)}: the file comes from the image or from a volume that Plenum cannot inspect`,
-        hint: IN_POD,
-      })
-    else if (isToken && login !== undefined && serviceAccountsOf(login).length > 0) {
-      if (file.kind !== 'token' || file.audience !== login.audience)
-        problems.push(
-          error(`${visible(path)} is not a token for the audience ${login.audience ?? "of the cluster's API"}`),
-        )
-    } else if (key === 'verify' && file.kind === 'text') problems.push(...caProblems(path, file.text, ca))
-  }
-  return problems
-}
-
-function caProblems(path: string, mounted: string, ca = ''): ReleaseProblem[] {
-  const certificates = (pem: string): string[] => pem.match(CERTIFICATE)?.map((one) => one.replaceAll(/\s/g, '')) ?? []
-  const [ours, theirs] = [certificates(ca), certificates(mounted)]
-  const lacking = ours.filter((one) => !theirs.includes(one)).length
-  if (lacking === 0) return []
-  return lacking === ours.length
-    ? [error(`${visible(path)} does not contain Vault's CA certificate`)]
-    : [
-        {
-          severity: 'warning',
-          text: `${visible(path)} is missing ${lacking} of Vault's ${ours.length} CA certificates`,
-          hint: UPGRADE,
-        },
-      ]
-}
-
-/**
- * Checks the pod's AppRole credentials by comparing them with those on this machine. A test login would be risky: the
- * secret ID may have a limited number of uses, and failed logins can lock the role.
- */
-function credentialProblems(kwargs: Kwargs, { role, credentials }: RoleSettings): ReleaseProblem[] {
-  if (kwargs['auth_type'] !== 'approle') return []
-  if (credentials !== undefined && kwargs['role_id'] !== credentials.roleId)
-    return [error(`the role ID does not belong to role ${role.name}`, CREATE_SECRETS)]
-  if (kwargs['secret_id'] === credentials?.secretId.reveal()) return []
-  return [
-    {
-      severity: 'unchecked',
-      text: "the pod's secret ID differs from this machine's and was not tested",
-      hint: CREATE_SECRETS,
-    },
-  ]
-}
-
 const CREATE_SECRETS =
   'run `plenum airflow config helm` (or `patch`) to print the commands that create or update the Secrets'
-const IN_POD = 'run `airflow connections get` in the pod to check manually'
 
 function error(text: string, hint = UPGRADE): ReleaseProblem {
   return { severity: 'error', text, hint }

@@ -33,13 +33,6 @@ const CONTAINER = z.object({
 const FILE_SOURCE = z.object({
   configMap: REFERENCE.extend({ items: ITEMS }).optional(),
   secret: REFERENCE.extend({ secretName: z.string(), items: ITEMS }).partial().optional(),
-  serviceAccountToken: z.object({ path: z.string(), audience: z.string().optional() }).optional(),
-  downwardAPI: z
-    .object({
-      items: z.array(z.object({ path: z.string(), fieldRef: z.object({ fieldPath: z.string() }).optional() })),
-    })
-    .partial()
-    .optional(),
 })
 const VOLUME = FILE_SOURCE.extend({
   name: z.string(),
@@ -49,7 +42,6 @@ const POD = z.object({
   metadata: z.object({ annotations: TEXTS.nullish() }).optional(),
   spec: z.object({
     serviceAccountName: z.string().default('default'),
-    automountServiceAccountToken: z.boolean().optional(),
     containers: z.array(CONTAINER).default([]),
     initContainers: z.array(CONTAINER).optional(),
     volumes: z.array(VOLUME).optional(),
@@ -97,7 +89,6 @@ type Items = readonly { readonly key: string; readonly path: string }[]
 
 export interface Pod extends Optional<{ metadata: Optional<{ annotations: Texts | null }> }> {
   readonly spec: { readonly serviceAccountName: string; readonly containers: readonly Container[] } & Optional<{
-    automountServiceAccountToken: boolean
     initContainers: readonly Container[]
     volumes: readonly (Named & FileSource & Optional<{ projected: { readonly sources: readonly FileSource[] } }>)[]
   }>
@@ -119,10 +110,6 @@ export type Container = Named & { readonly env: readonly Variable[] } & Optional
 export type FileSource = Optional<{
   configMap: Reference & Optional<{ items: Items }>
   secret: Optional<{ name: string; secretName: string; optional: boolean; items: Items }>
-  serviceAccountToken: { readonly path: string } & Optional<{ audience: string }>
-  downwardAPI: Optional<{
-    items: readonly ({ readonly path: string } & Optional<{ fieldRef: { fieldPath: string } }>)[]
-  }>
 }>
 
 /**

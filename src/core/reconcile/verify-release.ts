@@ -1,6 +1,6 @@
 /**
- * Verifies a release in a cluster: checks the settings of its workloads, logs in with each workload's service account,
- * and looks for ways in which one team could use another team's role. Changes nothing and keeps the tokens in memory.
+ * Checks what a probe in a release's pods cannot see: the settings that new pods will get, and ways in which one team
+ * could use another team's role. Changes nothing and keeps the tokens in memory.
  */
 import { groupBy } from '../../base/collections/groups.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
@@ -14,10 +14,10 @@ import { accountName, listAccounts, requestRoleTokens, requestToken } from '../k
 import { podsOf, teamsWithWorkers } from '../kubernetes/hub-pods.ts'
 import {
   accountsOfDagCode,
-  type Admission,
-  admissionsToTry,
   checkedWorkloads,
   checkReleaseFacts,
+  type ForbiddenLogin,
+  forbiddenLogins,
   namespacesOf,
   type ReleaseFacts,
 } from '../kubernetes/check-release.ts'
@@ -29,7 +29,7 @@ import type { StoredOption } from '../kubernetes/workload-advice.ts'
 import { connect, tokensFor } from '../runtime/connect.ts'
 import { type Endpoint, openClient } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { NO_ACCOUNT_TOKEN, refusedAccountHint, requireVaultReachable } from './verify-roles.ts'
+import { NO_ACCOUNT_TOKEN, requireVaultReachable } from './verify-roles.ts'
 
 interface VerifyReleaseOptions extends ReleaseOptions {
   readonly kubectl: Kubectl
@@ -55,7 +55,7 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
   const podTeams = teams.length > 0 && release.executor.includes('Kubernetes') ? podsOf(hub, endpoint).teams : []
   const facts = { hub: hub.hub, release, roles, teams, podTeams, accounts }
   const byToken = groupBy(
-    admissionsToTry(facts),
+    forbiddenLogins(facts),
     ({ account, role }) => `${accountName(account)} ${role.login?.audience}`,
   )
   const logins = await mapBounded([...byToken.values()], PARALLEL_TOKENS, (group) => loginFindings(hub, group, options))
@@ -107,37 +107,32 @@ function storedOptions(hub: OpenHub, options: VerifyReleaseOptions): StoredOptio
 }
 
 /**
- * Tries to log in to each role and reports unexpected results. All `admissions` must have the same service account and
+ * Tries to log in to each role and reports unexpected results. All `logins` must have the same service account and
  * audience.
  */
 async function loginFindings(
   hub: OpenHub,
-  admissions: readonly [Admission, ...Admission[]],
+  logins: readonly [ForbiddenLogin, ...ForbiddenLogin[]],
   options: VerifyReleaseOptions,
 ): Promise<ReleaseFinding[]> {
-  const [{ account, role: first }] = admissions
+  const [{ account, role: first }] = logins
   const own = { kind: 'account', name: accountName(account) } as const
   const token = await requestToken(options.kubectl, account, first.login?.audience)
   if (token.jwt === undefined)
-    return [{ ...own, severity: 'unchecked', text: `login was not tested: ${token.reason}`, hint: NO_ACCOUNT_TOKEN }]
+    return [
+      { ...own, severity: 'unchecked', text: `team isolation was not tested: ${token.reason}`, hint: NO_ACCOUNT_TOKEN },
+    ]
   const findings: ReleaseFinding[] = []
-  for (const { role, isWanted } of admissions) {
+  for (const { role } of logins) {
     const refusal = await logIn(hub, role, token.jwt, options)
-    if (isWanted && refusal !== undefined)
-      findings.push({
-        ...own,
-        severity: 'error',
-        text: `this account cannot log in as ${role.name}: ${refusal.message}`,
-        hint: refusedAccountHint(hub),
-      })
-    else if (!isWanted && refusal === undefined)
+    if (refusal === undefined)
       findings.push({
         ...own,
         severity: 'error',
         text: `this account can log in as ${role.name} and read that team's entries`,
         hint: "give each team's role dedicated service accounts. Run `plenum plan` to see whether the role was changed in Vault",
       })
-    else if (refusal !== undefined && !['vault-denied', 'vault-bad-request'].includes(refusal.code))
+    else if (!['vault-denied', 'vault-bad-request'].includes(refusal.code))
       findings.push({
         ...own,
         severity: 'unchecked',

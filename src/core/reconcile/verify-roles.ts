@@ -103,7 +103,7 @@ const BROKEN_METHOD = {
   jwt: "Vault's copy of the cluster's signing keys is outdated",
 } as const
 
-export function refusedAccountHint(hub: OpenHub): string {
+function refusedAccountHint(hub: OpenHub): string {
   const causes = new Set(podLogins(hub.target).map(({ kind }) => BROKEN_METHOD[kind]))
   return [
     `run \`${commandLineFor('plan', hub)}\` to check the role. If the role is in sync, either the auth method is set up for another cluster, or ${[...causes].join(', or ')}`,

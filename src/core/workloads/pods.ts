@@ -9,10 +9,11 @@ import { onePerRevision, type PodStatus, readPods } from '../kubernetes/pod-stat
 import type { ReleaseOptions } from '../kubernetes/release.ts'
 import { namedRole } from '../kubernetes/workload-settings.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { execPython, requestObstacle } from './pod-exec.ts'
-import { runInTaskPod } from './task-pod.ts'
+import { componentOfName } from './components.ts'
+import { podWorkload, requestObstacle } from './pod-exec.ts'
+import { taskPodWorkload } from './task-pod.ts'
 import { readTaskPods } from './task-pod-template.ts'
-import type { Component, FoundWorkloads, Obstacle, Workload } from './workload.ts'
+import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
 
 interface PodOptions extends ReleaseOptions {
   /** Leaves out the other teams' pods. */
@@ -29,15 +30,6 @@ interface Search {
 }
 
 type Candidate = Workload | Obstacle
-
-const COMPONENTS: Readonly<Record<string, Component>> = {
-  worker: 'worker',
-  scheduler: 'scheduler',
-  triggerer: 'triggerer',
-  'dag-processor': 'dag-processor',
-  'api-server': 'api-server',
-  webserver: 'api-server',
-}
 
 /**
  * Returns a running pod for each revision of each Deployment and StatefulSet. With KubernetesExecutor, adds a task pod
@@ -91,12 +83,9 @@ async function inWorkload(search: Search, workload: AirflowWorkload, all: readon
   if (pods.length === 0) return [stopped(`${workload.name} has no running pod`)]
   return pods.map(({ name: pod, running, state }): Candidate => {
     if (!running.has(container)) return stopped(`pod ${pod} is not running (${state})`)
-    return {
-      name: workload.name.includes('/') ? `pod ${pod}/${container}` : `pod ${pod}`,
-      component: COMPONENTS[workload.component] ?? 'all',
-      project,
-      runPython: (program, limits) => execPython(search.kubectl, { namespace, pod, container }, program, limits),
-    }
+    const name = workload.name.includes('/') ? `pod ${pod}/${container}` : `pod ${pod}`
+    const component = componentOfName(workload.component) ?? 'all'
+    return podWorkload(search.kubectl, { name, component, project }, { namespace, pod, container })
   })
 }
 
@@ -129,12 +118,7 @@ async function taskPods(search: Search, workload: AirflowWorkload, scheduler: Wo
         message: `the ${name} would run outside the release, in namespace ${namespace}`,
         hint,
       }
-    return {
-      name,
-      component: 'worker',
-      project,
-      runPython: (program, limits) => runInTaskPod(kubectl, template, program, limits),
-    }
+    return taskPodWorkload(kubectl, { name, component: 'worker', project }, template)
   })
 }
 

@@ -1,12 +1,13 @@
 /** Runs Python in a short-lived copy of a KubernetesExecutor task pod. */
 import { randomBytes } from 'node:crypto'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { run, type RunResult } from '../../base/system/run.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import type { Kubectl } from '../kubernetes/kubectl.ts'
 import { lastWarning, type PodStatus, readPods } from '../kubernetes/pod-status.ts'
-import { execPython, PERMISSIONS, type PodContainer, requestObstacle } from './pod-exec.ts'
+import { PERMISSIONS, type PodContainer, podWorkload, requestObstacle } from './pod-exec.ts'
 import type { TaskPod } from './task-pod-template.ts'
-import type { Obstacle, PythonRun, RunLimits } from './workload.ts'
+import type { Obstacle, PythonRun, RunLimits, Workload } from './workload.ts'
 
 const NAME = 'plenum-probe'
 const START_MS = 120_000
@@ -16,8 +17,16 @@ const FIX_TEMPLATE = "tasks may fail in the same way: check the executor's pod t
 /** Succeeds once the image's entry point, which may install packages or export settings, has started the sleep. */
 const IS_SLEEPING = `import glob, sys; sys.exit(not any(open(f, "rb").read().split(b"\\0")[3:] == [b"${NAME}", b""] for f in glob.glob("/proc/[0-9]*/cmdline")))`
 
-export async function runInTaskPod(
+type Identity = Omit<Workload, 'runPython'>
+
+/** Each run creates a pod and deletes it. */
+export function taskPodWorkload(kubectl: Kubectl, identity: Identity, template: Sensitive<TaskPod>): Workload {
+  return { ...identity, runPython: (program, limits) => runInTaskPod(kubectl, identity, template, program, limits) }
+}
+
+async function runInTaskPod(
   kubectl: Kubectl,
+  identity: Identity,
   template: Sensitive<TaskPod>,
   program: Sensitive<string>,
   limits: RunLimits,
@@ -29,7 +38,10 @@ export async function runInTaskPod(
   const pod = `${NAME}-${randomBytes(5).toString('hex')}`
   const target = { namespace, pod, container: spec.containers[0].name }
   const remove = ['delete', `pod/${pod}`, `--namespace=${namespace}`, '--ignore-not-found', '--wait=false']
-  const failed = (failure: Obstacle): PythonRun => ({ stdout: sensitive(''), failure })
+  const failed = (failure: Obstacle): PythonRun => ({
+    stdout: sensitive(''),
+    failure: { ...failure, message: `${identity.name}: ${failure.message}` },
+  })
   // Test the permission first, so as not to create a pod that cannot be deleted.
   const refusal = await kubectl.run(remove).then(() => undefined, requestObstacle)
   if (refusal !== undefined) return failed(refusal)
@@ -40,9 +52,11 @@ export async function runInTaskPod(
     const obstacle =
       (await create(kubectl, JSON.stringify(sleepingPod(template.reveal(), pod, seconds)))) ??
       (await awaitStart(kubectl, target, limits.signal).catch(requestObstacle))
-    result = obstacle ? failed(obstacle) : await execPython(kubectl, target, program, limits)
+    result = obstacle
+      ? failed(obstacle)
+      : await podWorkload(kubectl, identity, target, FIX_TEMPLATE).runPython(program, limits)
   } finally {
-    isLeft = (await kubectl.attempt(remove, { timeoutMs: REQUEST_MS })).failure !== undefined
+    isLeft = (await uninterrupted(kubectl, remove)).failure !== undefined
   }
   if (!isLeft) return result
   const message = [result.failure?.message, `could not delete pod ${pod}`].filter(Boolean).join('; ')
@@ -76,15 +90,24 @@ function sleepingPod({ metadata, spec }: TaskPod, name: string, seconds: number)
   }
 }
 
-/** Takes no signal: an abandoned request could create the pod after its deletion. */
+/** The deletion must run after an interruption, and an abandoned creation could take effect after the deletion. */
+function uninterrupted({ command }: Kubectl, args: readonly string[], input = ''): Promise<RunResult> {
+  return run(command.program, [...command.args, ...args], {
+    env: command.env,
+    input,
+    stderr: 'pipe',
+    timeoutMs: REQUEST_MS,
+  })
+}
+
 async function create(kubectl: Kubectl, input: string): Promise<Obstacle | undefined> {
   const args = ['create', '--filename=-', '--validate=false']
-  const { failure, stderr } = await kubectl.attempt(args, { input, timeoutMs: REQUEST_MS })
+  const { failure, stderr } = await uninterrupted(kubectl, args, input)
   if (failure === undefined) return undefined
   if (stderr.includes('cannot create resource'))
-    return { cause: 'no-access', message: 'no permission to create a task pod', hint: PERMISSIONS }
+    return { cause: 'no-access', message: 'no permission to create pods', hint: PERMISSIONS }
   const error = withoutValues(stderr, input).replaceAll(/^Warning: .*|error when creating "STDIN": /gm, '')
-  const message = `could not create a task pod: ${error.replaceAll(/\s+/g, ' ').trim() || `kubectl ${failure}`}`
+  const message = `could not be created: ${error.replaceAll(/\s+/g, ' ').trim() || `kubectl ${failure}`}`
   return { cause: 'failed', message, hint: FIX_TEMPLATE }
 }
 
@@ -123,11 +146,11 @@ async function awaitStart(
   if (status === undefined || status.isOver || status.isStuck)
     return {
       cause: 'failed',
-      message: `the task pod did not start: ${status?.state ?? 'it was deleted'}`,
+      message: `did not start: ${status?.state ?? 'it was deleted'}`,
       hint: FIX_TEMPLATE,
     }
   const state = status.running.has(container) ? 'its entry point or a sidecar is not ready' : status.state
   const warning = await lastWarning(kubectl, namespace, pod).catch((error: unknown) => requestObstacle(error).message)
-  const message = `the task pod did not start within ${START_MS / 1000} seconds: ${state}${warning ? ` (${warning})` : ''}`
+  const message = `did not start within ${START_MS / 1000} seconds: ${state}${warning ? ` (${warning})` : ''}`
   return { cause: 'timeout', message, hint: FIX_TEMPLATE }
 }

@@ -7,6 +7,9 @@ config:
   core:
     executor: "{{ .Values.executor }}"
     load_examples: "False"
+  kubernetes_executor:
+    namespace: "{{ .Release.Namespace }}"
+    pod_template_file: /opt/airflow/pod_templates/pod_template_file.yaml
 env: []
 secret: []
 extraEnv: ""

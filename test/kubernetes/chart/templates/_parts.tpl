@@ -43,6 +43,9 @@
 {{- $config := list
   (dict "name" "config" "mountPath" "/opt/airflow/airflow.cfg" "subPath" "airflow.cfg")
   (dict "name" "config" "mountPath" "/opt/airflow/config/airflow_local_settings.py" "subPath" "airflow_local_settings.py") -}}
+{{- if and (eq .name "scheduler") (contains "Kubernetes" $values.executor) -}}
+  {{- $config = append $config (dict "name" "config" "mountPath" "/opt/airflow/pod_templates/pod_template_file.yaml" "subPath" "pod_template_file.yaml") -}}
+{{- end -}}
 {{- dict "name" .name "image" "airflow" "args" .args "env" (concat $env (.env | default list))
   "envFrom" (tpl $values.extraEnvFrom .root | fromYamlArray)
   "volumeMounts" (concat $config $values.volumeMounts (.own.extraVolumeMounts | default list)) | toJson -}}
