@@ -200,6 +200,9 @@ const config: ViteUserConfig = defineConfig({
       ...(process.env['PLENUM_SIMULATION'] === undefined
         ? []
         : [pooled('soak', ['test/simulation/long.soak.ts'], { execArgv: ['--max-semi-space-size=64'] })]),
+      ...(process.env['PLENUM_TEST_PODS_CONTEXT']
+        ? [pooled('pods', ['test/health/pods.soak.ts'], { testTimeout: 900_000 })]
+        : []),
       // A hook creates and migrates Airflow's databases.
       pooled('airflow', ['test/airflow/**/*.test.ts', ...AIRFLOW_ON_VAULT.map((file) => `!${file}`)], {
         testTimeout: 300_000,

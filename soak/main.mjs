@@ -13,6 +13,7 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
+import { pods } from './pods.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
 import { agent, production, rotation } from './with-airflow.mjs'
@@ -28,6 +29,7 @@ const PARTS = {
   rotation,
   agent,
   production,
+  pods,
   simulation,
   'simulation-real': realSimulation,
 }

@@ -15,6 +15,8 @@ export interface Deployment extends Required<Pick<RunOptions, 'cwd' | 'env'>> {
   readonly environment?: string
   /** More arguments for the commands that ask Airflow. */
   readonly flags?: readonly string[]
+  /** More checks for the monitor to skip. */
+  readonly unmonitored?: readonly string[]
   /** Runs a Python program where tasks run, and returns what it printed, even if it failed. */
   python(program: string): Promise<string>
 }
@@ -54,7 +56,7 @@ export async function judge(deployment: Deployment, { verdict, cause, isVisibleH
   const why = await ask('why', 'stock', '--trust', ...flags)
   const [verify, real] = await Promise.all([ask('verify', '--trust', ...flags), deployment.python(LOOKUP)])
   const views = { why, verify, status: await ask('status'), web: await askWebUi(deployment) }
-  const monitor = await ask(...MONITOR)
+  const monitor = await ask(...MONITOR, ...(deployment.unmonitored ?? []))
 
   const output = [...printed].map(([name, text]) => `$ plenum ${name}\n${text}`).join('\n')
   expect(real.includes(`password: ${PASSWORD}\n`), `the real lookup printed:\n${real}`).toBe(verdict === 'ok')

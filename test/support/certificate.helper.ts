@@ -16,15 +16,17 @@ export interface CertificateOptions {
   readonly commonName?: string
   /** Subject alternative names, in openssl's syntax. Default: `localhost` and 127.0.0.1. */
   readonly altNames?: string
+  /** Default 2. */
+  readonly days?: number
 }
 
 export function certify(
   folder: string,
   name: string,
-  { commonName = 'localhost', altNames = 'DNS:localhost,IP:127.0.0.1' }: CertificateOptions = {},
+  { commonName = 'localhost', altNames = 'DNS:localhost,IP:127.0.0.1', days = 2 }: CertificateOptions = {},
 ): TestCertificate {
   const [certificateFile, keyFile] = [join(folder, `${name}.pem`), join(folder, `${name}.key`)] as const
-  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2']
+  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', String(days)]
   const subject = ['-subj', `/CN=${commonName}`, '-addext', `subjectAltName=${altNames}`]
   execFileSync('openssl', ['req', '-x509', ...kind, ...subject, '-keyout', keyFile, '-out', certificateFile], {
     stdio: 'ignore',
