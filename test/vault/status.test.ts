@@ -33,10 +33,15 @@ async function status(token?: string): Promise<Record<string, unknown>> {
   return { exit, ...Object.fromEntries(texts) }
 }
 
-const HEALTHY = { exit: 0, rotations: 'note: none declared', backup: expect.stringMatching(/^note: none recorded/) }
+const HEALTHY = {
+  exit: 0,
+  rotations: 'note: none declared',
+  backup: expect.stringMatching(/^note: none recorded/),
+  airflow: expect.stringMatching(/^not-checked/),
+}
 const unchecked = (...names: string[]) =>
   Object.fromEntries(names.map((name) => [name, expect.stringMatching(/^not-checked/)]))
-const INSIDE = ['entries', 'drift', 'credentials', 'rotations', 'backup']
+const INSIDE = ['entries', 'drift', 'credentials', 'rotations', 'backup', 'airflow']
 
 beforeAll(() => {
   hub = new TeamsHub().declare().edit('day: monday', 'day: monday\n    tide: { external: true }')

@@ -24,7 +24,8 @@ import { allBut, backupsOf, CANARY, REPORT, textsIn, valuesOf, writeValues } fro
 import { goodPlace, keyFile, plenum, UP, useGoodPlace } from '../../support/hub-place.helper.ts'
 import { previewIn } from '../../support/dry-run.helper.ts'
 import { compareMounts } from '../../../src/features/backup/model/compare.ts'
-import { checkBackup } from '../../../src/core/health/credentials.ts'
+import { checkBackup } from '../../../src/core/health/backup.ts'
+import { createContext } from '../../../src/core/health/context.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { findBackup } from '../../../src/features/backup/find.ts'
 import { hasUnfinishedRestore } from '../../../src/core/backups/unfinished-restore.ts'
@@ -48,7 +49,9 @@ async function laptop() {
       hub,
       observer: silent,
       async work(endpoint, client) {
-        const { samples = [] } = await checkBackup({ ...hub, ...backups.how, endpoint, client, mount: 'secret' })
+        const { samples = [] } = await checkBackup(
+          createContext({ ...hub, ...backups.how, endpoint, client, mount: 'secret' }, {}),
+        )
         return firingOf(samples).map(({ name, notes }) => `${name}: ${notes.join()}`)
       },
     })

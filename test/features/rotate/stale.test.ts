@@ -20,6 +20,7 @@ import {
 import { CANARY } from '../../support/entries.helper.ts'
 import { FIRST, NOW, RotatingHub } from '../../support/rotation.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
+import { createContext } from '../../../src/core/health/context.ts'
 
 useTeamsTarget()
 
@@ -34,7 +35,9 @@ const start = async (rotate: object = COMMAND) =>
 const check = (hub: RotatingHub, options: Partial<CheckOptions> = {}) =>
   hub.run((open, how) => checkRotations(open, { ...how, ...options }))
 const alerts = async (hub: RotatingHub): Promise<string[]> => {
-  const { samples = [] } = await hub.run((open, how) => inSession(open, how, 'look', sampleRotations))
+  const { samples = [] } = await hub.run((open, how) =>
+    inSession(open, how, 'look', (session) => sampleRotations(createContext(session, {}))),
+  )
   return firingOf(samples).map(({ name, labels }) => `${name} ${labels['entry']}`)
 }
 const recordOf = (hub: RotatingHub) => `${hub.name}/data/plenum/${hub.name}/rotation/records/connection/api`

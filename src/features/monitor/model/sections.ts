@@ -6,7 +6,7 @@
 import type { CheckName, Outcomes } from '../../../core/health/checks.ts'
 import { isPassedProbe } from '../../../core/health/last-probe.ts'
 import { spanText } from '../../../core/health/metrics.ts'
-import type { Finding } from '../../../core/health/outcome.ts'
+import { DENIED, type Finding, notChecked } from '../../../core/health/outcome.ts'
 import { section, type SectionName, SECTIONS, type StatusSection } from '../../../hub/status-format.ts'
 
 /** The check with the section's own name supplies the summary. */
@@ -39,8 +39,16 @@ export function sectionsOf(outcomes: Outcomes, now: number): StatusSection[] {
     // Checks that share a request fail with the same message.
     const distinct = new Map(own.filter((one) => one !== passed).map((one) => [one.message, one]))
     const findings = [...distinct.values()].map(({ state, message, hint }) => ({ state, message, hint }))
-    return section(name, passed?.message ?? outcomes.get(name)?.summary ?? null, findings)
+    return section(name, passed?.message ?? outcomes.get(name)?.summary ?? null, withDenialsJoined(findings))
   })
+}
+
+function withDenialsJoined(findings: readonly Finding[]): readonly Finding[] {
+  const suffix = ` (${DENIED})`
+  const denied = findings.filter(({ state, message }) => state === 'not-checked' && message.endsWith(suffix))
+  if (denied.length < 2) return findings
+  const joined = denied.map(({ message }) => message.slice(0, -suffix.length)).join('; ')
+  return [notChecked(joined + suffix), ...findings.filter((one) => !denied.includes(one))]
 }
 
 export function datedMessage({ message, checkedAt }: Pick<Finding, 'message' | 'checkedAt'>, now: number): string {

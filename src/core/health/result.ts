@@ -1,1 +1,0 @@
-export { type CheckResult, type CheckState, passes, THIS_MACHINE } from '../../hub/check-result.ts'
