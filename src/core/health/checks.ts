@@ -143,9 +143,3 @@ export function resultsOf(outcomes: Outcomes, own: readonly CheckName[] = []): C
     return (findings.length > 0 ? findings : [note(summary)]).map((one) => resultOf(name, one))
   })
 }
-
-/** Names the omitted checks in one line. */
-export function describeOmitted(results: readonly CheckResult[]): string {
-  const titles = results.flatMap(({ omitted, message }) => (omitted ? message : []))
-  return `not checked by this command: ${titles.join(', ')}`
-}

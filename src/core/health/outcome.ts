@@ -49,7 +49,8 @@ export function findingsOf(results: readonly CheckResult[]): Finding[] {
 }
 
 /** A note with advice becomes a warning. */
-export function resultOf(code: string, { state, project: _, ...rest }: Finding): CheckResult {
+export function resultOf(code: string, finding: Finding): CheckResult {
+  const { state, project: _project, ...rest } = finding
   return {
     code,
     state: state !== 'note' ? state : rest.hint === null ? 'ok' : 'warning',
