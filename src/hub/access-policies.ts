@@ -277,7 +277,7 @@ export const CI_ON_ENTRIES: EntryPermissions = [
  * CI's permissions plus `patch` on metadata. Sync uses `patch` to update individual keys in an entry's metadata, so
  * that concurrent writers do not overwrite each other's keys.
  */
-const SYNC_ON_ENTRIES: EntryPermissions = CI_ON_ENTRIES.map((permissions) =>
+const SYNC_ON_ENTRIES: EntryPermissions = /* @__PURE__ */ CI_ON_ENTRIES.map((permissions) =>
   permissions.api === 'metadata'
     ? {
         ...permissions,

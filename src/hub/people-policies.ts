@@ -137,7 +137,7 @@ export function singlePathsOf(hub: PeopleHub, project: string): string[] | undef
 
 export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   const { vault } = hub
-  const permissions = ON_ENTRIES[right]
+  const permissions = entryPermissionsOf(right)
   const prefix = namePrefix(hub)
   const projects: PolicyRule = {
     path: { exact: `${vault.mount}/metadata/${catalogFolder(hub.name)}` },
@@ -204,12 +204,12 @@ export function sharedEntriesOf({ teams, entries }: PeopleHub): PeopleHub['entri
  * patterns.
  */
 function sharedRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
-  const onOwn = ON_ENTRIES[right]
+  const onOwn = entryPermissionsOf(right)
   const onData = onOwn.find(({ api }) => api === 'data')?.capabilities ?? []
   const rules = (pattern: (start: string) => PolicyRule['path'], owner?: string): PolicyRule[] => {
     const isOwn = project === undefined || project === owner
     if (!onData.includes(isOwn ? 'update' : 'read')) return []
-    return (isOwn ? onOwn : ON_ENTRIES.read)
+    return (isOwn ? onOwn : entryPermissionsOf('read'))
       .filter(({ api }) => ['data', 'metadata', 'subkeys'].includes(api))
       .map(({ api, ...rest }) => ({ ...rest, path: pattern(`${hub.vault.mount}/${api}`), why: SHARED_ENTRIES }))
   }
@@ -331,29 +331,31 @@ const WITHOUT_VALUES: EntryPermissions = [
   { api: 'detailed-metadata', capabilities: ['list'], why: 'all versions in one list' },
 ]
 
-const CHANGING: EntryPermissions = [
-  ...WITHOUT_VALUES,
-  {
-    api: 'metadata',
-    capabilities: ['read', 'list', 'patch'],
-    parameters: { custom_metadata: 'any' },
-    why: 'versions and marks',
-  },
-  { api: 'delete', capabilities: ['create', 'update'], why: 'soft delete' },
-  { api: 'undelete', capabilities: ['create', 'update'], why: 'take a deletion back' },
-]
-
-const REVIEWING: EntryPermissions = [
-  ...WITHOUT_VALUES,
-  { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' },
-]
-
-const ON_ENTRIES: Readonly<Record<PersonRole, EntryPermissions>> = {
-  review: REVIEWING,
-  read: [...REVIEWING, { api: 'data', capabilities: ['read'], why: 'read values' }],
-  replace: [...CHANGING, { api: 'data', capabilities: ['create', 'update', 'patch'], why: 'write values' }],
-  edit: [
-    ...CHANGING,
-    { api: 'data', capabilities: ['create', 'read', 'update', 'patch'], why: 'read and write values' },
-  ],
+/** A function, because the bundler would keep top-level spreads in the web UI, which does not use them. */
+function entryPermissionsOf(role: PersonRole): EntryPermissions {
+  const changing: EntryPermissions = [
+    ...WITHOUT_VALUES,
+    {
+      api: 'metadata',
+      capabilities: ['read', 'list', 'patch'],
+      parameters: { custom_metadata: 'any' },
+      why: 'versions and marks',
+    },
+    { api: 'delete', capabilities: ['create', 'update'], why: 'soft delete' },
+    { api: 'undelete', capabilities: ['create', 'update'], why: 'take a deletion back' },
+  ]
+  const reviewing: EntryPermissions = [
+    ...WITHOUT_VALUES,
+    { api: 'metadata', capabilities: ['read', 'list'], why: 'versions' },
+  ]
+  const byRole: Readonly<Record<PersonRole, EntryPermissions>> = {
+    review: reviewing,
+    read: [...reviewing, { api: 'data', capabilities: ['read'], why: 'read values' }],
+    replace: [...changing, { api: 'data', capabilities: ['create', 'update', 'patch'], why: 'write values' }],
+    edit: [
+      ...changing,
+      { api: 'data', capabilities: ['create', 'read', 'update', 'patch'], why: 'read and write values' },
+    ],
+  }
+  return byRole[role]
 }
