@@ -40,7 +40,6 @@ export { indirectOption, SENSITIVE_OPTIONS } from './options.ts'
 export {
   type ComposeService,
   environmentName,
-  kwargsFileOf,
   renderComposeService,
   renderSettings,
   type SettingsFormat,

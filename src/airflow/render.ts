@@ -5,7 +5,6 @@
  * works. In airflow.cfg, `%` becomes `%%`. In Compose, `$` becomes `$$`.
  */
 import { type AirflowSetting, type AirflowSettings, shellQuote } from './settings.ts'
-import { shellWords } from './shell-words.ts'
 
 export type SettingsFormat = 'env' | 'cfg' | 'json'
 
@@ -29,16 +28,6 @@ const RENDERERS: Readonly<Record<SettingsFormat, (settings: readonly AirflowSett
   },
   json: (settings) =>
     lines(JSON.stringify(Object.fromEntries(settings.map((one) => [environmentName(one), one.value])), null, 2)),
-}
-
-/**
- * Finds the path of the backend kwargs file in the text of an env file that Plenum rendered. Returns undefined if the
- * text has no such path.
- */
-export function kwargsFileOf(text: string): string | undefined {
-  const [, quoted = ''] = /^AIRFLOW__SECRETS__BACKEND_KWARGS_CMD=(.*)$/m.exec(text) ?? []
-  const [program, file] = shellWords(shellWords(quoted)?.[0] ?? '') ?? []
-  return program === 'cat' ? file : undefined
 }
 
 /** The settings that an Airflow container needs to connect to Vault. */

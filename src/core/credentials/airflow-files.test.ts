@@ -38,6 +38,14 @@ it('writes the caFile to one file, and the client certificate with its key to an
   expect(statSync(certificate).mode & 0o777).toBe(0o600)
 })
 
+it("copies no CA key into the containers' folder", () => {
+  const caCert = 'AUTHORITY\n-----BEGIN PRIVATE KEY-----\nx\n-----END PRIVATE KEY-----\n'
+  kwargsFor({})
+  const endpoint = { address: 'https://vault', namespace: undefined, caCertFile: '/ca.pem', connection: { caCert } }
+  const files = filesOfRole(readRoleFolder({ ...hub, target: { ...hub.target, containers: true } }, role, endpoint))
+  expect(files.find(({ path }) => path.endsWith('container/ca.pem'))?.text?.reveal()).toBe('AUTHORITY\n')
+})
+
 it('keeps the `ca_cert` path in a folder written by an older release', () => {
   writeFileSync(airflowCredentialFiles(hub, role).kwargs, JSON.stringify({ verify: '/ca.pem' }, null, 2))
   expect(kwargsFor({ caCertFile: '/ca.pem', connection: { caCert: 'x' } })).toMatchObject({ verify: '/ca.pem' })

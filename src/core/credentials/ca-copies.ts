@@ -57,20 +57,8 @@ export function addCaToCopies(
   })
 }
 
-/**
- * Checks whether the CA file in a role's folder is outdated. It is outdated if the server's certificate verifies with
- * Plenum's own TLS settings, but not with this file. Only TLS handshakes are performed.
- */
-export async function isCaCopyOutdated({ caFile }: CredentialFiles, { connection }: Endpoint): Promise<boolean> {
-  const { caCert } = connection
-  if (caCert === undefined || !existsSync(caFile)) return false
-  const copy = readStoredFile(caFile).toString()
-  if (copy.includes(withoutKeys(caCert).trim())) return false
-  return rejectsVault(copy, { connection })
-}
-
 /** Whether Vault's certificate verifies with Plenum's own TLS settings, but not with this CA. Sends no request. */
-export async function rejectsVault(caCert: string, { connection }: Pick<Endpoint, 'connection'>): Promise<boolean> {
+export async function rejectsVault(caCert: string, { connection }: Endpoint): Promise<boolean> {
   for (const node of [connection.address, ...(connection.otherAddresses ?? [])])
     if ((await acceptedCertificate(connection, node)) !== undefined)
       return (await acceptedCertificate({ ...connection, caCert }, node)) === undefined

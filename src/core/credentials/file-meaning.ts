@@ -40,7 +40,7 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
 
 export function meaningOfChange(file: ClientFile, text: Sensitive<string>, around: Surroundings): FileFinding[] {
   const [wanted, found] = [file.text?.reveal() ?? '', text.reveal()]
-  switch (file.format) {
+  switch (file.format ?? 'text') {
     case 'kwargs':
       return compareKwargs(wanted, found, around)
     case 'settings':
@@ -56,7 +56,7 @@ export function meaningOfChange(file: ClientFile, text: Sensitive<string>, aroun
       return found.includes(wanted.trim()) ? [] : [{ kind: 'ca', pem: found }]
     case 'certificate':
       return isUsablePair(found, around.now) ? [] : problem('does not contain a valid certificate and its key')
-    default:
+    case 'text':
       return warning('is outdated')
   }
 }

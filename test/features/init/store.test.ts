@@ -101,11 +101,11 @@ describe('a named store', () => {
     await expectValue(moved)
     const verify = () => plenum(moved, ['verify'])
     const failed = (text: RegExp) => ({ status: 1, stdout: expect.stringMatching(text) })
-    expect(await verify()).toMatchObject(failed(/airflow\.env points to \S+\/hub\/.*does not exist\n.*`plenum up`/))
+    expect(await verify()).toMatchObject(failed(/airflow\.env does not point to [^]*`plenum up`/))
     await plenum(moved, start)
     expect((await verify()).status).toBe(0)
     fs.writeFileSync(join(storeOf(place), 'port'), '1\n')
-    expect(await verify()).toMatchObject(failed(/does not point to the embedded server/))
+    expect(await verify()).toMatchObject(failed(/does not point to http:\/\/127\.0\.0\.1:1\b/))
     const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
     expect([teammate.stdout, teammate.stderr]).toEqual([
       expect.stringContaining('not found in Vault'),
