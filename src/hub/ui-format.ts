@@ -40,11 +40,9 @@ export interface UiHub {
 export interface LocalActions {
   readonly test: { readonly request: { readonly path: string }; readonly response: UiTestResult }
   readonly status: { readonly request: { readonly readsValues: boolean }; readonly response: readonly StatusSection[] }
-  readonly declared: { readonly request: object; readonly response: readonly DeclaredProject[] }
+  readonly declared: { readonly request: object; readonly response: readonly Catalog[] }
   readonly declarations: { readonly request: DeclarationRequest; readonly response: DeclarationResponse }
 }
-
-export type DeclaredProject = Pick<Catalog, 'project' | 'entries'>
 
 /** The maximum number of declarations per request, chosen to stay under the body size limit. */
 export const MAX_DECLARATIONS = 20

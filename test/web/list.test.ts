@@ -175,7 +175,7 @@ it('reloads when the tab regains focus after a while', async () => {
 
 it('lists the DAGs before a deletion, and shows entries that DAGs need but Vault lacks', async () => {
   const person = await as('operator')
-  const missing = () => person.page.getByRole('region', { name: 'Missing entries' }).innerText()
+  const missing = () => person.page.getByRole('region', { name: 'Possibly missing' }).innerText()
   await person.sees('1 lookup uses an id that is only known at run time')
   await person.press('project_trading_scratch')
   await person.inspects('No uses found, but a DAG may still use this entry.')

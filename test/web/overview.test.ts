@@ -29,6 +29,7 @@ projects:
     variables: { budget: x }`).put('.env', `MAIL_PASSWORD=${CANARY}-mail\n`)
   for (const env of ['dev', 'prod'] as const) {
     await hub.apply(env)
+    await clientOf(env).request('POST', `auth/approle/role/plenum-${hub.name}-airflow/secret-id`, { body: {} })
     await hub.post(env, 'data', 'connections/partner', { data: { conn_type: 'http', password: `${CANARY}-${env}` } })
     await hub.post(env, 'data', 'variables/legacy', { data: { value: 'x' } })
     await hub.apply(env)
@@ -70,8 +71,8 @@ async function landing(person: Visitor, query = ''): Promise<string> {
 
 it('opens on the list if there are no problems, and shows what was not checked', async () => {
   const person = await inBoth({ dev: 'read', prod: 'read' })
-  await person.inspects(/No problems found|found no problems/)
-  expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', 'OK', ...Array(4).fill('Not checked')])
+  await person.inspects(/No problems found.*, but not checked in Airflow/)
+  expect(await marksOf(person, 'prod')()).toEqual(['OK', 'OK', ...Array(6).fill('Not checked')])
   expect(await textOf(person, 'Not checked')()).toContain('Whether connections work')
   // There is one line for each apply, and one for each entry that was written individually.
   expect((await textOf(person, 'Recent changes')()).match(/6 entries created|partner created/g)).toHaveLength(4)
@@ -89,7 +90,8 @@ it('does not block the list on a slow status check, and flags the link if there 
   })
   expect(await landing(person)).toBe('/ui/entries')
   listed.open()
-  await person.page.getByRole('img', { name: 'needs attention' }).waitFor()
+  await person.page.getByRole('img', { name: 'needs attention' }).click()
+  await expect.poll(textOf(person, 'Issues')).toMatch(/^Issues\s+The status check found problems: see above.$/)
 })
 
 it('runs the full check on request, and never shows a failed check as ok', async () => {
@@ -108,6 +110,7 @@ it('runs the full check on request, and never shows a failed check as ok', async
 it('shows the published status and its age if hub.json was saved for another server', async () => {
   const at = Date.now() - 3.5 * 86_400_000
   const sections = [
+    { ...section('airflow', 'all lookups come from Vault'), at: Date.now() },
     { ...section('credentials', 'none that expire'), at },
     { ...section('rotations', 'none due'), at: Date.now() },
   ]
@@ -118,14 +121,20 @@ it('shows the published status and its age if hub.json was saved for another ser
   await person.page.route('**/ui/hub.json', async (route) =>
     route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: ['http://127.0.0.1:1'] } }),
   )
-  await person.sees(/No problems found|found no problems/)
+  await person.sees('No problems found')
   await person.page.reload()
   person.requests.splice(0)
   await person.inspects('Out of date: checked 3 d ago')
-  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked'])
+  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked', 'OK'])
   await person.sees('plenum status -e prod')
   await person.sees('Requires a role in all projects')
+  // Airflow was not asked for the new value.
+  await hub.post('prod', 'data', 'connections/partner', { data: { conn_type: 'http', password: `${CANARY}-new` } })
+  await person.press('Refresh')
+  await expect.poll(textOf(person, 'Status of prod')).toContain('not checked in Airflow')
+  expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked', 'Not checked'])
   expect(person.requests.join()).not.toContain('/local/')
+  await hub.apply('prod')
 })
 
 it('runs a live check on Refresh, and remembers the result after a reload', async () => {
@@ -135,12 +144,12 @@ it('runs a live check on Refresh, and remembers the result after a reload', asyn
   )
   // Without `detailed-metadata`, versions come from the index, as they do on HashiCorp Vault.
   await person.page.route('**/detailed-metadata/**', (route) => route.fulfill({ status: 404, json: {} }))
-  await person.sees(/No problems found|found no problems/)
+  await person.sees('No problems found')
   await person.page.reload()
   await person.sees(/No problems found as of/)
-  expect(await person.page.locator('h1 .good').count()).toBe(0)
   await person.press('Refresh')
-  await person.page.locator('h1 .good').waitFor()
+  await person.sees('No problems found, but')
+  expect(await person.page.locator('h1 .good').count()).toBe(0)
 
   await hub.post('prod', 'delete', 'variables/legacy', { versions: [1] })
   await person.press('Refresh')
@@ -175,9 +184,8 @@ it('is the first screen when entries have issues or are missing, and leads to th
   expect(await landing(person)).toBe('/ui/overview')
   await person.inspects('Needs attention in dev and prod')
   await expect.poll(textOf(person, 'Issues')).toMatch(/a sales\s+Changed outside Plenum in prod/)
-  await expect
-    .poll(textOf(person, 'Missing entries'))
-    .toMatch(/Declared, but deleted in prod.*only_here.*Not declared, and missing in prod/s)
+  await expect.poll(textOf(person, 'Missing entries')).toMatch(/Declared, but deleted in prod/)
+  expect(await textOf(person, 'Possibly missing')()).toMatch(/only_here.*Not declared, and missing in prod/s)
   expect(await textOf(person, 'Recent changes')()).toMatch(
     /partner changed: login\s+(?:just now|\d+ min ago) · token-editor/,
   )
@@ -224,4 +232,30 @@ it('reflects plenum.yaml before it is applied, and reloads when the indexes are 
   isPublishing = false
   await person.sees('Declared, but missing in prod')
   expect(await textOf(person, 'Missing entries')()).toMatch(/^(?!.*deleted in prod).*modern sales\s+Declared/s)
+})
+
+it('counts entries that were never applied as missing, for the operator and for a teammate', async () => {
+  hub = new TwoVaults('\nprojects:\n  sales: { variables: { a: x } }')
+  ;({ address } = await serve(hub.open('dev')))
+  const first = await visit(`${address}/ui/overview`, { token: (await createChildToken(clientOf('dev'), {})).reveal() })
+  await first.sees('1 declared entry is missing in dev')
+
+  await hub.apply('prod')
+  const project = '  ads: { variables: { b: x }, secrets: { api: { key: { generate: {} } } } }\n'
+  await hub.put('plenum.yaml', hub.text().replace('a: x', 'a: x, fresh: x') + project).apply('dev')
+  for (const [role, count] of [
+    ['operator', 3],
+    ['read-sales', 1],
+  ] as const) {
+    const person = await inBoth({ dev: role, prod: role })
+    await expect.poll(textOf(person, 'Status of prod')).toMatch(new RegExp(`${count} (?:missing|not covered)`))
+    for (const panel of ['Issues', 'Missing entries'])
+      await expect.poll(textOf(person, panel)).toContain(`${panel} ${count}`)
+    await person.press('Entries')
+    await person.sees(`Issues ${count}`)
+    await expect.poll(() => person.page.getByRole('cell', { name: 'missing' }).count()).toBe(count)
+    await person.press('fresh')
+    await person.sees('Other environments')
+    await person.sees(/^missing$/)
+  }
 })

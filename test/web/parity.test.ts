@@ -182,7 +182,7 @@ describe('in a local web UI, with `teams: apart`', () => {
     await person.page.goto(`${address}/ui/dev/look-up/connection/gone?project=trading`)
     await person.inspects('Version 1 was deleted')
     await person.press('Undelete', 'Undelete version 1')
-    await person.sees('Airflow can read gone')
+    await person.sees('Airflow’s role can read gone')
     expect(declared('connections').gone).toEqual({ external: true })
   })
 

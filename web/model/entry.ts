@@ -23,7 +23,8 @@ export interface Entry extends Pick<CatalogEntry, 'kind' | 'id' | 'path'> {
   readonly airflow: Catalog['airflow']
   /** The catalog of the entry's project, if the user can read it. */
   readonly catalog: Catalog | undefined
-  readonly declared?: CatalogEntry
+  /** `isUnapplied`: plenum.yaml declares the entry, but the last apply did not. */
+  readonly declared?: CatalogEntry & { readonly isUnapplied?: boolean }
   /**
    * For a shared entry, the project that owns it. The project in `catalog` has read-only access. With `teams: apart`,
    * `path` points to a copy of the owner's entry.
@@ -176,6 +177,12 @@ export interface Attention {
   /** One word, for a table cell. */
   readonly label: string
   readonly text: string
+}
+
+/** The problem of a newly declared entry that the user's role does not cover yet. */
+export function unappliedIssue(env: string): Attention {
+  const text = `Declared, but not applied in ${env}. Ask the hub’s operator to run ${applyCommand(env)}.`
+  return { tone: 'warn', label: 'missing', text }
 }
 
 /** Returns the problem to show for an entry, if any. `loss` is the reason why Airflow cannot use the entry. */

@@ -119,12 +119,10 @@ function stateOf({ entry, items, project }: Row, { env, value, error }: Column) 
   const item = items.find((one) => one.env === env)
   const isAwaited = value?.isPreview ? !item || item.lacks === 'history' : item?.lacks === 'history' && !item.indexed
   if (value === undefined || isAwaited) return <i class="bar" />
-  const isSeen = item
-    ? item.lacks !== 'right'
-    : value.isWhole && (project === '' || value.catalogs.some((one) => one.project === project))
-  if (!isSeen) return item || value.isWhole ? 'no access' : 'unknown'
-  const history = item?.history
   const issue = item && attentionTo(item)
+  if (item ? item.lacks === 'right' && !issue : value.hidden.has(project)) return 'no access'
+  if (!item && !value.isWhole) return 'unknown'
+  const history = item?.history
   const text = issue?.label ?? (item?.lacks === 'history' ? 'unchecked' : (history?.state ?? 'none'))
   return (
     <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={entryAddress(env, entry)}>

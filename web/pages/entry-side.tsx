@@ -24,6 +24,7 @@ import { messageOf } from '../format.ts'
 import { EntryHistory } from './entry-history.tsx'
 import { Rotation, UsedBy } from './entry-published.tsx'
 import { Section } from './entry-section.tsx'
+import { explainDenial } from '../vault/current-declarations.ts'
 
 interface SideProps {
   readonly seen: EntrySnapshot
@@ -133,7 +134,7 @@ function OtherEnvironment({
 }: SideProps & { env: string; isCompared: boolean }) {
   const { entry, names } = seen
   const { value, error } = useLoad(async () => {
-    const other = await counterpart(env, entry)
+    const other = await counterpart(env, entry).catch((cause: unknown) => explainDenial(env, entry, cause))
     return {
       other,
       differing: isCompared && other.history?.state === 'there' ? await differences(seen, other) : undefined,

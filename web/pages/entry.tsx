@@ -48,12 +48,15 @@ import { EntryForm } from './entry-form.tsx'
 import { type EditConflict, EditConflictDialog, readEditConflict } from './entry-conflict.tsx'
 import { EntrySide } from './entry-side.tsx'
 import { takeDraft } from './new-entry.tsx'
+import { explainDenial } from '../vault/current-declarations.ts'
 
 export function EntryPage({ env, kind, id, project }: { env: string; kind: Kind; id: string; project: string }) {
   useTitle(`${id} in ${env}`)
   const [draft] = useState(takeDraft)
   const found = useLoad(async () => {
-    const seen = await locateToRead(env, kind, id, project)
+    const seen = await locateToRead(env, kind, id, project).catch((error: unknown) =>
+      explainDenial(env, { kind, id }, error),
+    )
     const [indexed, issue] = await Promise.all([indexedEntry(env, seen.entry), sharingIssue(seen)])
     return { ...seen, indexed, issue }
   })

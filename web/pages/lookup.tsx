@@ -191,13 +191,22 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
             <code>{message}</code>
           ) : (
             <>
-              {!isUsable ? 'You have no access to' : issue ? 'Airflow may get the wrong value of' : 'Airflow can read'}{' '}
+              {!isUsable
+                ? 'You have no access to'
+                : issue
+                  ? 'Airflow may get the wrong value of'
+                  : 'Airflow’s role can read'}{' '}
               <code>{id}</code>
             </>
           )}
         </h2>
         <p>{reason}</p>
         {issue && <p>{issue.text}</p>}
+        {isUsable && (
+          <p class="quiet">
+            Not checked in Airflow. Run <code>plenum verify -e {asked.env}</code> to check there.
+          </p>
+        )}
         <div class="tools">
           {fix}
           {seen && (seen.history || seen.entry.declared || mayWrite) && (

@@ -1,6 +1,8 @@
 /** Finds the overview's issues and missing entries in the environments' inventories. Pure. */
+import { groupBy } from '../../src/base/collections/groups.ts'
+import { plural } from '../../src/base/text/plural.ts'
 import type { Attention, Entry } from '../model/entry.ts'
-import type { Inventory, Item } from '../vault/inventory.ts'
+import { type Inventory, isAwaitingApply, type Item } from '../vault/inventory.ts'
 import { type Column, isKnown, issuesOf, type Row } from './entries-rows.ts'
 
 export interface Issue extends Pick<Attention, 'tone' | 'text'>, Pick<Item, 'env' | 'entry'> {}
@@ -12,7 +14,7 @@ export interface Gap {
    * Why the entry is absent from this environment. `left-out`: it is declared only for other environments.
    * `undeclared`: it is not declared for any environment. These two cases may be intentional.
    */
-  readonly reason: 'missing' | 'deleted' | 'left-out' | 'undeclared'
+  readonly reason: 'missing' | 'deleted' | 'unapplied' | 'left-out' | 'undeclared'
 }
 
 function hasValue(item: Item): boolean {
@@ -33,7 +35,7 @@ export function findIssues(rows: readonly Row[]): Issue[] {
 }
 
 export function isRequired({ reason }: Gap): boolean {
-  return reason === 'missing' || reason === 'deleted'
+  return reason !== 'left-out' && reason !== 'undeclared'
 }
 
 /**
@@ -50,13 +52,12 @@ export function findGaps(rows: readonly Row[], columns: readonly Column[]): Gap[
 function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | undefined {
   if (entry.sharedBy !== undefined) return undefined
   const item = items.find((one) => one.env === env)
+  if (item !== undefined && isAwaitingApply(item)) return { env, entry: item.entry, reason: 'unapplied' }
   if (item !== undefined && (!isKnown(item) || hasValue(item))) return undefined
   if (item?.entry.declared) return { env, entry: item.entry, reason: item.history ? 'deleted' : 'missing' }
   if (!items.some(hasValue)) return undefined
   // If the user cannot see the project in this environment, there is no way to tell whether the entry is missing.
-  const project = entry.catalog?.project
-  const isVisible = project === undefined || inventory.catalogs.some((one) => one.project === project)
-  if (!isVisible) return undefined
+  if (inventory.hidden.has(entry.catalog?.project ?? '')) return undefined
   if (items.some((one) => one.entry.declared)) return { env, entry, reason: 'left-out' }
   return item !== undefined || inventory.isWhole ? { env, entry, reason: 'undeclared' } : undefined
 }
@@ -64,4 +65,12 @@ function gapOf({ entry, items }: Row, env: string, inventory: Inventory): Gap | 
 /** Returns the environments in which an entry has an issue, or is declared but has no value. */
 export function environmentsWithProblems(issues: readonly Issue[], gaps: readonly (readonly Gap[])[]): Set<string> {
   return new Set([...issues, ...gaps.flat().filter(isRequired)].map(({ env }) => env))
+}
+
+/** Counts the missing entries in total and, as each status card does, by environment. */
+export function missingText(missing: readonly (readonly Gap[])[]): string {
+  const byEnvironment = groupBy(missing.flat().filter(isRequired), ({ env }) => env)
+  const counts = Array.from(byEnvironment, ([env, { length }]) => `${length} in ${env}`)
+  const where = counts.length > 1 ? `(${counts.join(', ')})` : `in ${[...byEnvironment.keys()].join()}`
+  return `${plural(missing.length, 'declared entry is', 'declared entries are')} missing ${where}`
 }

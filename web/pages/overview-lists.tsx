@@ -66,6 +66,7 @@ export function issueLine({ env, entry, tone, text }: Issue) {
 const REASONS = {
   missing: 'Declared, but missing in',
   deleted: 'Declared, but deleted in',
+  unapplied: 'Declared, but not applied in',
   'left-out': 'Excluded or not yet applied in',
   undeclared: 'Not declared, and missing in',
 } as const
@@ -89,7 +90,8 @@ export function gapLine(gaps: readonly Gap[]) {
 
 function Fix({ env, entry, reason }: Gap) {
   if (reason === 'left-out') return <Command text={`plenum plan -e ${env}`} />
-  if (reason === 'missing' && isDefinedInConfig(entry)) return <Command text={applyCommand(env)} />
+  if (reason === 'unapplied' || (reason === 'missing' && isDefinedInConfig(entry)))
+    return <Command text={applyCommand(env)} />
   const verb = reason === 'deleted' ? 'Restore' : 'Add'
   return (
     <a href={entryAddress(env, entry)} aria-label={`${verb} ${entry.id} in ${env}`}>

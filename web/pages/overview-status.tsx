@@ -6,15 +6,14 @@ import { useEffect, useState } from 'preact/hooks'
 import { plural } from '../../src/base/text/plural.ts'
 import type { DatedSection, SectionName, StatusFinding } from '../../src/hub/status-format.ts'
 import { type WithChildren, Button } from '../parts/controls.tsx'
-import { type Loaded, useLoad, useNow } from '../parts/hooks.ts'
+import { type Loaded, useLoad } from '../parts/hooks.ts'
 import { Command, Pending, Prose, Tag } from '../parts/notices.tsx'
 import { isLocal } from '../vault/local.ts'
 import { sessions } from '../vault/session.ts'
 import { checkStatus, readPublishedStatus, type Status } from '../vault/status.ts'
-import { agoText, DAY, MINUTE, timeText } from '../format.ts'
+import { agoText, timeText } from '../format.ts'
+import { isLive, MAX_CLOCK_SKEW, type ShownSection } from './overview-health.ts'
 
-/** A passing result that is older than this is shown as not checked. */
-const MAX_AGE = DAY
 /** A section with more findings than this is collapsed, so that the lists below the cards stay visible. */
 const MAX_FINDINGS = 2
 
@@ -28,7 +27,6 @@ const TITLES: Readonly<Record<SectionName, string>> = {
   backup: 'Backup',
   airflow: 'Airflow',
 }
-const PUBLISHED: readonly SectionName[] = ['credentials', 'rotations', 'backup']
 
 const MARKS = {
   ok: ['good', '✓', 'OK'],
@@ -72,33 +70,28 @@ export function useStatus(env: string, round: number): StatusLoad {
   return { value: error === undefined ? value : undefined, error, isBusy: run.isBusy, checkFully }
 }
 
-export function StatusCard({ env, status }: { env: string; status: StatusLoad }) {
-  const now = useNow(MINUTE)
+interface CardProps {
+  readonly env: string
+  readonly status: StatusLoad
+  readonly sections: readonly ShownSection[]
+  readonly now: number
+}
+
+export function StatusCard({ env, status, sections, now }: CardProps) {
   const { value, isBusy, checkFully } = status
-  const isLive = value?.source === 'live' || value?.source === 'full'
-  const at = value?.sections[0]?.at
-  const absent = isLive ? [] : PUBLISHED.filter((name) => !value?.sections.some((one) => one.name === name))
+  const at = isLive(value) ? sections[0]?.at : undefined
   return (
     <section class="card" aria-label={`Status of ${env}`}>
       <h3>
         <Tag env={env} />
-        <small>
-          {isBusy ? 'Checking…' : isLive && at ? `Checked ${agoText(now - at)}` : value && 'From the last apply'}
-        </small>
+        <small>{isBusy ? 'Checking…' : at ? `Checked ${agoText(now - at)}` : value && 'Last published results'}</small>
       </h3>
       <Pending of={status} />
       {value && (
         <>
           <dl>
-            {value.sections.map((one) => (
-              <Section key={one.name} {...one} now={now} showsAge={!isLive} />
-            ))}
-            {absent.map((name) => (
-              <Line key={name} name={name} state="not-checked">
-                <p class="quiet">
-                  {value.source === 'denied' ? 'Requires a role in all projects' : 'Not published yet'}
-                </p>
-              </Line>
+            {sections.map((one) => (
+              <Section key={one.name} {...one} env={env} now={now} showsAge={!isLive(value)} />
             ))}
           </dl>
           {value.source === 'live' && (
@@ -109,7 +102,7 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
               <small>Reads secret values. Each read is recorded in the audit log.</small>
             </p>
           )}
-          {!isLive && (
+          {!isLive(value) && (
             <p>
               <small>To see the current status and any drift, run</small> <Command text={`plenum status -e ${env}`} />
             </p>
@@ -120,21 +113,17 @@ export function StatusCard({ env, status }: { env: string; status: StatusLoad })
   )
 }
 
-function Section({
-  name,
-  state,
-  summary,
-  findings,
-  at,
-  now,
-  showsAge,
-}: DatedSection & { now: number; showsAge: boolean }) {
-  // Treat a timestamp in the future as out of date, because the real age is unknown.
-  const isOld = now - at > MAX_AGE || at - now > 5 * MINUTE
+function Section(props: ShownSection & { env: string; now: number; showsAge: boolean }) {
+  const { name, state, summary, findings, at, isOutdated, env, now, showsAge } = props
   const problems = findings.filter((one) => one.state === 'problem').length
+  const hasNoResult = isOutdated || at === undefined
   return (
-    <Line name={name} state={isOld && state !== 'problem' ? 'not-checked' : state}>
-      {summary && state !== 'problem' && <p class={isOld ? 'quiet' : undefined}>{summary}</p>}
+    <Line name={name} state={state}>
+      {name === 'airflow' &&
+        state === 'not-checked' &&
+        findings.every((one) => one.state !== state) &&
+        findingOf({ state, message: 'not checked in Airflow', hint: `run \`plenum verify -e ${env}\`` })}
+      {summary && state !== 'problem' && <p class={hasNoResult ? 'quiet' : undefined}>{summary}</p>}
       {findings.length <= MAX_FINDINGS ? (
         findings.map(findingOf)
       ) : (
@@ -143,9 +132,10 @@ function Section({
           {findings.map(findingOf)}
         </details>
       )}
-      {(showsAge || isOld) && (
-        <small class={isOld ? 'warn' : undefined} title={timeText(at)}>
-          {isOld ? 'Out of date: checked' : 'Checked'} {at - now > 5 * MINUTE ? timeText(at) : agoText(now - at)}
+      {at !== undefined && (showsAge || isOutdated) && (
+        <small class={isOutdated ? 'warn' : undefined} title={timeText(at)}>
+          {isOutdated ? 'Out of date: checked' : 'Checked'}{' '}
+          {at - now > MAX_CLOCK_SKEW ? timeText(at) : agoText(now - at)}
         </small>
       )}
     </Line>
@@ -170,8 +160,8 @@ function Line({ name, state, children }: WithChildren & Pick<DatedSection, 'name
 function findingOf({ state, message, hint }: StatusFinding) {
   return (
     <p class={state === 'problem' ? undefined : 'quiet'}>
-      <Prose text={state === 'not-checked' ? `not checked: ${message}` : message} />
-      {state === 'problem' && hint && (
+      <Prose text={state === 'not-checked' && !message.includes('not checked') ? `not checked: ${message}` : message} />
+      {state !== 'note' && hint && (
         <small>
           <Prose text={hint} />
         </small>

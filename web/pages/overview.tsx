@@ -3,25 +3,26 @@
  * checked.
  */
 import { useMemo, useState } from 'preact/hooks'
-import { plural } from '../../src/base/text/plural.ts'
 import { recentChanges } from '../model/changes.ts'
 import { Button } from '../parts/controls.tsx'
 import { useLoad, useNow, useRedraw, useTitle, useWindowEvent } from '../parts/hooks.ts'
 import { Notice, Pending } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
-import { type Inventory, type Item, isIncomplete, readInventory } from '../vault/inventory.ts'
+import { type Inventory, type Item, isAwaitingApply, isIncomplete, readInventory } from '../vault/inventory.ts'
 import { forgetCatalogs } from '../vault/read-catalogs.ts'
 import { sessions } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
 import { hasProblems } from '../vault/status.ts'
-import { agoText, entryCount, listText, MINUTE, messageOf } from '../format.ts'
+import { agoText, entryCount, MINUTE, messageOf } from '../format.ts'
 import { useRefresh } from './entries-loading.ts'
-import { rowsOf } from './entries-rows.ts'
+import { filtered, rowsOf } from './entries-rows.ts'
 import { Compare } from './overview-compare.tsx'
-import { findGaps, findIssues, isRequired, environmentsWithProblems } from './overview-findings.ts'
+import { findGaps, findIssues, isRequired, missingText, environmentsWithProblems } from './overview-findings.ts'
 import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.tsx'
 import { findNeeds, needLine, uncheckedNeeds } from './overview-needs.tsx'
 import { StatusCard, useStatus } from './overview-status.tsx'
+import { headlineOf, shownSections } from './overview-health.ts'
+import { isLocal } from '../vault/local.ts'
 
 const oldestOf = (items: readonly Item[]) => items.reduce((low, { asOf = 0 }) => Math.min(low, asOf), Infinity)
 
@@ -39,7 +40,9 @@ export function Overview() {
     const load = async () => (sessions.has(env) ? readInventory(env) : undefined)
     const { value, error, reload } = useLoad(load, [sessions.get(env)?.token, round])
     useWindowEvent('published', reload)
-    return { env, value: error === undefined ? value : undefined, error, status: useStatus(env, round) }
+    const status = useStatus(env, round)
+    const sections = shownSections(status.value, value?.items ?? [], now)
+    return { env, value: error === undefined ? value : undefined, error, status, sections }
   })
   const columns = all.filter(({ env }) => sessions.has(env))
   const { rows, issues, gaps, changes } = useMemo(
@@ -52,6 +55,8 @@ export function Overview() {
   )
 
   const needs = useMemo(() => findNeeds(columns), [rows])
+  // The same number as on the Issues filter of the entry list.
+  const issueCount = useMemo(() => filtered(rows).issues.length, [rows])
   const troubled = environmentsWithProblems(issues, gaps)
   const needing = columns.flatMap(({ env, status }) => (troubled.has(env) || hasProblems(status.value) ? env : []))
   const failed = columns.flatMap(({ env, error, status }) => ((error ?? status.error) === undefined ? [] : env))
@@ -72,27 +77,32 @@ export function Overview() {
     columns.some(({ value }) => value?.isWhole !== true) || unconfirmed.length > 0 || items.some((item) => item.lacks)
   const isUnread = columns.every(({ error }) => error !== undefined)
   const missing = gaps.filter((ofEntry) => ofEntry.some(isRequired))
+  const doubtful = [...needs, ...gaps.slice(missing.length)]
+  const sections = columns.flatMap((column) => column.sections)
+  const hasStatusProblem = sections.some(({ state }) => state === 'problem')
+  // The status check reads plenum.yaml even if the inventory could not, or skipped it because the hub is large.
+  const knowsLess = columns.some(
+    (one) =>
+      one.value?.isAsApplied !== false &&
+      one.sections.some(({ name, state }) => name === 'entries' && state === 'problem'),
+  )
   const lacksNeeds = columns.some(({ env, value }) => value && uncheckedNeeds(env, value))
   const none = (text: string, mayLack = false) =>
-    isLoading ? (
+    isChecking ? (
       <Pending of={{}} />
     ) : (
       <p class="quiet">{isPartial || mayLack ? 'None found, but not everything was checked.' : text}</p>
     )
-  const [tone, heading] =
-    needing.length > 0
-      ? ['warn', `Needs attention in ${listText(needing)}`]
-      : failed.length > 0
-        ? ['warn', `Could not check ${listText(failed)}`]
-        : isChecking
-          ? ['quiet', 'Checking…']
-          : needs.length > 0
-            ? ['quiet', 'DAGs use ids that are not in Vault']
-            : unconfirmed.some(isIncomplete)
-              ? ['quiet', `No problems found, ${entryCount(unconfirmed.filter(isIncomplete).length)} not checked`]
-              : unconfirmed.length > 0
-                ? ['quiet', `No problems found as of ${agoText(now - oldestOf(unconfirmed))}`]
-                : ['good', 'The completed checks found no problems']
+  const [tone, heading] = headlineOf({
+    needing,
+    failed,
+    isChecking,
+    hasNeeds: needs.length > 0,
+    sections,
+    uncheckedEntries: unconfirmed.filter(isIncomplete).length,
+    age: unconfirmed.length === 0 ? undefined : now - oldestOf(unconfirmed),
+    isPartial: isPartial || lacksNeeds || columns.length < all.length || !isLocal,
+  })
   // An environment that failed to load gets no card. The banner above the cards shows its error.
   const cards = columns.filter(({ error, status }) => error === undefined || status.value !== undefined)
   return (
@@ -129,8 +139,8 @@ export function Overview() {
       )}
       <h2 class="unseen">Status</h2>
       <div class="cards">
-        {cards.map(({ env, status }) => (
-          <StatusCard key={env} env={env} status={status} />
+        {cards.map((card) => (
+          <StatusCard key={card.env} {...card} now={now} />
         ))}
       </div>
       {isUnread ? (
@@ -138,23 +148,27 @@ export function Overview() {
       ) : (
         <div class="halves">
           <div>
-            <Panel title="Issues" count={issues.length}>
+            <Panel title="Issues" count={issueCount}>
               <Lines of={issues} line={issueLine} />
-              {missing.length > 0 ? (
-                <p class="quiet">
-                  {plural(missing.length, 'declared entry is', 'declared entries are')} missing: see below.
-                </p>
+              {missing.length > 0 && <p class="quiet">{missingText(missing)}: see below.</p>}
+              {hasStatusProblem && <p class="quiet">The status check found problems: see above.</p>}
+              {issueCount === 0 &&
+                !hasStatusProblem &&
+                none('No issues found.', failed.length > 0 || sections.some(({ state }) => state === 'not-checked'))}
+            </Panel>
+            <Panel title="Missing entries" count={missing.length}>
+              <Lines of={missing} line={gapLine} />
+              {knowsLess ? (
+                <p class="quiet">For entries declared since the last apply, see the status above.</p>
               ) : (
-                issues.length === 0 && none('No issues found.')
+                missing.length === 0 && none('No declared entry is missing.')
               )}
             </Panel>
-            <Panel title="Missing entries" count={gaps.length + needs.length}>
-              {gaps.length + needs.length === 0 && none('No missing entries.', lacksNeeds)}
-              <Lines
-                of={[...missing, ...needs, ...gaps.slice(missing.length)]}
-                line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))}
-              />
-            </Panel>
+            {doubtful.length > 0 && (
+              <Panel title="Possibly missing" count={doubtful.length}>
+                <Lines of={doubtful} line={(one) => (Array.isArray(one) ? gapLine(one) : needLine(one))} />
+              </Panel>
+            )}
             {ENVIRONMENTS.length > 1 && (
               <Compare rows={rows.filter(({ entry }) => entry.sharedBy === undefined)} columns={all} />
             )}
@@ -178,8 +192,7 @@ export function Overview() {
                   ),
                 )}
                 <li>
-                  Whether connections work, and whether Airflow can read them. Run <code>plenum test --all</code> and{' '}
-                  <code>plenum verify</code> to check.
+                  Whether connections work. Run <code>plenum test --all</code> to check.
                 </li>
               </ul>
             </Panel>
@@ -202,7 +215,7 @@ interface UncheckedProps {
 
 function Unchecked({ env, inventory, items, unconfirmed }: UncheckedProps) {
   const ofDags = uncheckedNeeds(env, inventory)
-  const denied = items.filter(({ lacks }) => lacks === 'right')
+  const denied = items.filter((item) => item.lacks === 'right' && !isAwaitingApply(item))
   const oldest = oldestOf(unconfirmed)
   return (
     <>

@@ -18,10 +18,11 @@ import {
 } from '../model/entry.ts'
 import { readPolicy } from './access.ts'
 import { MAX_PARALLEL_REQUESTS, kv, readHistory, readNames } from './kv.ts'
-import { readCatalogs, readIgnored } from './read-catalogs.ts'
+import { readCatalogs, readHidden, readIgnored } from './read-catalogs.ts'
 import { expecting, RequestFailure } from './request.ts'
 import { readOwnCapabilities } from './session.ts'
 import { namePrefixIn } from './site.ts'
+import { applyCommand } from '../format.ts'
 
 /** A snapshot of an entry in one environment. Every write uses the snapshot's version for check-and-set. */
 export interface EntrySnapshot {
@@ -110,11 +111,15 @@ export async function locate(env: string, kind: Kind, id: string, project = ''):
   }
   const entryOf = (one: Catalog) => findDeclared([one], kind, id) ?? entryIn(one, kind, nameOf({ kind, id }))
   if (named) return readEntrySnapshot(env, entryOf(named))
+  if (wanted && !(await readHidden(env)).has(wanted))
+    throw new RequestFailure(
+      'absent',
+      `Project ${wanted} is missing in ${env}. If plenum.yaml declares it, run ${applyCommand(env)}.`,
+    )
   if (wanted)
     throw new RequestFailure(
       'denied',
-      (await readIgnored(env)).get(wanted) ??
-        `Project ${wanted} does not exist in ${env}, or you do not have access to it.`,
+      (await readIgnored(env)).get(wanted) ?? `You do not have access to project ${wanted} in ${env}.`,
     )
   const found = await mapBounded(catalogs.map(entryOf), MAX_PARALLEL_REQUESTS, async (entry) => {
     const history = await readHistory(env, entry.path)

@@ -22,12 +22,13 @@ import {
   KINDS,
   nameOf,
   projectOf,
+  unappliedIssue,
 } from '../model/entry.ts'
 import { unusableReasonFromNames } from '../model/fields.ts'
 import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
 import { usersText } from '../model/usage.ts'
-import { withCurrentDeclarations } from './current-declarations.ts'
+import { readDeclared, withCurrentDeclarations } from './current-declarations.ts'
 import { type Folder, foldersOf, listFolders } from './folders.ts'
 import { type Indexes, indexedIn, readBareIndexes, readIndexes } from './indexes.ts'
 import { MAX_PARALLEL_REQUESTS, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
@@ -35,10 +36,11 @@ import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
 import { pause } from './pause.ts'
-import { projectOf as projectNamed, readCatalogs, readIgnored } from './read-catalogs.ts'
+import { projectOf as projectNamed, readCatalogs, readHidden, readIgnored } from './read-catalogs.ts'
 import { expecting, isRequestFailure } from './request.ts'
 import { readOwnCapabilities } from './session.ts'
 import { knownSharer, readCopies } from './sharing.ts'
+import { messageOf } from '../format.ts'
 
 /**
  * The maximum number of entries to check individually each time the list loads. A check takes two requests: one for the
@@ -79,6 +81,8 @@ export interface Inventory {
   readonly catalogs: Catalogs
   /** The catalogs of the projects in which the user can add entries. */
   readonly writable: readonly Catalog[]
+  /** The projects that exist in this environment, but that the user cannot see. */
+  readonly hidden: ReadonlySet<string>
   readonly items: readonly Item[]
   /** False if a folder could not be listed. Its undeclared entries are then known only from the index. */
   readonly isWhole: boolean
@@ -129,8 +133,42 @@ export function readInventory(env: string, preview?: Preview): Promise<Inventory
 }
 
 async function readAll(env: string, preview: Preview | undefined): Promise<Inventory> {
+  try {
+    return await readApplied(env, preview)
+  } catch (error) {
+    const [first, ...rest] = isLocal && isRequestFailure(error, 'absent') ? await readDeclared(env) : []
+    if (first === undefined) throw error
+    return readUnapplied(env, [first, ...rest], messageOf(error))
+  }
+}
+
+/** Lists what plenum.yaml declares for an environment that was never applied. */
+async function readUnapplied(env: string, catalogs: Catalogs, warning: string): Promise<Inventory> {
+  const sources = { catalogs, indexes: new Map(), readAt: Date.now() }
+  const folders = await listFolders(env, catalogs)
+  const items = itemsOf(env, sources, folders, new Set())
+  return {
+    ...sources,
+    ...coverageOf(folders),
+    items,
+    writable: [],
+    hidden: new Set(),
+    ignored: [warning],
+    isAsApplied: false,
+  }
+}
+
+function coverageOf(folders: readonly Folder[]): Pick<Inventory, 'isWhole' | 'isPreview' | 'unlisted'> {
+  return {
+    isWhole: folders.every(({ listed, isShared }) => isShared || typeof listed !== 'string'),
+    isPreview: folders.some(({ listed }) => listed === 'pending'),
+    unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
+  }
+}
+
+async function readApplied(env: string, preview: Preview | undefined): Promise<Inventory> {
   const readAt = Date.now()
-  const [applied, ignored] = await Promise.all([readCatalogs(env), readIgnored(env)])
+  const [applied, ignored, hidden] = await Promise.all([readCatalogs(env), readIgnored(env), readHidden(env)])
   const isSmall = applied.reduce((sum, { entries }) => sum + entries.length, 0) <= PREVIEW_THRESHOLD
   const isLarge = preview !== undefined && !isSmall
   const [writable, bare, early, current] = await Promise.all([
@@ -151,9 +189,8 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
     catalogs: applied,
     writable,
     items: itemsOf(env, { catalogs, indexes }, folders, changedIn(indexes)),
-    isWhole: folders.every(({ listed, isShared }) => isShared || typeof listed !== 'string'),
-    isPreview: folders.some(({ listed }) => listed === 'pending'),
-    unlisted: folders.flatMap(({ path, listed }) => (listed === 'refused' ? path : [])),
+    ...coverageOf(folders),
+    hidden,
     ignored: [...ignored.values(), ...(current?.warning === undefined ? [] : [current.warning])],
     isAsApplied: catalogs === applied,
     indexes,
@@ -164,7 +201,9 @@ async function readAll(env: string, preview: Preview | undefined): Promise<Inven
     // Yield first, so that the requests below do not delay rendering the preview.
     await pause(0)
   }
-  const [indexes, folders] = await Promise.all([readIndexes(env), early ?? listFolders(env, catalogs)])
+  // The early listing lacks the folders of projects that were never applied.
+  const listed = catalogs.length === applied.length ? early : undefined
+  const [indexes, folders] = await Promise.all([readIndexes(env), listed ?? listFolders(env, catalogs)])
   const inventory = inventoryOf(indexes, folders)
   await mapBounded(dueChecks(inventory.items, changedIn(indexes), catalogs), MAX_PARALLEL_REQUESTS, complete)
   return inventory
@@ -385,7 +424,7 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
     const { lacks, asOf, indexed, entry } = item
     if (!isUnconfirmed(item)) return 0
     if (changed.has(entry.path)) return lacks === 'history' ? 5 : 3
-    if (lacks === 'history' && copies.has(entry.path)) return 4
+    if (lacks === 'history' && (copies.has(entry.path) || entry.declared?.isUnapplied)) return 4
     if (indexed === undefined) return 0
     if (lacks === 'history') return 4
     return asOf !== undefined && attentionTo(item) ? 2 : Number(lacks !== undefined)
@@ -406,6 +445,10 @@ export function isIncomplete({ lacks }: Item): boolean {
   return lacks !== undefined && lacks !== 'right'
 }
 
+export function isAwaitingApply({ lacks, entry }: Item): boolean {
+  return lacks === 'right' && entry.declared?.isUnapplied === true
+}
+
 /** Returns whether `complete` has anything to fetch for this item. */
 export function isUnconfirmed(item: Item): boolean {
   return isIncomplete(item) || item.asOf !== undefined
@@ -417,6 +460,7 @@ export function isUnconfirmed(item: Item): boolean {
  */
 export function attentionTo(item: Item): Attention | undefined {
   const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
+  if (isAwaitingApply(item)) return unappliedIssue(env)
   if (lacks === 'history' || lacks === 'right') return undefined
   const sharer = history?.state === 'there' ? knownSharer(entry, sources.catalogs, sources.indexes) : undefined
   if (sharer !== undefined) return hidingIssue(env, entry, sharer)

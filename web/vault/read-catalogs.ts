@@ -28,6 +28,8 @@ interface Read {
   readonly catalogs: Catalogs
   /** A warning for each project whose catalog was partly or wholly ignored, keyed by the project's name in Vault. */
   readonly ignored: ReadonlyMap<string, string>
+  /** The projects that exist in Vault, but whose catalog the user cannot read or Plenum cannot use. */
+  readonly hidden: ReadonlySet<string>
 }
 
 /**
@@ -43,6 +45,10 @@ export async function readCatalogs(env: string): Promise<Catalogs> {
 
 export async function readIgnored(env: string): Promise<Read['ignored']> {
   return (await readRecent(env)).ignored
+}
+
+export async function readHidden(env: string): Promise<Read['hidden']> {
+  return (await readRecent(env)).hidden
 }
 
 /** Clears the cached catalogs and indexes, so that the next read goes to Vault. */
@@ -111,7 +117,9 @@ async function readAll(env: string): Promise<Read> {
     }
   })
   if (first === undefined) throw ignored.size === 0 ? closed : new Error([...ignored.values()].join(' '))
-  return { catalogs: [first, ...rest], ignored }
+  const shown = new Set([first, ...rest].map(({ vaultName }) => vaultName))
+  const hidden = names.filter((name) => !shown.has(name) && (!open.includes(name) || ignored.has(name)))
+  return { catalogs: [first, ...rest], ignored, hidden: new Set(hidden.map(projectOf)) }
 }
 
 /** Every page reads the catalogs, so none shows or changes another environment's entries under this one's name. */

@@ -7,13 +7,13 @@ import { inSession } from '../../core/entries/find.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { catalogOf, catalogPath, projectsLeftOut, vaultNameOf } from '../../hub/index.ts'
-import type { DeclaredProject } from '../../hub/ui-format.ts'
+import type { Catalog } from '../../hub/catalog-format.ts'
 
 /**
  * Returns the entries that each project declares in plenum.yaml. A project is included only if the token may read
  * Vault's copy of those declarations.
  */
-export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<DeclaredProject[]> {
+export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<Catalog[]> {
   return inSession(open, { observer: silent, signal }, 'look', async ({ hub, client, mount }) => {
     const leftOut = projectsLeftOut(hub)
     const projects = hub.projects.filter(({ name }) => !leftOut.has(name))
@@ -22,6 +22,11 @@ export function declaredProjects(open: OpenHub, signal: AbortSignal): Promise<De
     const may = await capabilitiesOn(client, paths, signal)
     return projects
       .filter(({ name }) => may(pathOf(name), 'read') === true)
-      .map((one) => ({ project: one.name, entries: catalogOf(hub, one).flatMap(({ entries }) => entries) }))
+      .flatMap((one) => {
+        const parts = catalogOf(hub, one)
+        return parts
+          .slice(0, 1)
+          .map((head) => ({ ...head, parts: 1, entries: parts.flatMap(({ entries }) => entries) }))
+      })
   })
 }
