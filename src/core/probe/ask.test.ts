@@ -83,9 +83,14 @@ function workload(component: Component, script: Script = {}): Workload {
   }
 }
 
-async function ask(workloads: Workload[], outcome: LookupOutcome = RESOLVED, hub = together): Promise<string> {
+async function ask(
+  workloads: Workload[],
+  outcome: LookupOutcome = RESOLVED,
+  hub = together,
+  more = {},
+): Promise<string> {
   const lookups = readersOf(accessOf(hub.hub, hub.target)).flatMap((role) =>
-    lookupsOf(hub.hub, role).map((one) => ({ ...one, outcome })),
+    lookupsOf(hub.hub, role).map((one) => ({ ...one, outcome, ...more })),
   )
   const options = { key: fingerprintKey(), lookups, observer: silent, signal: new AbortController().signal }
   const { checks } = await askAirflow(hub, { workloads, obstacles: [] }, options)
@@ -143,15 +148,18 @@ it("infers a worker's team from its paths, and reports a team without a workload
 })
 
 it.each([
-  [3, RESOLVED],
-  [1, UNTRIED],
-])('stops after %i rejected logins', async (count, outcome) => {
+  [3, RESOLVED, {}],
+  [1, UNTRIED, {}],
+  [1, RESOLVED, { isSimulated: true }],
+])('stops after %i rejected logins', async (count, outcome, more) => {
   const rejected = workload('worker', { result: REJECTED, edit: (all) => [{ kind: 'failed-login' }, ...all] })
   const runs = vi.spyOn(rejected, 'runPython')
   expect(
     await ask(
       Array.from({ length: 8 }, () => rejected),
       outcome,
+      together,
+      more,
     ),
   ).toMatch(/^problem(?:, not-checked)+$/)
   expect(runs).toHaveBeenCalledTimes(count)

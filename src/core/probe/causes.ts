@@ -81,7 +81,10 @@ export function explainFailure({ cause, error, address }: ProbeFailure, kwargsFr
       `the backend cannot read its CA, certificate or token file (${error})`,
       `check that the files named in ${kwargsFrom} exist there, and that Airflow's user can read them`,
     ],
-    error: [`the lookup raised ${error}`, 'run `plenum why ID` to check the entry'],
+    error: [
+      `the lookup raised ${error}`,
+      'run `plenum why ID` to check the entry. If it is valid, run `airflow connections get ID` there',
+    ],
     'kwargs-command': [
       `the command in ${kwargsFrom} failed`,
       "check that the kwargs file exists there, and that Airflow's user can read it",

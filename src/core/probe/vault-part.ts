@@ -5,7 +5,7 @@
 import { PROBE } from '../audit-log/record.ts'
 
 export const VAULT_PART: string = `
-import re
+import re, traceback
 from urllib.parse import unquote, urlsplit
 
 UNREACHABLE = {
@@ -22,7 +22,8 @@ def cause_of(error, is_login=False):
     known = next((cause for name, cause in UNREACHABLE.items() if name in names), None)
     if known:
         return known
-    if isinstance(error, OSError) and "RequestException" not in names:
+    callers = {frame.name for frame in traceback.extract_tb(error.__traceback__)}
+    if isinstance(error, OSError) and "RequestException" not in names and callers & {"get_secret", "cert_verify"}:
         return "file"
     if (is_login and "RateLimitExceeded" not in names) or "Vault Authentication Error" in str(error):
         return "login"
