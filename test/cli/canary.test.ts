@@ -109,6 +109,7 @@ describe('canaries', () => {
       expect(await plenum(['verify', ...flags])).toBe(0)
       expect(await plenum(['test', '--all', '--no-airflow', '--debug', ...flags], changed)).toBe(1)
       expect(await plenum(['airflow', 'config', ...flags])).toBe(0)
+      expect(await plenum(['airflow', 'dag', ...flags])).toBe(0)
     }
     for (const format of ['cfg', 'json', 'compose']) expect(await plenum(['airflow', 'config', format])).toBe(0)
     expect(await plenum(['apply', '--yes'], changed)).toBe(0)
