@@ -64,7 +64,9 @@ export function filesOfRole(folder: RoleFolder): ClientFile[] {
     ...caCopy(files, authorityOf(endpoint)).map((file) => ({ ...file, isSpare: usesOriginal })),
     ...(hasAgent || options !== undefined ? clientCertificate(files.certificate, endpoint) : []),
     agentFile(folder),
-    ...(service === undefined ? [] : [serviceFile(files, { format: 1, ...folderVault(folder), ...service })]),
+    ...(service === undefined
+      ? []
+      : [serviceFile(files, { format: 1, clusterId: service.clusterId, ...folderVault(folder), ...service })]),
     ...(options === undefined ? [] : airflowFiles(folder, options)),
   ]
 }

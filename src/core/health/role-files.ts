@@ -11,7 +11,12 @@ import type { Sensitive } from '../../base/sensitive/index.ts'
 import { accessOf, AUTH_MOUNT, type HubRole, isReader, isRoleInUse, shortRoleName } from '../../hub/index.ts'
 import { lookupSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import { airflowCredentialFiles, airflowCredentialsDir, listensForContainers } from '../credentials/airflow-files.ts'
+import {
+  airflowCredentialFiles,
+  airflowCredentialsDir,
+  listensForContainers,
+  servesPage,
+} from '../credentials/airflow-files.ts'
 import { rejectsVault } from '../credentials/ca-copies.ts'
 import { compareFiles, type FileDifference, readClientFile } from '../credentials/compare-files.ts'
 import { meaningOfChange, type Surroundings } from '../credentials/file-meaning.ts'
@@ -78,6 +83,11 @@ async function checkRole(at: Checking, role: HubRole): Promise<Finding[]> {
     return found.reveal().trim() === '' ? broken(at, path, 'is empty') : []
   })
   if (unusable.length > 0) return unusable
+  // The page's login is copied into this role's folder, so the expected files depend on it.
+  const page = at.run.credentials(at.environment, shortRoleName({ purpose: { kind: 'page' } }))
+  const sources = at.hub.airflow.page === true && servesPage(role) ? [page.roleId, page.secretId] : []
+  const unreadable = sources.find((path) => readClientFile(path) === 'unreadable')
+  if (unreadable !== undefined) return [unavailable(at, unreadable, 'unreadable')]
   const refusal = await refusalToAsk(at, role)
   if (refusal !== undefined) return [refusal]
   const endpoint = endpointForClients(at, at.endpoint)
