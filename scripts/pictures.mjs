@@ -32,7 +32,7 @@ try {
   for (const [name, path, height] of [
     ['entries', 'entries', 760],
     ['entry', 'dev/connections/project_analytics_warehouse', 760],
-    ['overview', 'overview', 640],
+    ['overview', 'overview', 670],
   ]) {
     await tab.setViewportSize({ width: 1280, height })
     await tab.goto(new URL(`/ui/${path}`, link).href, { waitUntil: 'networkidle' })

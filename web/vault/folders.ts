@@ -7,7 +7,7 @@ import { OBJECT_KINDS, objectFolder, SHARED } from '../../src/hub/layout.ts'
 import { type Catalogs, folderOf, hasOwnFolder, type Kind, KINDS } from '../model/entry.ts'
 import { MAX_PARALLEL_REQUESTS, kv, type Metadata } from './kv.ts'
 import { expecting, isRequestFailure } from './request.ts'
-import { requestVault, list } from './session.ts'
+import { readOwnCapabilities, requestVault, list } from './session.ts'
 
 type Listed = readonly [name: string, metadata: Metadata | undefined]
 
@@ -77,4 +77,34 @@ async function listFolder(env: string, folder: string, skipped: readonly string[
     }
   }
   return found
+}
+
+/**
+ * Looks up `copies` in the folder listings. Maps each path to its metadata, or to undefined if the copy does not exist.
+ */
+export function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
+  const known = new Map<string, Metadata | undefined>()
+  for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
+    // The listings include copies only with `teams: apart`. With `teams: moving`, `listFolders` skips the subfolders
+    // that hold them.
+    if (typeof listed === 'string' || catalog.teams !== 'apart') continue
+    const names = new Map(listed)
+    for (const copy of copies) {
+      if (!copy.startsWith(`${path}/`)) continue
+      const name = copy.slice(path.length + 1)
+      if (!names.has(name) || names.get(name)) known.set(copy, names.get(name))
+    }
+  }
+  return known
+}
+
+/**
+ * Returns the projects in which the user can create entries. Checks the permission with a made-up entry name that no
+ * policy mentions.
+ */
+export async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
+  const pathsOf = (catalog: Catalog) =>
+    KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
+  const may = await readOwnCapabilities(env, [...new Set(catalogs.flatMap(pathsOf))])
+  return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }

@@ -19,7 +19,6 @@ import {
   type History,
   hasOwnFolder,
   isWrittenByPlenum,
-  KINDS,
   nameOf,
   projectOf,
   unappliedIssue,
@@ -29,16 +28,15 @@ import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
 import { usersText } from '../model/usage.ts'
 import { readDeclared, withCurrentDeclarations } from './current-declarations.ts'
-import { type Folder, foldersOf, listFolders } from './folders.ts'
+import { copiesIn, type Folder, foldersOf, listFolders, writableOf } from './folders.ts'
 import { type Indexes, indexedIn, readBareIndexes, readIndexes } from './indexes.ts'
-import { MAX_PARALLEL_REQUESTS, historyOf, kv, type Metadata, readHistory, readNames, versionOf } from './kv.ts'
+import { MAX_PARALLEL_REQUESTS, historyOf, readHistory, readNames, versionOf } from './kv.ts'
 import { isLocal } from './local.ts'
 import { memoryOf } from './memory.ts'
 import { outdatedPaths, setOutdated } from './outdated-rows.ts'
 import { pause } from './pause.ts'
 import { projectOf as projectNamed, readCatalogs, readHidden, readIgnored } from './read-catalogs.ts'
 import { expecting, isRequestFailure } from './request.ts'
-import { readOwnCapabilities } from './session.ts'
 import { knownSharer, readCopies } from './sharing.ts'
 import { messageOf } from '../format.ts'
 
@@ -282,36 +280,6 @@ function sharedEntries({ catalogs, indexes }: Item['sources']): Map<string, Entr
           .map(({ kind, id, path, sharedBy }) => ({ ...entryIn(catalog, kind, id), path, sharedBy })),
   )
   return new Map(entries.map((entry) => [entry.path, entry]))
-}
-
-/**
- * Looks up `copies` in the folder listings. Maps each path to its metadata, or to undefined if the copy does not exist.
- */
-function copiesIn(folders: readonly Folder[], copies: ReadonlySet<string>): Map<string, Metadata | undefined> {
-  const known = new Map<string, Metadata | undefined>()
-  for (const { path, listed, catalog } of copies.size === 0 ? [] : folders) {
-    // The listings include copies only with `teams: apart`. With `teams: moving`, `listFolders` skips the subfolders
-    // that hold them.
-    if (typeof listed === 'string' || catalog.teams !== 'apart') continue
-    const names = new Map(listed)
-    for (const copy of copies) {
-      if (!copy.startsWith(`${path}/`)) continue
-      const name = copy.slice(path.length + 1)
-      if (!names.has(name) || names.get(name)) known.set(copy, names.get(name))
-    }
-  }
-  return known
-}
-
-/**
- * Returns the projects in which the user can create entries. Checks the permission with a made-up entry name that no
- * policy mentions.
- */
-async function writableOf(env: string, catalogs: Catalogs): Promise<Catalog[]> {
-  const pathsOf = (catalog: Catalog) =>
-    KINDS.map((kind) => kv('data', `${folderOf(catalog, kind)}/${catalog.newIds ?? ''}~`))
-  const may = await readOwnCapabilities(env, [...new Set(catalogs.flatMap(pathsOf))])
-  return catalogs.filter((catalog) => pathsOf(catalog).some((path) => may('create', path)))
 }
 
 /**
