@@ -13,8 +13,8 @@ export class LocalSite extends Site {
     const python = pythonOf(line)
     this.env['AIRFLOW_HOME'] = this.cwd
     this.#command = ['env', `AIRFLOW_HOME=${this.cwd}`, ...(variables ?? []), python]
-    const location = variables === undefined ? { python } : { command: this.#command }
-    await this.start({ airflow_location: location }, { version: line, provider: line === '3.3' ? '4.8' : '4.5' })
+    const location = variables === undefined ? { python, home: '.' } : { command: this.#command }
+    await this.start({ airflow_location: location }, { version: line, provider: line === '3.3' ? '4.8' : '4.7' })
     this.configure(`backend = ${BACKEND}\nbackend_kwargs_cmd = cat ${join(this.cwd, KWARGS)}`)
   }
 
