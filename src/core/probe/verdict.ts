@@ -44,7 +44,10 @@ export function lookupChecks(
       }),
   ]
   const unasked = probed.flatMap(({ answer }) => (answer.kind === 'unasked' ? [answer.obstacle] : []))
-  const roles = new Set(lookups.flatMap(({ role }) => role ?? []))
+  // A team that reads only shared entries needs no workers of its own: its tasks run with the central role.
+  const central = probed.filter(({ role }) => role.purpose.kind === 'shared').flatMap((one) => one.lookups)
+  const shared = new Set(central.map(({ kind, id }) => `${kind}:${id}`))
+  const roles = new Set(lookups.flatMap(({ kind, id, role }) => (shared.has(`${kind}:${id}`) ? [] : (role ?? []))))
   const absent = [...roles].filter((name) => !probed.some(({ role }) => role.name === name))
   return [
     ...mergeObservations(observations),
