@@ -40,6 +40,8 @@ export interface ProbeFailure {
   readonly error: string
   /** Vault's address, if a request failed. */
   readonly address?: string | undefined
+  /** The folder of a denied read. */
+  readonly folder?: string | undefined
 }
 
 export interface LookupResult {
@@ -106,7 +108,7 @@ export type ProbeAnswer =
 
 const text = z.string().optional()
 const texts = z.array(z.string())
-const FAILURE = z.object({ cause: z.enum(CAUSES), error: z.string(), address: text })
+const FAILURE = z.object({ cause: z.enum(CAUSES), error: z.string(), address: text, folder: text })
 const BROKEN = z.object({ kind: z.literal('broken'), failure: FAILURE, kwargsFrom: text })
 const LOOKUP = z.object({
   subject: z.string(),

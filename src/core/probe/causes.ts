@@ -49,7 +49,7 @@ export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
 }
 
 /** `kwargsFrom` is the setting that contains the backend's kwargs. */
-export function explainFailure({ cause, error, address }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
+export function explainFailure({ cause, error, address, folder }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
   const route =
     "check that Vault is running, and that this address (airflow_address in plenum.yaml) works from Airflow's network"
@@ -74,8 +74,8 @@ export function explainFailure({ cause, error, address }: ProbeFailure, kwargsFr
       `run \`plenum plan\` to check the role. If Airflow's credentials are outdated, ${renew}`,
     ],
     denied: [
-      `${vault} denied the read (403)`,
-      "run `plenum plan` to check the role's policy, and compare Airflow's role and paths with `plenum airflow config`",
+      `${vault} denied the read${folder === undefined ? '' : ` in ${folder}/`} (403)`,
+      "run `plenum plan` to check the role's policy, and compare Airflow's role, paths and kv_engine_version with `plenum airflow config`",
     ],
     file: [
       `the backend cannot read its CA, certificate or token file (${error})`,

@@ -72,6 +72,8 @@ class VaultWatch:
         except Exception as error:
             cause = cause_of(error, is_login)
             error.plenum_failure = {"cause": cause, "error": type(error).__name__, "address": address}
+            if cause == "denied":
+                error.plenum_failure["folder"] = unquote(url).partition("v1/")[2].rpartition("/")[0]
             if cause in UNREACHABLE.values():
                 self.unreachable[address] = error
             elif is_login and cause != "file":

@@ -190,7 +190,7 @@ function causeOfMiss(
       ? { ...setting, text: `${setting.text}, and the HashiCorp provider is not installed` }
       : setting
   if (outcome.kind === 'missing' || outcome.kind === 'lost')
-    return { text: 'Vault has no usable entry', hint: 'run `plenum why ID` for details' }
+    return { text: 'Vault has no usable entry', hint: 'restore or correct the entry in Vault' }
   if (kind === 'option')
     return { text: "the option's `_secret` setting is missing, overridden or wrong", hint: COMPARE }
   return { text: `Vault at ${backend.host} has no entry at the backend's paths`, hint: COMPARE }
