@@ -70,6 +70,14 @@ it('`plenum test` connects from the worker, because only the containers can reac
   ])
 })
 
+it('verify asks every running component, and status shows the result', async () => {
+  const { checks } = JSON.parse(await output('plenum verify --strict --json'))
+  const evidence = checks.flatMap((one) => (one.code === 'airflow-lookup' && one.state === 'ok' ? one.evidence : []))
+  for (const name of ['apiserver', 'scheduler', 'dag-processor', 'triggerer', 'worker'])
+    expect(evidence.join()).toContain(`airflow-${name}`)
+  await user.run('plenum status --strict')
+})
+
 it('the password is in no file of the project, and in the settings and log of no container', async () => {
   await expect(user.run(`grep -rlF ${FIRST} .`)).rejects.toMatchObject({ code: 1, stdout: '' })
   expect(await output('docker inspect $(docker compose ps -aq); docker compose logs')).not.toContain(FIRST)
@@ -100,4 +108,6 @@ it('the task fails when the Vault settings are taken out of the compose file', a
 
   const notFound = expect.stringContaining('AirflowNotFoundException')
   expect(await nextTask()).toEqual({ type: 'scheduled', state: 'failed', login: '', log: notFound })
+  const blamed = { code: 1, stdout: expect.stringMatching(/airflow-worker.*no secrets backend/) }
+  await expect(user.run('plenum verify')).rejects.toMatchObject(blamed)
 })

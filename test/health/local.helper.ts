@@ -12,9 +12,10 @@ export class LocalSite extends Site {
   async deploy(line: AirflowLine = '3.3', variables?: string[]): Promise<void> {
     const python = pythonOf(line)
     this.env['AIRFLOW_HOME'] = this.cwd
-    this.#command = ['env', `AIRFLOW_HOME=${this.cwd}`, ...(variables ?? []), python]
+    this.#command = ['sh', join(this.cwd, 'login.sh')]
     const location = variables === undefined ? { python, home: '.' } : { command: this.#command }
-    await this.start({ airflow_location: location }, { version: line, provider: line === '3.3' ? '4.8' : '4.7' })
+    await this.start({ airflow_location: location }, { version: line, provider: line === '3.3' ? '4.8' : '4.7.1' })
+    this.write('login.sh', `exec env AIRFLOW_HOME=${this.cwd} ${variables?.join(' ') ?? ''} '${python}' "$@"`)
     this.configure(`backend = ${BACKEND}\nbackend_kwargs_cmd = cat ${join(this.cwd, KWARGS)}`)
   }
 

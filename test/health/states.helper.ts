@@ -25,7 +25,7 @@ const UNKNOWN_ID = '00000000-0000-0000-0000-000000000000'
 
 const destroySecretIds = (site: Site, role: string) =>
   site.inVault(async (client) => {
-    for (const accessor of await listSecretIds(client, 'approle', role))
+    for (const { accessor } of await listSecretIds(client, 'approle', role))
       await destroySecretId(client, 'approle', role, accessor)
   })
 
@@ -91,14 +91,14 @@ export const LOCAL_STATES: State<LocalSite>[] = [
     arrange: (site) => site.copyKwargs({ secret_id: UNKNOWN_ID }),
   },
   {
-    ...broken('another folder, which has an old value', /password|connections_path/),
+    ...broken('another folder, which has an old value', /connections\/old/),
     arrange(site) {
       site.copyKwargs({ connections_path: 'airflow/connections/old' })
       return site.store({ password: OLD_PASSWORD }, 'airflow/connections/old/stock')
     },
   },
   {
-    ...broken('the wrong version of the KV engine', /kv_engine_version/),
+    ...broken('the wrong version of the KV engine', /secret\/airflow\/connections/),
     line: '2.11',
     arrange: (site) => site.copyKwargs({ kv_engine_version: 1 }),
   },
