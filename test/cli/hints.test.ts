@@ -167,8 +167,8 @@ describe('in an environment other than dev', () => {
     const elsewhere = { ...place, hub: work }
     const args = ['verify', '--hub', place.hub, '-e', 'staging', '--json']
     const { stdout } = await plenum(elsewhere, args, TOKEN)
-    const { errors } = JSON.parse(stdout) as { readonly errors: readonly { readonly hint: string }[] }
-    await follow(elsewhere, commandsIn(errors[0]?.hint ?? ''), TOKEN)
+    const { hint } = JSON.parse(stdout).checks.find(({ code }) => code === 'role-secret-id')
+    await follow(elsewhere, commandsIn(hint).slice(0, 1), TOKEN)
     expect((await plenum(elsewhere, args, TOKEN)).status).toBe(0)
   })
 })

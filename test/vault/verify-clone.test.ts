@@ -67,6 +67,8 @@ it("fails `why` for an interrupted restore and for a team's outdated copy", asyn
   expect((await plenum(['why', 'prices', '--strict'])).status).toBe(1)
   await hub.write('connections/trading/prices', { conn_type: 'http', password: 'canary' })
   expect(await problems('why', 'prices', '--project', 'analytics')).toEqual(['connection:prices'])
+  await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/trading/logs`)
+  expect(await problems('why', 'logs')).toEqual(['connection:logs'])
   const body = { custom_metadata: { [HISTORY_OPEN]: 'restore 0 3' } }
   await hub.target.request('POST', `${hub.name}/metadata/airflow/variables/analytics/day`, { body })
   expect(await problems('why', 'day')).toContain('variable:day')

@@ -198,6 +198,11 @@ async function differenceFromOriginal(
     { ...lookup, path: entry.path },
     { generation, key },
   )
+  if (original.kind === 'missing')
+    return {
+      text: `role ${role.name} reads a leftover copy, because ${entry.path} is missing`,
+      hint: 'run `plenum verify` to see how to restore the entry',
+    }
   const fields = original.kind === 'resolved' ? differingFields(original.digests, digests) : []
   const text = `role ${role.name} reads a value for ${fields.join(', ')} that differs from the shared entry`
   return fields.length === 0 ? undefined : { text, hint: "run `plenum apply` to update the team's copy" }

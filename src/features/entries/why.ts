@@ -56,6 +56,16 @@ interface Evidence extends Pick<ExplainedLookUp, 'kind' | 'steps' | 'workloads' 
   readonly here: Verdict
 }
 
+export const OTHER_TEAMS: CheckResult = {
+  code: 'other-teams',
+  state: 'not-checked',
+  subject: null,
+  evidence: null,
+  message: 'the other teams that share this entry were not checked',
+  hint: 'pass --project NAME, or run `plenum verify`',
+  omitted: true,
+}
+
 const RATE_LIMITED: Verdict = {
   outcome: 'unknown',
   reason: "Vault rejected the request because of a rate limit quota, which may also affect Airflow's reads",
@@ -136,6 +146,7 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   })
   const concerned =
     entry === undefined && options.project === undefined ? answers : answers.filter((one) => one.role === role.name)
+  if (options.project === undefined && (entry?.copies ?? []).length > 0) checks.push(OTHER_TEAMS)
   const workloads = sourcesOf(concerned, kinds, id)
   return {
     kind: workloads.find(hasValue)?.kind ?? kind,

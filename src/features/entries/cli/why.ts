@@ -12,7 +12,7 @@ import { withAliases } from '../../../terminal/aliases.ts'
 import { checkLines } from '../../../terminal/check-lines.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type ExplainedLookUp, explainLookUp } from '../why.ts'
+import { type ExplainedLookUp, explainLookUp, OTHER_TEAMS } from '../why.ts'
 import type { LookupStep } from '../why-trace.ts'
 import { stepOf } from '../why-verdict.ts'
 import type { WhyFlags } from './options.ts'
@@ -55,7 +55,11 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
   return [
     verdict,
     [...stepLines('from this machine:', steps), ...stepLines('in Airflow:', workloads.map(stepOf))],
-    [...checkLines(others, paint), ...(ok && kind === 'connection' ? [untested] : [])],
+    [
+      ...checkLines(others, paint),
+      ...(ok && checks.includes(OTHER_TEAMS) ? [`${OTHER_TEAMS.message}; ${OTHER_TEAMS.hint}`] : []),
+      ...(ok && kind === 'connection' ? [untested] : []),
+    ],
   ]
     .flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n')))
     .join('\n\n')
