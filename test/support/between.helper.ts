@@ -12,7 +12,7 @@ export interface Between {
 
 export async function startBetween(
   address: string,
-  onDone: (request: { readonly method: string; readonly url: string }) => void | Promise<void>,
+  onDone: (request: { readonly method: string; readonly url: string; readonly status: number }) => void | Promise<void>,
 ): Promise<Between> {
   const handOn = async (request: IncomingMessage, body: Buffer, response: ServerResponse): Promise<void> => {
     const { method = '', url = '', headers } = request
@@ -25,7 +25,7 @@ export async function startBetween(
       ...(body.length === 0 ? {} : { body }),
     })
     const text = await answer.text()
-    await onDone({ method, url })
+    await onDone({ method, url, status: answer.status })
     response.writeHead(answer.status, { 'content-type': 'application/json' })
     response.end(text)
   }

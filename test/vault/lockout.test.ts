@@ -102,13 +102,13 @@ it('leaves an existing method alone, warns before `retire` prompts, and prints w
   }
 })
 
-/** Creates a hub behind a proxy that counts logins. */
+/** Creates a hub behind a proxy that counts rejected logins. */
 async function counted(vault: object = {}) {
   const hub = await declared().up()
   const seen = { logins: 0 }
   const between = await startBetween(
     hub.target.address,
-    ({ url }) => void (url.endsWith('/login') && (seen.logins += 1)),
+    ({ url, status }) => void (url.endsWith('/login') && status !== 200 && (seen.logins += 1)),
   )
   onTestFinished(() => between.close())
   hub.declare({ vault: { address: between.address, ...vault } })
@@ -171,6 +171,6 @@ it("tries the operator's rejected login only once, however many roles `verify` h
   const { hub, seen } = await counted({ auth: { approle: { role_id: { env: 'ROLE' }, secret_id: { env: 'SECRET' } } } })
   for (const role of ['airflow', 'project-shop']) writeFileSync(hub.file(role, 'secret_id'), 'retired')
   const { status } = await plenum(hub, 'verify', { VAULT_TOKEN: '', ROLE: held(hub, 'ci').role_id, SECRET: 'retired' })
-  // The operator, the two roles, and `ci`, which checks the revocations in the operator's place.
-  expect([status, seen.logins]).toEqual([1, 4])
+  // The operator and the two roles.
+  expect([status, seen.logins]).toEqual([1, 3])
 })

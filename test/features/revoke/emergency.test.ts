@@ -54,6 +54,10 @@ it('runs every command on the page, and ends with a working hub', async () => {
   expect(said['plan']).toContain('role:ci is revoked')
   expect(said['revoke']?.match(/^\S+(?= {2}since)/gm)?.sort()).toEqual(['project:trading', 'role:airflow', 'role:ci'])
   expect(said['revoke trading --drill']).toContain('drill: nothing was changed')
+  // Revoking the project revoked its values too.
+  expect((await plenum(place, ['verify'])).status).toBe(1)
+  for (const call of ['set broker password', 'set project_trading_key'])
+    expect((await plenum(place, argsOf(call), { input: `${NEW}-again` })).status).toBe(0)
   await run(['verify'])
 })
 
