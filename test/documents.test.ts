@@ -51,7 +51,7 @@ function codesIn(source: string): string[] {
     captures(text, new RegExp(String.raw`\bconst ${name} = \{([^}]*)\}`, 'g')),
   )
   return [
-    ...captures(text, /\bcode(?::| =)\s*('[a-z0-9-]+'(?:\s*\|\s*'[a-z0-9-]+')*)/g).flatMap(quoted),
+    ...captures(text, /\b(?:code|CODE)(?::| =)\s*('[a-z0-9-]+'(?:\s*\|\s*'[a-z0-9-]+')*)/g).flatMap(quoted),
     ...captures(text, /\btype \w*Code =((?:\s*\|?\s*'[a-z0-9-]+')+)/g).flatMap(quoted),
     ...captures(text, /(?:new (?:Command|Import|Finish)Error|\b(?:refused|findingOf))\(\s*('[a-z0-9-]+')/g).flatMap(
       quoted,
@@ -75,7 +75,9 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'vault-wins',
   'access-control-request-method',
   'cluster-admin',
+  'container-number',
   'role-id',
+  'role-logins',
   'sync-digest',
   'sync-held',
   'sync-version',

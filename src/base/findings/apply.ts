@@ -67,6 +67,14 @@ export const APPLY = {
       "the running Airflow does not get an entry's current value from Vault. This is a warning instead of an error if Airflow could not be asked",
     fix: 'run `plenum why ID` to see where each container or pod gets the entry from',
   },
+  'airflow-option': {
+    happened: 'Airflow does not get one of its configuration options from Vault',
+    fix: 'start Airflow with the output of `plenum airflow config`',
+  },
+  'revoked-values': {
+    happened: 'an entry has a value that was revoked',
+    fix: 'replace the value with `plenum set` or `plenum rotate`',
+  },
   'role-files': {
     happened: 'a settings or credentials file that Airflow or a service reads is missing or wrong',
     fix: 'run `plenum up` to rewrite the file, then restart its clients',

@@ -57,7 +57,7 @@ interface Evidence extends Pick<ExplainedLookUp, 'kind' | 'steps' | 'workloads' 
 }
 
 export const OTHER_TEAMS: CheckResult = {
-  code: 'other-teams',
+  code: 'verify-lookup',
   state: 'not-checked',
   subject: null,
   evidence: null,

@@ -184,7 +184,7 @@ async function runListed(
   return [
     ...(await checkRoleFiles({ ...session, client: undefined }, roles)),
     ...(await runChecks(session, { checks: ['masking'], own: [...OWN, ...NEED_LOGIN] })),
-    { code: 'login', state: 'not-checked', subject: null, evidence: null, message, hint: user.hint ?? null },
+    { code: user.code, state: 'not-checked', subject: null, evidence: null, message, hint: user.hint ?? null },
   ]
 }
 
