@@ -4,7 +4,7 @@
  * fire the same alerts as `--once` did.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
 import { recordLogin } from '../../src/core/rotation/login.ts'
@@ -194,13 +194,26 @@ it('detects a stopped rotation, and a login that is untested or stale', async ()
   expect(await look(monitor())).toEqual([])
 })
 
+it('alerts on a failed probe of Airflow', async () => {
+  const file = `${hub.run.path}/probes.${hub.environment}.json`
+  writeFileSync(file, readFileSync(new URL('../vectors/probes-1.json', import.meta.url)))
+  const firing = await look(watch())
+  rmSync(file)
+  expect(firing).toEqual(['AirflowFailing'])
+})
+
 it('does not lock Airflow out by logging in with an expired secret ID', async () => {
   const good = readFileSync(held('airflow/secret_id'), 'utf8')
   const putBack = () => writeFileSync(held('airflow/secret_id'), good)
   onTestFinished(putBack)
   writeFileSync(held('airflow/secret_id'), 'ended')
   for (let round = 0; round < 6; round += 1)
-    expect(await look(watch())).toEqual(['CredentialEnded airflow', 'CheckFailed verify', 'CredentialEnding airflow'])
+    expect(await look(watch())).toEqual([
+      'VerifyFailing',
+      'CredentialEnded airflow',
+      'CheckFailed verify',
+      'CredentialEnding airflow',
+    ])
   putBack()
   expect(await lookUp(KEY)).toMatchObject({ kind: 'found' })
 })

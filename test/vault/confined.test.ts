@@ -349,7 +349,10 @@ describe('revoking access', () => {
     await hub.ok('revoke broker --yes')
     expect(await statusOf(await hub.loginAs('airflow'), 'GET hubs/data/quay/c/broker')).toBe(403)
     for (const id of ['broker', 'signing']) hub.execute((await hub.run(`revoke ${id} --lift --yes`)).stdout)
-    await hub.ok('verify')
+    // The revocations were lifted without replacing the values.
+    const { checks } = JSON.parse((await hub.run('verify --json')).stdout)
+    const codes = checks.flatMap(({ code, state }) => (state === 'problem' ? code : []))
+    expect(new Set(codes)).toEqual(new Set(['revoked-values']))
   })
 
   it('keeps denying a role with batch tokens until the tokens have expired', async () => {

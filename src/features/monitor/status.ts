@@ -97,7 +97,10 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
 
 /** Returns the sections that require the `operator` role, without what concerns only this machine. */
 export async function readHubSections(session: Session, survey: Survey | undefined): Promise<StatusSection[]> {
-  const outcomes = await measure(session, { checks: ['credentials', 'rotations', 'backup', 'unfinished'], survey })
+  const outcomes = await measure(session, {
+    checks: ['credentials', 'role-secret-id', 'rotations', 'backup', 'unfinished'],
+    survey,
+  })
   return sectionsOf(outcomes, Date.now()).filter(({ name }) => outcomes.has(name))
 }
 

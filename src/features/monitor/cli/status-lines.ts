@@ -2,7 +2,7 @@
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { type SectionName, SECTIONS, type StatusFinding, type StatusSection } from '../../../hub/status-format.ts'
+import { SECTIONS, type StatusFinding, type StatusSection } from '../../../hub/status-format.ts'
 
 const WIDTH = 80
 /**
@@ -15,18 +15,6 @@ const INDENT = ' '.repeat('ok  Credentials  '.length)
 
 const MARKS = { ok: 'ok', problem: '!!', 'not-checked': '??', note: '--' } as const
 
-/** For each section, the command that shows its full details. */
-const DETAILS: Readonly<Record<SectionName, string>> = {
-  server: 'plenum status --json',
-  login: 'plenum whoami',
-  entries: 'plenum list --problems',
-  drift: 'plenum plan',
-  credentials: 'plenum credentials',
-  rotations: 'plenum rotate',
-  backup: 'plenum status --json',
-  airflow: 'plenum verify',
-}
-
 type Style = Pick<Screen, 'calls' | 'paint'>
 
 /** Returns the lines of all sections, shortening the longest section until they fit on the screen. */
@@ -36,7 +24,10 @@ export function statusLines(sections: readonly StatusSection[], style: Style): s
     return { one, shown, lines: sectionLines(one, shown, style) }
   })
   while (laidOut.reduce((sum, { lines }) => sum + lines.length, 0) > MAX_LINES) {
-    const [longest] = laidOut.filter(({ shown }) => shown > 0).sort((a, b) => b.lines.length - a.lines.length)
+    // A section's first problem is the last thing to go.
+    const spare = laidOut.filter(({ one, shown }) => shown > (one.state === 'problem' ? 1 : 0))
+    const candidates = spare.some(({ lines }) => lines.length > 1) ? spare : laidOut.filter(({ shown }) => shown > 0)
+    const [longest] = candidates.sort((a, b) => b.lines.length - a.lines.length)
     if (longest === undefined) break
     longest.shown -= 1
     longest.lines = sectionLines(longest.one, longest.shown, style)
@@ -64,7 +55,7 @@ function sectionLines({ name, title = name, state, summary, findings }: Titled, 
     ...findings.slice(0, shown).flatMap(textsOf),
     ...(rest.length === 0
       ? []
-      : [`${shown === 0 ? '' : 'and '}${countOf(rest, shown > 0)}: see \`${detailsOf(name, rest)}\``]),
+      : [`${shown === 0 ? '' : 'and '}${countOf(rest, shown > 0)}: see \`plenum status --json\``]),
   ]
   const { good, bad, warn, dim } = style.paint
   const mark = { ok: good, problem: bad, 'not-checked': warn, note: dim }[state](MARKS[state])
@@ -84,10 +75,6 @@ function textsOf({ state, message, hint }: StatusFinding, index: number, all: re
     `${state === 'not-checked' && !message.startsWith('not checked') ? 'not checked: ' : ''}${visible(message)}`,
     ...hints,
   ]
-}
-
-function detailsOf(name: SectionName, rest: readonly StatusFinding[]): string {
-  return rest.every(({ state }) => state === 'problem') ? DETAILS[name] : 'plenum status --json'
 }
 
 function countOf(rest: readonly StatusFinding[], isMore: boolean): string {
