@@ -69,7 +69,7 @@ export const APPLY = {
   },
   'airflow-option': {
     happened: 'Airflow does not get one of its configuration options from Vault',
-    fix: 'start Airflow with the output of `plenum airflow config`',
+    fix: 'map the option to its secret under `airflow.options` in `plenum.yaml`',
   },
   'revoked-values': {
     happened: 'an entry has a value that was revoked',

@@ -59,15 +59,15 @@ export interface LookupRequest {
   readonly key: FingerprintKey
 }
 
-/** @throws {VaultError} */
+/** Closes `reader`. @throws {VaultError} */
 export async function traceLookup(session: Session, reader: RoleReader, asked: LookupRequest): Promise<Trace> {
   const { kind, id, role } = asked
   const wrong = kind === 'connection' ? checkConnectionId(id) : checkVariableKey(id)
-  if (wrong?.severity === 'error' && asked.entry === undefined) {
-    const verdict = asked.near === undefined ? fails(wrong.text, wrong.hint) : whyAbsent(session, asked)
-    return { steps: [], verdict, lookup: undefined }
-  }
   try {
+    if (wrong?.severity === 'error' && asked.entry === undefined) {
+      const verdict = asked.near === undefined ? fails(wrong.text, wrong.hint) : whyAbsent(session, asked)
+      return { steps: [], verdict, lookup: undefined }
+    }
     const { limit } = reader
     return await traceReads(session, reader, asked, {
       step: 'sign in',
@@ -85,6 +85,8 @@ export async function traceLookup(session: Session, reader: RoleReader, asked: L
       text,
     })
     return { ...trace, refusal: fails(`role ${role.name} cannot log in from this machine: ${why.text}`, why.hint) }
+  } finally {
+    await reader.close()
   }
 }
 

@@ -129,7 +129,7 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   // A borrowed secret ID would hide from the next check that the role has none.
   const mayBorrow = !earlier.some(({ code, state }) => code === 'role-secret-id' && state === 'problem')
   const reader = await roleReaderFor(session, role, kind, mayBorrow)
-  const trace = await traceLookup(session, reader, asked).finally(() => reader.close())
+  const trace = await traceLookup(session, reader, asked)
   const { lookup, steps } = trace
   const kinds =
     asked.isKindGiven || entry !== undefined ? [kind] : [kind, ...OBJECT_KINDS.filter((one) => one !== kind)]
