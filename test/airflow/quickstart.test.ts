@@ -52,7 +52,7 @@ function openTerminal(cwd, env) {
     start = text().trimEnd().length
     type(command)
   }
-  return { begin, type, until, finish, text, interrupt: () => tmux('send-keys', 'C-c') }
+  return { begin, type, until, finish, text, press: (key) => tmux('send-keys', key) }
 }
 
 /** Returns the names of the processes whose working directory is `folder`. */
@@ -110,9 +110,13 @@ it.for(AIRFLOW_LINES)(
           'Add connection': '',
         })
       }
+      if (command.startsWith('plenum test')) {
+        await terminal.until(/◆ +Trust the files/)
+        terminal.press('y')
+      }
       if (command.includes('standalone')) {
         await terminal.until(/Airflow is ready/)
-        terminal.interrupt()
+        terminal.press('C-c')
       }
       const { status, output } = await terminal.finish()
       expect(status, output.slice(-4000)).toBe(0)

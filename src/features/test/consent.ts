@@ -1,6 +1,9 @@
-/** Consent for a connection whose `extra` can do more than connect. */
+/** Consent for the programs and credentials that a test may use. */
 import { visible } from '../../base/sensitive/index.ts'
+import { isRecorded } from '../../core/runtime/consent-records.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { interpreterOf, locationOf } from '../../core/workloads/location.ts'
+import { probeRequest } from '../../core/workloads/probe-consent.ts'
 import { localKeysOf } from './model/hooks.ts'
 import type { Subject } from './model/subject.ts'
 
@@ -31,4 +34,11 @@ export async function confirmLocalAccess(
       keys.map((key) => subject.extra.reveal()[key]),
     ]),
   })
+}
+
+/** Returns whether the user has agreed to run this interpreter as the environment's `airflow_location`. */
+export function isTrustedLocation(open: OpenHub, python: string): boolean {
+  const location = locationOf(open)
+  if (location?.python === undefined || interpreterOf(open, location.python) !== python) return false
+  return isRecorded(open.config, probeRequest(open, location))
 }

@@ -14,7 +14,7 @@ import {
 import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
-import { confirmLocalAccess, NO_CONSENT } from './consent.ts'
+import { confirmLocalAccess, isTrustedLocation, NO_CONSENT } from './consent.ts'
 import { callHooks, type LocalAirflow } from './hooks.ts'
 import type { FoundConnection } from './lookup.ts'
 import { USE_AIRFLOW } from './model/database.ts'
@@ -98,12 +98,13 @@ async function testOne(
  * the user specified the interpreter. For an auto-detected interpreter, the function returns null instead.
  */
 async function usableAirflow(
-  { hub, env, consent }: OpenHub,
+  open: OpenHub,
   python: string,
   { python: named, observer, signal }: TestOptions,
 ): Promise<LocalAirflow | null> {
+  const { hub, env, consent } = open
   const isNamed = named !== undefined
-  if (!isNamed && isInRepository(hub.folder, python)) {
+  if (!isNamed && isInRepository(hub.folder, python) && !isTrustedLocation(open, python)) {
     const request = { folder: hub.folder, kind: 'command', target: `the Python at ${python}`, sends: [] } as const
     if ((await consent?.obtain(request)) === false) {
       warn(

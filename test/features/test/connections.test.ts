@@ -314,6 +314,19 @@ describe('plenum test', () => {
     expect((await found('--airflow', join(venv, 'absent'))).stderr).toContain('[python-not-started]')
   })
 
+  it('accepts the consent for airflow_location for that interpreter, and for no other', async () => {
+    const environments = { dev: { vault: 'embedded', airflow_location: { python: 'one/bin/python' } } }
+    const located = await new TestedHub().declare({ warehouse: pg() }, { environments }).applied()
+    await located.run(['test', 'warehouse', '--trust'])
+    for (const name of ['one', 'two']) {
+      const venv = join(located.place.hub, name)
+      mkdirSync(join(venv, 'bin'), { recursive: true })
+      writeFileSync(join(venv, 'bin/python'), '#!/bin/sh\n: >"$0.ran"\n', { mode: 0o755 })
+      await located.run(['test', 'warehouse'], { VIRTUAL_ENV: venv, PATH: venv })
+      expect(existsSync(join(venv, 'bin/python.ran'))).toBe(name === 'one')
+    }
+  })
+
   it('sends nothing to an untrusted Vault when run from a script', async () => {
     const environments = { dev: { vault: { address: `http://${host}:${servers.elsewhere.port}` } } }
     const strange = new TestedHub().declare(connections(), { environments })

@@ -40,13 +40,14 @@ export function resultsText({ airflow, results, checks }: TestedConnections, pai
 }
 
 function methodText(
-  { method, hook, type, address, evidence }: ConnectionTest,
+  { method, hook, type, address, evidence, step }: ConnectionTest,
   version: string | undefined,
 ): string | null {
   if (method === 'none') return null
   const isHere = evidence === THIS_MACHINE
+  if (step === 'lookup' && !isHere) return `in ${evidence}`
   const names = {
-    airflow: isHere ? `${hook ?? 'VaultBackend'} from Airflow ${version}` : (hook ?? 'lookup'),
+    airflow: isHere ? `${hook ?? 'VaultBackend'} from Airflow ${version}` : (hook ?? 'hook'),
     builtin: `built-in ${type} test`,
     reachability: 'reachability test',
   }
