@@ -4,9 +4,10 @@
  */
 import { mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { expect, onTestFinished } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { run } from '../../src/base/system/run.ts'
+import { waitUntil } from '../../src/base/system/wait-until.ts'
 import { CHART, type Manifest } from '../kubernetes/cluster.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { certify } from '../support/certificate.helper.ts'
@@ -112,7 +113,7 @@ export class PodSite extends Site {
     // Task pods get the workers' agent only if the release also has Celery workers.
     const executors = `${this.shape.agent ? 'CeleryExecutor,' : ''}${executor}Executor`
     const { status, stdout, stderr } = await runPlenum(['airflow', 'config', 'helm', '--executor', executors], this)
-    expect(status, stderr).toBe(0)
+    if (status !== 0) throw new Error(stderr)
     this.write('wired.yaml', stdout)
     const text = await this.call('helm', [
       'template',
@@ -184,7 +185,10 @@ export class PodSite extends Site {
     Object.assign(pod.spec.containers[0], { image: IMAGE, args: ['bash', '-c', 'exec sleep infinity'] })
     await this.kubectl(['create', '-f', '-'], JSON.stringify({ ...pod, metadata: { name: 'task' } }))
     const state = () => this.kubectl(['get', 'pod/task', '-o', 'jsonpath={.status.containerStatuses[0].state}'])
-    await expect.poll(state, { timeout: 300_000, interval: 2000 }).toMatch(/running|Err/)
+    const hasSettled = await waitUntil({ waitMs: 300_000, intervalMs: 2000 }, async () =>
+      /running|Err/.test(await state()),
+    )
+    if (!hasSettled) throw new Error('the task pod neither started nor failed')
     return 'pod/task'
   }
 
@@ -203,7 +207,7 @@ export class PodSite extends Site {
       input,
       stderr: 'pipe',
     })
-    expect(failure, stderr).toBeUndefined()
+    if (failure !== undefined) throw new Error(`${program} ${failure}: ${stderr}`)
     return stdout
   }
 }

@@ -147,6 +147,6 @@ it('says why the cluster rejects a task pod, without the values of its variables
   // The API server quotes an invalid name, as an admission webhook may quote a value.
   const value = 'password="canary&7Hq2xP"'
   const { failure } = await runTask(await open(), taskPod([{ name: value, value }]))
-  expect(failure.message).toContain('env[0].name: Invalid value')
+  expect(failure.message).toMatch(/plenum-probe-.*env\[0\].name: Invalid value/)
   expect(failure.message).not.toMatch(/canary|7Hq2xP/)
 })

@@ -118,15 +118,19 @@ async function create(kubectl: Kubectl, input: string): Promise<Obstacle | undef
 function withoutValues(error: string, manifest: string): string {
   const word = /[\p{L}\p{N}]+/gu
   const hidden = new Set<string>()
+  const names = new Set<unknown>()
   JSON.parse(manifest, (key, value: unknown) => {
+    if (['name', 'namespace', 'serviceAccountName'].includes(key)) names.add(value)
     if (['value', 'command', 'args', 'annotations'].includes(key))
       for (const text of typeof value === 'object' ? Object.values(value ?? {}) : [value])
         for (const [one] of String(text).matchAll(word)) hidden.add(one)
     return value
   })
+  const hide = (one: string): string => (one.length > 3 && hidden.has(one) ? '***' : one)
+  // A name such as `airflow-worker` stays readable, although its words also occur in values.
   return error
     .replaceAll(/\\(?:u[\da-f]{4}|[nrt])/g, ' ')
-    .replaceAll(word, (one) => (one.length > 3 && hidden.has(one) ? '***' : one))
+    .replaceAll(/[\p{L}\p{N}-]+/gu, (one) => (one.includes('-') && names.has(one) ? one : one.replaceAll(word, hide)))
 }
 
 async function awaitStart(
