@@ -1,5 +1,6 @@
 /** Checks the invariants after each command. docs/contributing/reliability.md lists them. */
 import { Access } from './access.helper.ts'
+import { type Fault, lineOf, mustSee, type Outcome, type View, VIEWS } from './health.helper.ts'
 import { CANARY, entriesOf, type Entry, ROTATED, secretAt } from './hub.helper.ts'
 import { type Change, textOf, Values } from './model.helper.ts'
 import { type Environment, ENVIRONMENTS, type Ran, type World } from './world.helper.ts'
@@ -9,7 +10,7 @@ export const INVARIANTS = {
   ordered: 'a served secret changes only when a step ordered it',
   separate: 'no command or login reaches another environment',
   revoked: 'no revoked credential works',
-  green: 'if verify and monitor are green, every lookup and every rotated login works',
+  green: 'each of verify, status, why and monitor fails for the faults that it checks',
   isolated: "no team reads another's unshared entry",
   lost: 'no acknowledged version is lost',
   done: 'a command that succeeds has done its work',
@@ -30,12 +31,6 @@ export class Violation extends Error {
 export function requireNone(invariant: keyof typeof INVARIANTS, findings: readonly string[]): void {
   if (findings.length > 0) throw new Violation(invariant, findings.join('\n'))
 }
-
-/**
- * The health check commands. Checks unrelated to lookups are skipped, because their alerts would mask a false healthy
- * result.
- */
-const HEALTH_CHECKS = ['verify -e prod', 'monitor -e prod --once --skip audit backup review members']
 
 export class Oracle {
   readonly world: World
@@ -89,49 +84,59 @@ export class Oracle {
     if (/internal error|\[internal\]|^\s+at .*:\d+:\d+\)?$/m.test(output)) throw new Violation('output', 'it crashed')
   }
 
-  /** Runs `verify` and `monitor` when something is broken, and otherwise only if `always` is set. */
-  async checkHealth(always: boolean, isRestoring: boolean): Promise<'broken' | 'green' | 'alerting' | undefined> {
-    const broken = await this.#broken()
-    if (isRestoring) broken.push(...(await this.access.revokedThatWork(this.values.prod.contents, false)))
-    if (broken.length === 0 && !always) return undefined
-    for (const line of HEALTH_CHECKS) {
+  /**
+   * Runs each health command that must see one of the hub's faults. On a working hub, runs them only if `always` is
+   * set. The entries are those of Alice's plenum.yaml, which is the file that the commands read.
+   */
+  async checkHealth(always: boolean, isRestoring: boolean): Promise<[View, Outcome][]> {
+    const { declaration } = this.world.alice
+    const entries = entriesOf(declaration).filter(({ project }) => project !== 'platform')
+    const faults: Fault[] = []
+    for (const entry of entries) faults.push(...(await this.#faultsOf(entry)))
+    const revoked = isRestoring ? await this.access.revokedThatWork(this.values.prod.contents, false) : []
+    faults.push(...revoked.map((text) => ({ kind: 'revocation', text }) as const))
+    const outcomes: [View, Outcome][] = []
+    for (const view of VIEWS) {
+      const due = faults.filter((fault) => mustSee(view, fault, declaration))
+      if (due.length === 0 && (faults.length > 0 || !always)) continue
+      const line = lineOf(view, due[0]?.entry ?? entries[0], due[0]?.role)
       const ran = await this.world.run({ at: this.world.alice, line })
       this.checkOutput(ran)
-      if (ran.status !== 0) return broken.length > 0 ? 'broken' : 'alerting'
+      if (ran.status === 2) throw new Error(`plenum ${line} is not a valid check:\n${ran.output}`)
+      if (ran.status === 0)
+        requireNone(
+          'green',
+          due.map(({ text }) => `plenum ${line} succeeds, but ${text}`),
+        )
+      outcomes.push([view, due.length > 0 ? 'broken' : ran.status === 0 ? 'green' : 'alerting'])
     }
-    requireNone('green', broken)
-    return 'green'
+    return outcomes
   }
 
-  /**
-   * Looks up an entry with each reader's own credentials. Returns the lookups that fail or differ from the original.
-   */
-  async failingLookups({ id, name, path, lookups }: Entry): Promise<string[]> {
+  async failingLookups(entry: Entry): Promise<string[]> {
+    return (await this.#faultsOf(entry)).map(({ text }) => text)
+  }
+
+  /** Looks up an entry with each reader's own credentials, and compares the results with the original. */
+  async #faultsOf(entry: Entry): Promise<Fault[]> {
+    const { id, name, path, lookups } = entry
     const { vaults, hub, provider } = this.world
     const { contents, halfway } = this.values.prod
     const original = contents.get(path)?.live
-    const failing: string[] = []
+    const faults: Fault[] = []
+    const add = (kind: Fault['kind'], text: string, role?: string): void =>
+      void faults.push({ kind, text, entry, role })
     for (const { role, paths } of lookups) {
       const token = this.access.token(role)
       let data
       for (const tried of paths) if (token !== undefined) data ??= await vaults.prod.read(hub, tried, token)
-      if (data === undefined) failing.push(`${role} does not get ${id}`)
-      else if (textOf(data) !== textOf(original)) failing.push(`${role} gets an outdated copy of ${id}`)
+      if (data === undefined) add('lookup', `${role} does not get ${id}`, role)
+      else if (original === undefined) add('original', `${role} gets a copy of ${id}, which has no original`, role)
+      else if (textOf(data) !== textOf(original)) add('copy', `${role} gets an outdated copy of ${id}`, role)
     }
-    if (halfway.has(path)) failing.push(`${id} has the old value ${halfway.get(path)} from a half-copied history`)
+    if (halfway.has(path)) add('history', `${id} has the old value ${halfway.get(path)} from a half-copied history`)
     if (original !== undefined && ROTATED.some((one) => one === name) && !(await provider.accepts(name, original)))
-      failing.push(`the provider refuses the login of ${id}`)
-    return failing
-  }
-
-  /**
-   * Returns the failing lookups for the entries in Alice's plenum.yaml, which is the file that `verify` and `monitor`
-   * read.
-   */
-  async #broken(): Promise<string[]> {
-    const broken: string[] = []
-    for (const entry of entriesOf(this.world.alice.declaration))
-      if (entry.project !== 'platform') broken.push(...(await this.failingLookups(entry)))
-    return broken
+      add('login', `the provider refuses the login of ${id}`)
+    return faults
   }
 }

@@ -1,4 +1,5 @@
 /** Counts what a simulation did, and formats the counts and any failures. */
+import { VIEWS } from './health.helper.ts'
 import { INVARIANTS } from './invariants.helper.ts'
 import type { Failure } from './simulate.helper.ts'
 
@@ -12,11 +13,7 @@ interface Counts {
 
 export class Tally {
   readonly kinds: Map<string, Counts> = new Map()
-  /**
-   * The results of `verify` and `monitor`. `broken`: they failed on a broken hub. `green`: they passed on a working
-   * hub. `alerting`: they failed on a working hub.
-   */
-  readonly health = { broken: 0, green: 0, alerting: 0 }
+  readonly health = Object.fromEntries(VIEWS.map((view) => [view, { broken: 0, green: 0, alerting: 0 }]))
 
   of(kind: string): Counts {
     const counts = this.kinds.get(kind) ?? { ran: 0, worked: 0, succeeded: 0, cut: 0 }
@@ -32,13 +29,17 @@ export class Tally {
     const rows = [...this.kinds]
       .toSorted(([a], [b]) => a.localeCompare(b))
       .map(([kind, { ran, worked, succeeded, cut }]) => `| ${kind} | ${ran} | ${worked} | ${succeeded} | ${cut} |`)
-    const { broken, green, alerting } = this.health
+    const checks = Object.entries(this.health).map(
+      ([view, { broken, green, alerting }]) => `| ${view} | ${broken} | ${green} | ${alerting} |`,
+    )
     return [
       '| step | ran | had its effect | exit status 0 | cut off |',
       '|---|---|---|---|---|',
       ...rows,
       '',
-      `verify or monitor was red for a broken hub ${broken} times. For a working hub both were green ${green} times, and one was red ${alerting} times.`,
+      '| check | failed on a broken hub | passed on a working hub | failed on a working hub |',
+      '|---|---|---|---|',
+      ...checks,
     ].join('\n')
   }
 }

@@ -124,8 +124,8 @@ class Run {
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
     const health = await this.#oracle.checkHealth(step.serial % 8 === 0 || step.kind === 'repair', this.#isRestoring)
-    this.brokenFor = health === 'broken' ? this.brokenFor + 1 : 0
-    if (health !== undefined) this.#tally.health[health] += 1
+    this.brokenFor = health.some(([, outcome]) => outcome === 'broken') ? this.brokenFor + 1 : 0
+    for (const [view, outcome] of health) this.#tally.health[view][outcome] += 1
   }
 
   async repair(after: Step): Promise<void> {

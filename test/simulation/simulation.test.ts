@@ -25,7 +25,11 @@ it('maintains the invariants through a simulated year in a hub', { timeout: 900_
   }
   expect(Object.keys(KINDS).filter((kind) => tally.of(kind).worked === 0)).toEqual([])
   expect([...tally.kinds.values()].filter(({ cut }) => cut > 0).length).toBeGreaterThan(15)
-  expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(10)
+  for (const [view, { green, broken }] of Object.entries(tally.health)) {
+    expect(broken, view).toBeGreaterThan(10)
+    // `status` also fails for drift, which the operators' .env files cause most of the time.
+    expect(green, view).toBeGreaterThan(view === 'status' ? 0 : 10)
+  }
 })
 
 it('keeps prod intact through slips with environments, branches and simultaneous commands', async () => {

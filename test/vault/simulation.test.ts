@@ -21,5 +21,6 @@ it('maintains the invariants on a real Vault', { timeout: 900_000 }, async () =>
   if (report !== undefined) expect.fail(report)
   expect(KINDS.filter((kind) => tally.of(kind).worked === 0)).toEqual([])
   expect([...tally.kinds.values()].filter(({ cut }) => cut > 0).length).toBeGreaterThan(4)
-  expect(Math.min(tally.health.green, tally.health.broken)).toBeGreaterThan(0)
+  for (const [view, { green, broken }] of Object.entries(tally.health))
+    expect(Math.min(green, broken), view).toBeGreaterThan(0)
 })
