@@ -1,4 +1,5 @@
 /** Tests how Airflow is found and what needs consent. Shell scripts take the place of docker, ssh and Python. */
+import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
@@ -53,7 +54,7 @@ class Machine {
   }
 
   async starts(line: string, env: object = {}): Promise<boolean> {
-    expect((await this.plenum(line, env)).status, line).not.toBe(2)
+    assert.notEqual((await this.plenum(line, env)).status, 2, line)
     return this.hasStarted()
   }
 
@@ -76,7 +77,7 @@ class Machine {
     const runs = await Promise.all(
       found.workloads.map((one) => one.runPython(sensitive(program), { timeoutMs, signal })),
     )
-    expect(JSON.stringify([runs.map(({ failure }) => failure), found.obstacles])).not.toContain('canary')
+    assert.doesNotMatch(JSON.stringify([runs.map(({ failure }) => failure), found.obstacles]), /canary/)
     return [
       ...runs.map(({ stdout, failure }) => failure?.cause ?? stdout.reveal().trim()),
       ...found.obstacles.map(({ cause }) => cause),
@@ -221,7 +222,13 @@ it("asks a local Airflow with its process's variables, and ignores other hubs an
   await start(place.home, { WHO: 'run', PLENUM_ROLE_FOLDER: `${hub}/.plenum/credentials/dev/airflow` })
   await start(hub, { WHO: 'plain', AIRFLOW_HOME: hub })
   expect(await ask()).toEqual(['plain', 'run'])
+  const argv0 = `${hub}/venv/python ${hub}/venv/airflow triggerer`
+  const joined = spawn('/bin/sh', { argv0, cwd: hub, env: { HOME: place.home, WHO: 'joined' } })
+  onTestFinished(() => void joined.kill())
+  await expect.poll(ask).toEqual(['joined', 'plain', 'run'])
   machine.write({ 'airflow.cfg': '[secrets]\nbackend = vault\n' })
   utimesSync(join(hub, 'airflow.cfg'), new Date(), new Date(Date.now() + 5000))
-  expect(await ask()).toEqual(['failed', 'run'])
+  expect(await ask()).toEqual(['failed', 'joined', 'run'])
+  await start(hub, { HOME: undefined })
+  expect(await ask()).toContain('no-access')
 })

@@ -10,8 +10,8 @@ const AS_AIRFLOW = String.raw`
 import sys
 sys.path[:] = filter(None, sys.path)
 import os, re
-COMPONENT = rb"(-m\0|[^\0]*/)airflow\0(celery\0|edge\0)?(${SUBCOMMANDS})"
-TASK_POD = rb"-c\0[^\0]*\0plenum-probe"
+COMPONENT = rb"(-m |\S*/)airflow (celery |edge )?(${SUBCOMMANDS})"
+TASK_POD = rb"-c .* plenum-probe"
 def read(pid, name):
     try:
         with open("/proc/%d/%s" % (pid, name), "rb") as file:
@@ -20,7 +20,8 @@ def read(pid, name):
         return b""  # The process has ended, or belongs to another user.
 python, env = sys.executable, os.environ
 for pid in sorted(int(name) for name in os.listdir("/proc") if name.isdigit()):
-    found = re.match(rb"([^\0]*python[\d.]*)\0(%s|%s)\0" % (COMPONENT, TASK_POD), read(pid, "cmdline"))
+    command = read(pid, "cmdline").replace(b"\0", b" ")  # As setproctitle does in Airflow 2.
+    found = re.match(rb"(\S*python[\d.]*) (%s|%s) " % (COMPONENT, TASK_POD), command, re.S)
     if found and read(pid, "mountinfo") == read(os.getpid(), "mountinfo"):
         own = dict(item.split(b"=", 1) for item in read(pid, "environ").split(b"\0") if item.find(b"=") > 0)
         if own:

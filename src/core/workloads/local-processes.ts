@@ -13,6 +13,7 @@ export interface AirflowProcess {
   readonly pid: number
   readonly component: Component
   readonly command: string
+  /** Empty if setproctitle has overwritten the variables, as it does in Airflow 2 unless SPT_NOENV is set. */
   readonly env: NodeJS.ProcessEnv
   readonly cwd: string
   /** In ms since the epoch. */
@@ -26,9 +27,9 @@ const TICK_MS = 10
 export async function listAirflowProcesses(python: string): Promise<AirflowProcess[]> {
   if (!existsSync('/proc/self/environ')) return []
   const found = (await listProcesses()).flatMap(({ pid, parent, started }) => {
-    const command = readProcFile(pid, 'cmdline')
-    const [, program, rest = ''] = /^([^\0]*python[\d.]*)\0(?:-m\0|[^\0]*\/)(airflow\0.*)/s.exec(command) ?? []
-    const words = rest.replaceAll('\0', ' ')
+    // In Airflow 2, setproctitle has already joined the arguments with spaces.
+    const command = readProcFile(pid, 'cmdline').replaceAll('\0', ' ')
+    const [, program, words = ''] = /^(.*?python[\d.]*) (?:-m |(?!-).*?\/)(airflow .*)/s.exec(command) ?? []
     const component = componentOfCommand(words)
     if (program === undefined || component === undefined || !isPeer(pid)) return []
     const variables = readProcFile(pid, 'environ').matchAll(/([^\0=]+)=([^\0]*)\0/g)

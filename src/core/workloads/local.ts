@@ -32,10 +32,33 @@ export async function findLocalWorkloads(
 ): Promise<FoundWorkloads> {
   if (!isExecutable(python)) return blocked('failed', `Python not found at ${shown(python)}`, HINT)
   const ownHome = home === undefined ? undefined : resolve(open.hub.folder, home)
-  const running = (await listAirflowProcesses(python))
+  const all = await listAirflowProcesses(python)
+  const running = all
+    .filter(hasVariables)
     .map((one) => ({ ...one, ...localSettings(one.env, one.cwd) }))
     .filter((one) => belongsTo(open, ownHome, one))
-  return running.length > 0 ? fromProcesses(open, python, running) : fromShell(open, python, ownHome)
+  const { workloads, obstacles } =
+    running.length > 0 ? fromProcesses(open, python, running) : fromShell(open, python, ownHome)
+  // The settings of a process without readable variables are known only if airflow.cfg had them before it started.
+  const { changedAt = Number.POSITIVE_INFINITY } = localSettings(shellEnv(open, ownHome), process.cwd())
+  const unknown = all
+    .filter((one) => !hasVariables(one) && isInCheckout(open, one.cwd) && changedAt > one.startedAt)
+    .map(
+      ({ pid }): Obstacle => ({
+        cause: 'no-access',
+        message: `cannot read the settings of Airflow's process ${pid}`,
+        hint: 'restart it with SPT_NOENV=1, or with `plenum run`',
+      }),
+    )
+  return { workloads, obstacles: running.length === 0 && unknown.length > 0 ? unknown : [...obstacles, ...unknown] }
+}
+
+function hasVariables({ env }: AirflowProcess): boolean {
+  return Object.keys(env).length > 0
+}
+
+function shellEnv(open: OpenHub, ownHome: string | undefined): NodeJS.ProcessEnv {
+  return { ...launchEnv(open), ...(ownHome !== undefined && { AIRFLOW_HOME: ownHome }) }
 }
 
 type Configured = AirflowProcess & LocalSettings
@@ -75,7 +98,7 @@ function fromProcesses(open: OpenHub, python: string, running: readonly Configur
 
 function fromShell(open: OpenHub, python: string, ownHome: string | undefined): FoundWorkloads {
   const owner = ownerOf(open)
-  const env = { ...launchEnv(open), ...(ownHome !== undefined && { AIRFLOW_HOME: ownHome }) }
+  const env = shellEnv(open, ownHome)
   const { hasBackend, roleFolders } = localSettings(env, process.cwd())
   if ((hasBackend || ownHome !== undefined) && !isOfOtherEnvironment(roleFolders, owner))
     return { workloads: [{ ...localWorkload(python, env), project: teamOf('', roleFolders, owner) }], obstacles: [] }

@@ -91,7 +91,12 @@ export async function runWithAirflow(
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))
       onReady({ endpoint, login, project, report })
-      const env = { ...login.env, [ROLE_FOLDER_VARIABLE]: airflowCredentialFiles(hub, login.role).folder }
+      // Checks read Airflow's variables from /proc. SPT_NOENV keeps setproctitle from overwriting them.
+      const env = {
+        SPT_NOENV: '1',
+        ...login.env,
+        [ROLE_FOLDER_VARIABLE]: airflowCredentialFiles(hub, login.role).folder,
+      }
       program = startProgram(command, env, { ...options, ownSession: isStandalone(command) })
       const stopRenewing = login.own && keepRenewed(login.own, observer)
       try {
