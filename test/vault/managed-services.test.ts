@@ -18,8 +18,8 @@ import { freePort } from '../ports.helper.ts'
 import { previewIn } from '../support/dry-run.helper.ts'
 
 const CANARY = 'planted-for-a-service'
-/** A host name that appears only in the settings. Nothing connects to it. */
-const HOST = 'vault.plenum.test'
+/** Does not count as loopback, but leads to this test's own server when `verify` tries the address. */
+const HOST = '0.0.0.0'
 const FILES = { astro: 'astro/variables.env', mwaa: 'mwaa/options.json', composer: 'composer/flags.json' }
 const hub = mkdtempSync(join(tmpdir(), 'plenum-managed-'))
 const role = join(hub, '.plenum/credentials/prod/airflow')
