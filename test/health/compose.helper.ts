@@ -13,6 +13,9 @@ export const WIRED = {
 }
 
 export class ComposeSite extends Site {
+  /** The script through which the scheduler starts. */
+  #through: string[] = []
+
   async deploy(): Promise<void> {
     const docker = Object.entries(process.env).filter(([name]) => name.startsWith('DOCKER_'))
     Object.assign(this.env, { DOCKER_CONFIG: join(homedir(), '.docker') }, Object.fromEntries(docker))
@@ -43,13 +46,37 @@ export class ComposeSite extends Site {
     return this.compose('up', '-d')
   }
 
+  /** Starts a process that sets its title as Celery's worker does, after a start script has run `line`. */
+  async upThroughScript(line: string, environment: object): Promise<void> {
+    this.#through = ['sh', '/start.sh']
+    this.write('start.sh', `${line}\nexec "$@"`)
+    await this.up({
+      entrypoint: this.#through,
+      command: [
+        'python',
+        '-c',
+        'import setproctitle, time; setproctitle.setproctitle("[celeryd: a]"); time.sleep(900)',
+      ],
+      environment,
+      volumes: [`./${MOUNTED}:/run/plenum:ro`, './start.sh:/start.sh:ro'],
+    })
+    await this.compose(
+      'exec',
+      '-T',
+      'scheduler',
+      'sh',
+      '-c',
+      "until grep -q '^.celeryd' /proc/1/cmdline; do sleep 0.1; done",
+    )
+  }
+
   async compose(...args: string[]): Promise<void> {
     const { status, errors } = await run('docker', ['compose', ...args], this)
     expect(status, errors).toBe(0)
   }
 
   async python(input: string): Promise<string> {
-    const args = ['compose', 'exec', '-T', 'scheduler', 'python', '-']
+    const args = ['compose', 'exec', '-T', 'scheduler', ...this.#through, 'python', '-']
     const { out, errors } = await run('docker', args, { cwd: this.cwd, env: this.env, input })
     return out + errors
   }

@@ -7,7 +7,7 @@ import { freePort } from '../ports.helper.ts'
 import { type ComposeSite, MOUNTED, WIRED } from './compose.helper.ts'
 import { type Expected, OLD_PASSWORD } from './judge.helper.ts'
 import { KWARGS, type LocalSite } from './local.helper.ts'
-import { ROLE, type Site, STOCK } from './site.helper.ts'
+import { BACKEND, ROLE, type Site, STOCK } from './site.helper.ts'
 
 interface State<Place> extends Expected {
   readonly name: string
@@ -154,6 +154,21 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
       await site.up()
       await site.plenum('down')
     },
+  },
+  {
+    ...healthy('a start script selects the backend'),
+    arrange: (site) =>
+      site.upThroughScript(`export AIRFLOW__SECRETS__BACKEND=${BACKEND}`, {
+        ...WIRED,
+        AIRFLOW__SECRETS__BACKEND: '',
+        SPT_NOENV: '1',
+      }),
+  },
+  {
+    name: 'a start script removes the backend, and the process hides its variables',
+    verdict: 'not-checked',
+    cause: /SPT_NOENV/,
+    arrange: (site) => site.upThroughScript('unset AIRFLOW__SECRETS__BACKEND', WIRED),
   },
   {
     name: 'the container is stopped',

@@ -36,7 +36,7 @@ def kwargs_fault(suffix, _place, text):
     except ValueError:
         return "kwargs-json"
 
-COMPONENTS = {"scheduler", "worker", "triggerer", "dag-processor", "api-server", "webserver", "standalone"}
+COMPONENTS = {"scheduler", "worker", "triggerer", "dag-processor", "api-server", "api_server", "webserver", "standalone"}
 
 def start_times(names):
     """Yields the start time of each running Airflow component that has our values for these environment variables."""
@@ -46,11 +46,13 @@ def start_times(names):
 
     for process in glob.glob("/proc/[0-9]*/"):
         try:
-            words = [os.path.basename(word) for word in read(process + "cmdline").split("\0")]
-            if not COMPONENTS.intersection(words) or not {"airflow", "entrypoint"}.intersection(words):
+            words = [os.path.basename(word) for word in read(process + "cmdline").replace("\0", " ").split()]
+            is_component = COMPONENTS.intersection(words) and {"airflow", "entrypoint"}.intersection(words)
+            if not is_component and "[celeryd:" not in words:
                 continue
             theirs = dict(pair.partition("=")[::2] for pair in read(process + "environ").split("\0"))
-            if "PATH" in theirs and all(theirs.get(name) == os.environ.get(name) for name in names):
+            # A container's main process is ours, even if setproctitle has overwritten its variables.
+            if all(theirs.get(name) == os.environ.get(name) for name in names) if "PATH" in theirs else process == "/proc/1/":
                 ticks = int(read(process + "stat").rpartition(")")[2].split()[19])
                 yield time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
         except OSError:

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import type { ComposeLocation } from '../../hub/index.ts'
 import { realPath } from '../runtime/consent-records.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { CONTAINER_PYTHON } from './container-python.ts'
+import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
 import { chooseContainers } from './containers.ts'
 import { DOCKER_ERRORS, listContainers } from './docker.ts'
 import { launchEnv } from './launch-env.ts'
@@ -37,12 +37,13 @@ export async function findComposeWorkloads(
     isInCheckout: (folder) => isInCheckout(open, folder),
     team: project,
   })
+  const starts = new Map(containers.map(({ id, entrypoint, command }) => [id, `${entrypoint} ${command}`]))
   const workloads = chosen.map(({ id, ...identity }) =>
     launchedWorkload(identity, {
       program,
-      args: ['exec', '--interactive', id, ...CONTAINER_PYTHON],
+      args: ['exec', '--interactive', id, ...containerPython(starts.get(id))],
       env,
-      knownErrors: DOCKER_ERRORS,
+      knownErrors: [HIDDEN_SETTINGS, ...DOCKER_ERRORS],
       hint: `check that \`docker exec ${id.slice(0, 12)} airflow version\` works, or list Airflow's services in airflow_location.compose.services`,
     }),
   )

@@ -1,40 +1,68 @@
 /** The command that starts Airflow's Python in a running container. */
 import { SUBCOMMANDS } from './components.ts'
+import type { KnownError } from './launcher.ts'
+
+/** Shell code that may change the secrets backend: it names the backend's variables, or loads variables from a file. */
+const CHANGES_SETTINGS = String.raw`AIRFLOW__(?:WORKERS__)?SECRETS_|(?:^|[;&]|-\w*c|then|do)[ \t]*(?:source|\.) |export \$\(`
+const SCRIPT = String.raw`(?<!\S)(?:\.?/[\w./-]+|[\w./-]+\.sh)`
+const HIDDEN = 'plenum-hidden-settings'
+
+export const HIDDEN_SETTINGS: KnownError = [
+  new RegExp(`^${HIDDEN}$`, 'm'),
+  'no-access',
+  "its start script may change Airflow's settings, and the running process hides them",
+  "add SPT_NOENV=1 to the container's environment, and recreate it",
+]
 
 /**
  * `exec` skips the entry point, which may export settings or activate a virtualenv. This script therefore takes the
- * interpreter and the variables of the running component. A component that has changed its process title has
- * overwritten both in /proc, and the container's own are used then.
+ * interpreter and the variables of the running component. Without SPT_NOENV, setproctitle overwrites the variables in
+ * /proc. The container's own are used then, unless a start script may have changed them.
  */
 const AS_AIRFLOW = String.raw`
 import sys
 sys.path[:] = filter(None, sys.path)
-import os, re
+import os, re, shutil
 COMPONENT = rb"(-m |\S*/)airflow (celery |edge )?(${SUBCOMMANDS})"
 TASK_POD = rb"-c .* plenum-probe"
-def read(pid, name):
+RETITLED = rb"airflow api_server|\[celeryd|gunicorn: master"
+def read(path):
     try:
-        with open("/proc/%d/%s" % (pid, name), "rb") as file:
-            return file.read()
+        with open(path, "rb") as file:
+            return file.read(1 << 21)
     except OSError:
         return b""  # The process has ended, or belongs to another user.
-python, env = sys.executable, os.environ
+def command_of(pid):
+    return read("/proc/%d/cmdline" % pid).replace(b"\0", b" ")  # As setproctitle does in Airflow 2.
+is_hidden = False
 for pid in sorted(int(name) for name in os.listdir("/proc") if name.isdigit()):
-    command = read(pid, "cmdline").replace(b"\0", b" ")  # As setproctitle does in Airflow 2.
-    found = re.match(rb"(\S*python[\d.]*) (%s|%s) " % (COMPONENT, TASK_POD), command, re.S)
-    if found and read(pid, "mountinfo") == read(os.getpid(), "mountinfo"):
-        own = dict(item.split(b"=", 1) for item in read(pid, "environ").split(b"\0") if item.find(b"=") > 0)
-        if own:
-            python, env = found.group(1), own
-            break
-os.execvpe(python, [python, "-"], env)
+    found = re.match(rb"(\S*python[\d.]*) (%s|%s) |%s" % (COMPONENT, TASK_POD, RETITLED), command_of(pid), re.S)
+    if found and pid != os.getpid() and read("/proc/%d/mountinfo" % pid) == read("/proc/self/mountinfo"):
+        own = dict(item.split(b"=", 1) for item in read("/proc/%d/environ" % pid).split(b"\0") if item.find(b"=") > 0)
+        if b"PATH" in own:
+            python = found.group(1) or sys.executable
+            os.execvpe(python, [python, "-"], own)
+        is_hidden = True
+if is_hidden:
+    start = b"\n".join([command_of(1), *map(os.fsencode, sys.argv[1:])])
+    paths = [shutil.which(name) or name for name in re.findall(rb"${SCRIPT}", start)]
+    texts = [start, *map(read, filter(os.path.isfile, paths))]
+    if any(b"\0" not in text and re.search(rb"${CHANGES_SETTINGS}", text, re.M) for text in texts):
+        sys.exit("${HIDDEN}")
+os.execv(sys.executable, [sys.executable, "-"])
 `
 
 const FIND_PYTHON = `airflow=$(command -v airflow)
 for python in "\${airflow%/*}/python" python3 python; do
-  command -v "$python" >/dev/null && exec "$python" -c "$1"
+  command -v "$python" >/dev/null && exec "$python" -c "$@"
 done
 exit 127`
 
-/** Reads a program from standard input. Exits with status 127 if the container has no Python. */
-export const CONTAINER_PYTHON: readonly string[] = ['sh', '-c', FIND_PYTHON, 'sh', AS_AIRFLOW]
+/**
+ * Returns a command that reads a program from standard input, and exits with status 127 if the container has no Python.
+ * `start` is the container's entry point and command. It may contain a secret, so only scripts and keywords are passed.
+ */
+export function containerPython(start = ''): string[] {
+  const clues = start.match(new RegExp(`${CHANGES_SETTINGS}|${SCRIPT}`, 'gm')) ?? []
+  return ['sh', '-c', FIND_PYTHON, 'sh', AS_AIRFLOW, ...clues]
+}

@@ -18,7 +18,7 @@ export interface Launcher {
 }
 
 /** Standard error may contain secrets. It is only matched, and `text` is shown in its place. */
-export type KnownError = readonly [pattern: RegExp, cause: Obstacle['cause'], text: string]
+export type KnownError = readonly [pattern: RegExp, cause: Obstacle['cause'], text: string, hint?: string]
 
 const MAX_OUTPUT = 2 ** 26
 
@@ -31,11 +31,11 @@ export function launchedWorkload(identity: Omit<Workload, 'runPython'>, launcher
       const result = await run(program, args, options)
       const stdout = sensitive(result.stdout)
       if (result.failure === undefined) return { stdout, failure: undefined }
-      const [cause, why] =
+      const [cause, why, ownHint = hint] =
         result.status === 127
           ? (['failed', 'Python not found'] as const)
           : explainFailure(result, limits.timeoutMs, knownErrors)
-      return { stdout, failure: { cause, message: `${identity.name}: ${why}`, hint } }
+      return { stdout, failure: { cause, message: `${identity.name}: ${why}`, hint: ownHint } }
     },
   }
 }
@@ -44,10 +44,11 @@ export function explainFailure(
   { failure, stderr }: RunResult,
   timeoutMs: number,
   knownErrors: readonly KnownError[],
-): [cause: Obstacle['cause'], text: string] {
+): [cause: Obstacle['cause'], text: string, hint?: string | undefined] {
   if (failure === 'timed out') return ['timeout', `no response within ${Math.ceil(timeoutMs / 1000)} s`]
-  const [, cause = 'failed', text = `the command ${failure}`] = knownErrors.find(([one]) => one.test(stderr)) ?? []
-  return [cause, text]
+  const [, cause = 'failed', text = `the command ${failure}`, hint] =
+    knownErrors.find(([one]) => one.test(stderr)) ?? []
+  return [cause, text, hint]
 }
 
 /** Finds a program on PATH. Consent to run `docker` or `ssh` does not cover a file of that name in the repository. */

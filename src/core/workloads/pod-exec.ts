@@ -1,7 +1,7 @@
 /** Runs Python in a pod's container with `kubectl exec`. */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Kubectl } from '../kubernetes/kubectl.ts'
-import { CONTAINER_PYTHON } from './container-python.ts'
+import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
 import { type KnownError, launchedWorkload } from './launcher.ts'
 import type { Obstacle, Workload } from './workload.ts'
 
@@ -35,8 +35,8 @@ export function podWorkload(
   hint = `run \`kubectl -n ${namespace} exec ${pod} -c ${container} -- airflow version\` for details`,
 ): Workload {
   const exec = ['exec', `pod/${pod}`, `--namespace=${namespace}`, `--container=${container}`, '--stdin']
-  const args = [...command.args, ...exec, '--', ...CONTAINER_PYTHON]
-  return launchedWorkload(identity, { ...command, args, hint, knownErrors: KNOWN_ERRORS })
+  const args = [...command.args, ...exec, '--', ...containerPython()]
+  return launchedWorkload(identity, { ...command, args, hint, knownErrors: [HIDDEN_SETTINGS, ...KNOWN_ERRORS] })
 }
 
 /** Turns a failed kubectl request into an obstacle, and rethrows any other error. */
