@@ -222,7 +222,8 @@ it("asks a local Airflow with its process's variables, and ignores other hubs an
   await start(place.home, { WHO: 'run', PLENUM_ROLE_FOLDER: `${hub}/.plenum/credentials/dev/airflow` })
   await start(hub, { WHO: 'plain', AIRFLOW_HOME: hub })
   expect(await ask()).toEqual(['plain', 'run'])
-  const argv0 = `${hub}/venv/python ${hub}/venv/airflow triggerer`
+  // The title of an Airflow 2 process under SPT_NOENV: one string, without its last letter.
+  const argv0 = `${hub}/venv/python ${hub}/venv/airflow triggere`
   const joined = spawn('/bin/sh', { argv0, cwd: hub, env: { HOME: place.home, WHO: 'joined' } })
   onTestFinished(() => void joined.kill())
   await expect.poll(ask).toEqual(['joined', 'plain', 'run'])

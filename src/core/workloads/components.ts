@@ -11,13 +11,20 @@ const BY_SUBCOMMAND: ReadonlyMap<string, Component> = new Map([
   ['webserver', 'api-server'],
 ])
 
-/** A regular expression for the subcommands that start a component. */
-export const SUBCOMMANDS: string = [...BY_SUBCOMMAND.keys()].join('|')
+/**
+ * A regular expression for the subcommands that start a component. The last letter is optional, because setproctitle
+ * cuts it off the command line when SPT_NOENV is set.
+ */
+export const SUBCOMMANDS: string = [...BY_SUBCOMMAND.keys()].map((word) => `${word}?`).join('|')
 const COMMAND = new RegExp(String.raw`(?<![\w-])airflow[\s\\]+(?:(?:celery|edge)\s+)?(${SUBCOMMANDS})\b`, 'g')
 
 /** Returns `all` for a script that starts several components. */
 export function componentOfCommand(command: string): Component | undefined {
-  const [first, ...others] = new Set([...command.matchAll(COMMAND)].map(([, word = '']) => BY_SUBCOMMAND.get(word)))
+  const [first, ...others] = new Set(
+    [...command.matchAll(COMMAND)].map(
+      ([, word = '']) => [...BY_SUBCOMMAND].find(([name]) => name.startsWith(word))?.[1],
+    ),
+  )
   return others.length > 0 ? 'all' : first
 }
 
