@@ -25,3 +25,11 @@ export const THIS_MACHINE = 'this machine'
 export function passes(results: readonly Pick<CheckResult, 'state' | 'omitted'>[], strict = false): boolean {
   return results.every(({ state, omitted }) => state !== 'problem' && !(strict && state === 'not-checked' && !omitted))
 }
+
+/** Checks that a pipeline's login cannot always run, and that Airflow's own answer does not depend on. */
+const BESIDE_LOOKUPS = new Set(['unfinished', 'revocations', 'revoked-values', 'role-secret-id', 'verify-role'])
+
+/** Like `passes`, for the commands that gate a pipeline: `strict` requires only that the lookups were checked. */
+export function lookupsPass(results: readonly CheckResult[], strict = false): boolean {
+  return results.every((one) => passes([one], strict && !BESIDE_LOOKUPS.has(one.code)))
+}

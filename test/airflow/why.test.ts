@@ -45,6 +45,16 @@ it("trusts Airflow's answer over this machine's login, and names the source of a
   expect(await plenum('verify', '--no-airflow')).toMatchObject({ status: 1 })
   expect(await plenum('verify', '--strict')).toMatchObject({ status: 0, lookups: [{ simulated: true }] })
   expect(await plenum('why', 'day')).toMatchObject({ status: 0, workloads: [{ source: 'vault' }] })
+
+  const ci = await hub.tokenOf('ci')
+  rmSync(join(hub.folder, '.plenum'), { recursive: true })
+  const gate = (VAULT_TOKEN: string, ...flags: string[]) =>
+    runPlenum(['verify', '--trust', ...flags], {
+      cwd: hub.folder,
+      env: { ...process.env, HOME: hub.folder, VAULT_TOKEN },
+    })
+  expect(await gate(ci, '--strict')).toMatchObject({ status: 0 })
+  for (const token of ['', 'expired']) expect(await gate(token), token).toMatchObject({ status: 1 })
 })
 
 it('starts no probe with --no-airflow, for a visitor of the web UI, or if its login could lock the role', async () => {

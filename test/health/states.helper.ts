@@ -82,6 +82,10 @@ export const LOCAL_STATES: State<LocalSite>[] = [
     arrange: (site) => site.configure('backend = airflow.secrets.local_filesystem.LocalFilesystemBackend'),
   },
   {
+    ...broken('a misspelt backend', /backend cannot be created/),
+    arrange: (site) => site.configure(`backend = ${BACKEND}s`),
+  },
+  {
     ...broken("nothing listens at Airflow's address", /refused/),
     arrange: async (site) => site.copyKwargs({ url: `http://127.0.0.1:${await freePort()}` }),
   },

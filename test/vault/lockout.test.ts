@@ -91,10 +91,11 @@ it('leaves an existing method alone, warns before `retire` prompts, and prints w
     ['verify', operator],
     ['verify', { VAULT_TOKEN: '' }],
     ['credentials', operator],
+    ['status --json', operator],
   ] as const) {
     await failFiveTimes(hub)
     const { status, text } = await plenum(hub, words, env)
-    const [unlock = 'false'] = /vault write[^`]+/.exec(text) ?? []
+    const [unlock = 'false'] = /vault write[^`]+/.exec(text.replaceAll('\\"', '"')) ?? []
     expect([status, text.includes(held(hub, 'airflow').role_id)], words).toEqual([1, false])
     expect(text).not.toContain('plenum up')
     execFileSync('sh', ['-c', `vault() { command "$PROGRAM" "$@"; }; ${unlock}`], { env: shell })

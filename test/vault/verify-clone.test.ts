@@ -43,9 +43,8 @@ it.each([
   const verify = () => problems('verify', ...flags)
   expect(await verify()).toEqual([])
   expect((await plenum(['verify', '--strict', '--sarif', 'log', ...flags])).status).toBe(1)
-  expect(JSON.parse(readFileSync(join(hub.folder, 'log'), 'utf8')).runs[0].results).toContainEqual(
-    expect.objectContaining({ ruleId: 'airflow-lookup', level: 'error' }),
-  )
+  const [{ results }] = JSON.parse(readFileSync(join(hub.folder, 'log'), 'utf8')).runs
+  expect(results.filter(({ level }) => level === 'error')).toMatchObject([{ ruleId: 'airflow-lookup' }])
   for (const token of ['', 'expired']) expect((await plenum(['verify', ...flags], token)).status).toBe(1)
 
   const name = `plenum-${hub.name}-${reader}`

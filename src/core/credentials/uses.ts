@@ -3,6 +3,7 @@
  * serial number in its metadata. Vault copies that metadata into every token issued with the secret ID, and logs it in
  * plaintext. The serial number therefore appears in the audit record of every request made with those tokens.
  */
+import { isoMinute } from '../../base/text/time.ts'
 import { namePrefix } from '../../hub/index.ts'
 import { readHubLogs } from '../audit-log/find.ts'
 import { SERIAL } from './credentials.ts'
@@ -58,4 +59,11 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
 
 function keyOf(role: string, { [SERIAL]: serial }: Readonly<Record<string, unknown>>): string {
   return `${role} ${typeof serial === 'string' ? serial : ''}`
+}
+
+/** Describes a secret ID's last use. Without every node's log, finding none proves nothing. */
+export function describeLastUse(uses: Uses, ...secretId: Parameters<Uses['of']>): string {
+  const last = uses.of(...secretId)?.last
+  if (last !== undefined) return `last used ${isoMinute(last)}`
+  return uses.isWhole ? 'no use found in the audit logs' : "last use unknown: pass each node's --audit-log"
 }

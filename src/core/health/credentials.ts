@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { plural } from '../../base/text/plural.ts'
 import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
+import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
 import { managedChanges } from '../credentials/managed-files.ts'
 import type { CheckContext } from './context.ts'
 import { accessDeniedGap, LIMITS, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
@@ -66,13 +67,20 @@ export function checkManagedSettings({ session }: CheckContext): Outcome {
   return { findings: managedChanges(session).map(({ text, hint }) => problem(text, hint)) }
 }
 
-export async function checkLiveSecretIds({ session, roles }: CheckContext): Promise<Outcome> {
+export async function checkLiveSecretIds({ session, roles, watched }: CheckContext): Promise<Outcome> {
   const results = await checkSecretIds(session, roles)
   // A stopped server issues a new role's credentials when it starts, and `role-files` says so.
   const isNew = (role: string): boolean =>
     session.endpoint.connection.local !== undefined &&
     !existsSync(session.run.credentials(session.environment, role).folder)
   const findings = findingsOf(results.filter(({ subject }) => !isNew(subject ?? '')))
+  // The monitor's role may not list lockouts, and its denied request would count towards an alert.
+  const live = watched === undefined ? results.filter(({ state }) => state === 'ok') : []
+  for (const locked of live.length === 0 ? [] : await readLockedRoles(session, session)) {
+    const { code, message, hint } = lockedProblem(locked)
+    if (live.some(({ subject }) => subject === locked.role))
+      findings.push(problem(message, hint, { code, subject: locked.role }))
+  }
   return { summary: 'no role in use has lost its secret IDs', findings }
 }
 

@@ -59,7 +59,7 @@ export async function checkRevokedValues({ session, states, values, readsValues 
       if ((entry.kind !== 'secret' || isDistinctive(entry, fields, field)) && (await revoked.has(entry, fields, field)))
         names.push(visible(field))
     if (names.length === 0) return []
-    const hint = `replace it with \`plenum ${entry.declared?.rotate ? 'rotate' : 'set'} ${nameOf(session, entry)}\``
+    const hint = `replace it with \`plenum ${entry.declared?.rotate ? 'rotate' : 'edit'} ${nameOf(session, entry)}\``
     return [problem(`${titleOf(entry)} has a revoked value (${names.join(', ')})`, hint, about(entry))]
   })
   const findings = found.flat()

@@ -71,7 +71,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
     ],
     login: [
       `${vault} rejected the login (${error})`,
-      `run \`plenum plan\` to check the role. If Airflow's credentials are outdated, ${renew}`,
+      `run \`plenum plan\` to check the role, and \`plenum credentials\` for a lockout. If Airflow's credentials are outdated, ${renew}`,
     ],
     denied: [
       `${vault} denied the read${folder === undefined ? '' : ` in ${folder}/`} (403)`,
@@ -89,7 +89,10 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       `the command in ${kwargsFrom} failed`,
       "check that the kwargs file exists there, and that Airflow's user can read it",
     ],
-    'kwargs-json': [`the kwargs from ${kwargsFrom} are not a JSON object`, renew],
+    'kwargs-json': [
+      `the kwargs from ${kwargsFrom} are not a JSON object`,
+      'correct that setting or its file: `plenum airflow config` prints the right one',
+    ],
     backend: [
       `the secrets backend cannot be created (${error})`,
       `compare the backend and ${kwargsFrom} with \`plenum airflow config\`, or ${seeError}`,

@@ -67,7 +67,9 @@ def build_backends(for_task):
     return custom, environment, dict(given)
 
 def startup_failure(error, kwargs_setting):
-    if isinstance(error.__context__ or error, ImportError) and re.search("hashicorp|hvac", str(error)):
+    # A misspelt backend also raises ImportError, but names no missing package.
+    missing = {getattr(one, "name", None) for one in (error, error.__context__) if isinstance(one, ImportError)}
+    if missing & {"hvac", "airflow.providers", "airflow.providers.hashicorp", "airflow.providers.hashicorp.secrets"}:
         return {"cause": "no-provider", "error": type(error).__name__}
     frames = " ".join(frame.name for frame in traceback.extract_tb(error.__traceback__))
     if "get_custom_secret_backend" in frames:

@@ -1,5 +1,5 @@
 /** The result of `plenum verify`. Pure. */
-import { type CheckResult, passes, THIS_MACHINE } from '../../hub/check-result.ts'
+import { type CheckResult, lookupsPass, THIS_MACHINE } from '../../hub/check-result.ts'
 import type { ReleaseReport } from '../kubernetes/release-findings.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { RealReport } from './verify-interpreter.ts'
@@ -20,7 +20,7 @@ export function isVerified(
   { checks, release }: Verified,
   { strict }: { readonly strict?: boolean | undefined } = {},
 ): boolean {
-  return passes(checks, strict) && release?.ok !== false
+  return lookupsPass(checks, strict) && release?.ok !== false
 }
 
 export function checksOfInterpreter(real: RealReport | undefined): CheckResult[] {

@@ -19,7 +19,7 @@ import { AUTH_MOUNT, isConfined } from '../../hub/index.ts'
 import { destroySecretId } from '../../vault/index.ts'
 import { type CredentialOptions, readHoldings } from '../../core/credentials/holdings.ts'
 import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
-import { readUses } from '../../core/credentials/uses.ts'
+import { describeLastUse, readUses } from '../../core/credentials/uses.ts'
 
 /** Selects secret IDs. A secret ID must match every field that is set. */
 export interface SecretIdChoice {
@@ -71,8 +71,7 @@ export async function retireSecretIds(
       const uses = await readUses(hub, options)
       const says = chosen.flatMap((one) => {
         const { role, name, accessor, createdAt, metadata, batchSeconds } = one
-        const last = uses.of(name, metadata)?.last
-        const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
+        const used = describeLastUse(uses, name, metadata)
         const isLast = secretIds.every((other) => other.name !== name || chosen.includes(other))
         return [
           `permanently revoke secret ID ${accessor} of role ${role}${batchSeconds === undefined ? ' and the tokens issued with it' : ''}`,

@@ -31,7 +31,7 @@ import {
 import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
 import { airflowProcesses } from './processes.ts'
 import { changeRecord, readRecord } from '../../core/runtime/issue-record.ts'
-import { readUses, type Uses } from '../../core/credentials/uses.ts'
+import { describeLastUse, readUses, type Uses } from '../../core/credentials/uses.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { undeliveredFiles } from './undelivered.ts'
 
@@ -132,8 +132,7 @@ export function retireCredentials(
               },
             )
           uses ??= await readUses(hub, options)
-          const last = uses.of(holding.name, old.metadata)?.last
-          const used = last === undefined ? 'no use found in the available audit logs' : `last used ${isoMinute(last)}`
+          const used = describeLastUse(uses, holding.name, old.metadata)
           retiring.push({ holding, old })
           says.push(
             `permanently revoke the old secret ID of role ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,

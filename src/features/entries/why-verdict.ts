@@ -45,13 +45,18 @@ const SOURCES = {
   other: 'another secrets backend',
 } as const
 
-export function stepOf({ workload: step, kind, source, via }: WorkloadSource): LookupStep {
+export function stepOf(
+  { workload: step, kind, source, via }: WorkloadSource,
+  checks: readonly CheckResult[],
+): LookupStep {
   if (source === 'unknown')
     return { step, status: 'unchecked', text: 'gets nothing from Vault; its API server or database could not be asked' }
   if (source === 'none')
     return { step, status: 'failed', text: 'gets nothing from Vault, its environment or its database' }
   const text = `gets the ${kind} from ${SOURCES[source]}${via === null ? '' : `, through ${via}`}`
-  return { step, status: source === 'vault' ? 'ok' : 'failed', text }
+  if (source !== 'vault') return { step, status: 'failed', text }
+  const isFaulty = checks.some(({ state, evidence }) => state === 'problem' && evidence?.split(', ').includes(step))
+  return isFaulty ? { step, status: 'failed', text: `${text}, but see the reason above` } : { step, status: 'ok', text }
 }
 
 /** This machine's part of the verdict. Its login and its permissions do not matter once Airflow has read the entry. */

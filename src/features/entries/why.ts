@@ -15,7 +15,7 @@ import { VERDICT } from '../../core/health/probe-runs.ts'
 import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { checkServing } from '../../core/runtime/with-vault.ts'
-import { type CheckResult, passes, THIS_MACHINE } from '../../hub/check-result.ts'
+import { type CheckResult, lookupsPass, THIS_MACHINE } from '../../hub/check-result.ts'
 import {
   accessOf,
   centralReader,
@@ -94,7 +94,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   const checks = [checkOf(here, `${kind}:${id}`), ...evidence.checks]
   const message = kind === 'connection' ? `The conn_id \`${id}\` isn't defined` : `Variable ${id} does not exist`
   return {
-    ok: verdict.reason === null && passes(checks, options.strict),
+    ok: verdict.reason === null && lookupsPass(checks, options.strict),
     kind,
     id,
     ...verdict,

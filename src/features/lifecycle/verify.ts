@@ -107,6 +107,8 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
   const found = await verifyWithCredentials(session, { ...how, project, user })
   const real = python === undefined ? undefined : await compareWithReal(session, { ...how, python, report: found })
 
+  // Without a login here, Airflow's values would be compared with nothing.
+  requireSomeLogin(session, user, readers, found)
   const logins = new Map(found.isolation.flatMap((one) => (one.expected === 'login' ? [[one.role, one]] : [])))
   const rejected = readers.filter(({ name }) => logins.has(name) && !logins.get(name)?.isUntried)
   const airflow = await consultAirflow(session, {
@@ -117,7 +119,6 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
     rejected,
     earlier,
   })
-  if (airflow.answers.length === 0) requireSomeLogin(session, user, readers, found)
 
   const unused = access.roles.filter((role) => !isRoleInUse(hub, role)).map(({ name }) => name)
   const { report, checks: here } = judgeReport(found, new Set([...unused, ...airflow.confirmed]))

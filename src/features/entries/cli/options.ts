@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { parseMoment } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT, YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT_LOOKUPS, YES } from '../../../terminal/shared-options.ts'
 
 export const CHANGE_OPTIONS = {
   ...YES,
@@ -48,7 +48,7 @@ export type HistoryFlags = Flags<typeof HISTORY_OPTIONS>
 export const WHY_OPTIONS = {
   '--project <name>': "with `teams: apart`, simulate a lookup by this project's tasks (default: the entry's project)",
   ...NO_AIRFLOW,
-  ...STRICT,
+  ...STRICT_LOOKUPS,
   ...KUBECTL,
   ...RELEASE,
 } as const

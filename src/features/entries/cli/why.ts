@@ -54,7 +54,13 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
   const untested = `only the lookup was checked; run \`plenum test ${visible(shellQuote(id))}\` to test the connection itself`
   return [
     verdict,
-    [...stepLines('from this machine:', steps), ...stepLines('in Airflow:', workloads.map(stepOf))],
+    [
+      ...stepLines('from this machine:', steps),
+      ...stepLines(
+        'in Airflow:',
+        workloads.map((one) => stepOf(one, checks)),
+      ),
+    ],
     [
       ...checkLines(others, paint),
       ...(ok && checks.includes(OTHER_TEAMS) ? [`${OTHER_TEAMS.message}; ${OTHER_TEAMS.hint}`] : []),

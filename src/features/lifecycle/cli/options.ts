@@ -2,7 +2,7 @@
 import { type Period, PERIODS } from '../../../core/schedule/periods.ts'
 import { parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT, YES } from '../../../terminal/shared-options.ts'
+import { DRY_RUN, KUBECTL, NO_AIRFLOW, RELEASE, STRICT_LOOKUPS, YES } from '../../../terminal/shared-options.ts'
 
 const PORT = {
   '--port <port>': {
@@ -71,7 +71,7 @@ export const VERIFY_OPTIONS = {
   '--airflow <python>':
     "repeat the lookups from this machine with this Python's VaultBackend, instead of asking Airflow",
   ...NO_AIRFLOW,
-  ...STRICT,
+  ...STRICT_LOOKUPS,
   '--project <name>': "check only this project's entries and who can read them",
   ...KUBECTL,
   ...RELEASE,
