@@ -1,6 +1,6 @@
 /** The local rows of the table in `test/health`. */
 import { it } from 'vitest'
-import { judge } from '../health/judge.helper.ts'
+import { expectViews } from '../health/judge.helper.ts'
 import { LocalSite } from '../health/local.helper.ts'
 import { LOCAL_STATES } from '../health/states.helper.ts'
 
@@ -9,5 +9,5 @@ for (const state of LOCAL_STATES)
     const site = new LocalSite()
     await site.deploy(state.line, state.variables)
     await state.arrange?.(site)
-    await judge(site, state)
+    await expectViews(site, state)
   })

@@ -1,7 +1,7 @@
 /** An Airflow in Docker Compose. Its containers only sleep, because a lookup needs no running component. */
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { run } from '../airflow/airflow.helper.ts'
 import { BACKEND, ROLE_FOLDER, Site } from './site.helper.ts'
 
@@ -46,33 +46,26 @@ export class ComposeSite extends Site {
     return this.compose('up', '-d')
   }
 
-  /** Starts a process that sets its title as Celery's worker does, after a start script has run `line`. */
+  /** Starts a process that loads setproctitle as Airflow's components do, after a start script has run `line`. */
   async upThroughScript(line: string, environment: object): Promise<void> {
     this.#through = ['sh', '/start.sh']
     this.write('start.sh', `${line}\nexec "$@"`)
+    this.write(
+      'airflow',
+      'import setproctitle, time\nsetproctitle.setproctitle(setproctitle.getproctitle())\nopen("/tmp/up", "w")\ntime.sleep(900)',
+    )
     await this.up({
       entrypoint: this.#through,
-      command: [
-        'python',
-        '-c',
-        'import setproctitle, time; setproctitle.setproctitle("[celeryd: a]"); time.sleep(900)',
-      ],
+      command: ['python', '/airflow', 'scheduler'],
       environment,
-      volumes: [`./${MOUNTED}:/run/plenum:ro`, './start.sh:/start.sh:ro'],
+      volumes: [`./${MOUNTED}:/run/plenum:ro`, './start.sh:/start.sh:ro', './airflow:/airflow:ro'],
     })
-    await this.compose(
-      'exec',
-      '-T',
-      'scheduler',
-      'sh',
-      '-c',
-      "until grep -q '^.celeryd' /proc/1/cmdline; do sleep 0.1; done",
-    )
+    await this.compose('exec', '-T', 'scheduler', 'sh', '-c', 'until [ -e /tmp/up ]; do sleep 0.1; done')
   }
 
   async compose(...args: string[]): Promise<void> {
     const { status, errors } = await run('docker', ['compose', ...args], this)
-    expect(status, errors).toBe(0)
+    if (status !== 0) throw new Error(errors)
   }
 
   async python(input: string): Promise<string> {

@@ -41,7 +41,7 @@ os._exit(0)`
 
 const MONITOR = ['monitor', '--once', '--skip', 'backup', 'review', 'audit']
 
-export async function judge(deployment: Deployment, { verdict, cause, isVisibleHere }: Expected): Promise<void> {
+export async function expectViews(deployment: Deployment, { verdict, cause, isVisibleHere }: Expected): Promise<void> {
   const { cwd, env, environment = 'dev', flags = [] } = deployment
   const printed = new Map<string, string>()
   const ask = async (...args: string[]): Promise<Verdict> => {

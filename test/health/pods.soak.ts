@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
-import { type Expected, judge } from './judge.helper.ts'
+import { type Expected, expectViews } from './judge.helper.ts'
 import { PodSite, type ReleaseShape } from './pods.helper.ts'
 
 interface State extends Expected, ReleaseShape {
@@ -87,7 +87,7 @@ for (const state of STATES)
     await site.prepare(state)
     await state.arrange?.(site)
     await site.deploy()
-    await judge(site, state)
+    await expectViews(site, state)
     const isHealthy = state.verdict === 'ok'
     const { status, stdout, stderr } = await runPlenum(
       ['verify', '--kubectl', ...(isHealthy ? ['--strict'] : [])],

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
 import { openHub, silent } from '../../src/index.ts'
 import { readSecret, sensitive, type VaultClient, writeSecret } from '../../src/vault/index.ts'
@@ -46,7 +46,7 @@ export class Site {
 
   async plenum(...args: string[]): Promise<void> {
     const { status, stdout, stderr } = await runPlenum(args, this)
-    expect(status, stdout + stderr).toBe(0)
+    if (status !== 0) throw new Error(stdout + stderr)
   }
 
   read(file: string): Record<string, unknown> {

@@ -93,7 +93,13 @@ async function doubtOf(context: CheckContext, runs: readonly ProbeRun[]): Promis
 function findingsOfRuns(runs: readonly ProbeRun[], doubt: string | undefined): Finding[] {
   const dated = ({ at }: ProbeRun, findings: readonly Finding[]): Finding[] =>
     findings.map((one) => ({ ...one, checkedAt: new Date(at).toISOString() }))
-  const failures = runs.flatMap((run) => dated(run, findingsOf(run.results.filter(isProblem))))
+  // `why` finds again what the probe of the whole hub found. The messages differ only in their list of entries.
+  const faultOf = ({ evidence, message }: CheckResult): string => `${evidence} ${message.replace(/ \([^(]*\)$/, '')}`
+  const known = new Set(lastWhole(runs)?.results.map(faultOf))
+  const failures = runs.flatMap((run) => {
+    const own = run.results.filter((one) => isProblem(one) && (run.scope === null || !known.has(faultOf(one))))
+    return dated(run, findingsOf(own))
+  })
   if (failures.length > 0)
     return failures.map((one) => ({
       ...one,

@@ -10,6 +10,7 @@ const CONTAINERS = z
     z.object({
       name: z.string(),
       ready: z.boolean(),
+      restartCount: z.number().default(0),
       state: z
         .object({
           running: z.object({ startedAt: z.string().nullish() }),
@@ -44,7 +45,10 @@ export interface PodStatus {
   /** Whether the pod is terminating or has finished. */
   readonly isOver: boolean
   /** The running containers, by name. */
-  readonly running: ReadonlyMap<string, { readonly since: string; readonly isReady: boolean }>
+  readonly running: ReadonlyMap<
+    string,
+    { readonly since: string; readonly isReady: boolean; readonly restarts: number }
+  >
   /** The most specific description of the pod's state. */
   readonly state: string
   /** Whether the pod is unlikely to start without a change. */
@@ -93,7 +97,9 @@ function statusOf({ metadata, status }: z.infer<typeof POD>): PodStatus {
     isOver: deletionTimestamp !== undefined || ['Succeeded', 'Failed'].includes(status.phase),
     running: new Map(
       status.containerStatuses.flatMap((one) =>
-        one.state.running ? [[one.name, { since: one.state.running.startedAt ?? '', isReady: one.ready }]] : [],
+        one.state.running
+          ? [[one.name, { since: one.state.running.startedAt ?? '', isReady: one.ready, restarts: one.restartCount }]]
+          : [],
       ),
     ),
     state: deletionTimestamp === undefined ? (failure ?? progress) : 'Terminating',

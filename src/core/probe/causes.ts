@@ -52,7 +52,7 @@ export function lostOptionCauses({ lostOptions }: Answered): readonly Cause[] {
 export function explainFailure({ cause, error, address, folder }: ProbeFailure, kwargsFrom = 'backend_kwargs'): Cause {
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
   const route =
-    "check that Vault is running, and that this address (airflow_address in plenum.yaml) works from Airflow's network"
+    "check that Vault is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network"
   const renew = "run `plenum up`, deliver the role's credential folder to Airflow, and restart Airflow"
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {

@@ -37,6 +37,8 @@ def kwargs_fault(suffix, _place, text):
         return "kwargs-json"
 
 COMPONENTS = {"scheduler", "worker", "triggerer", "dag-processor", "api-server", "api_server", "webserver", "standalone"}
+# setproctitle may cut off the last character.
+COMPONENTS |= {name[:-1] for name in COMPONENTS}
 
 def start_times(names):
     """Yields the start time of each running Airflow component that has our values for these environment variables."""

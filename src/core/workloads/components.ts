@@ -15,8 +15,17 @@ const BY_SUBCOMMAND: ReadonlyMap<string, Component> = new Map([
  * A regular expression for the subcommands that start a component. The last letter is optional, because setproctitle
  * cuts it off the command line when SPT_NOENV is set.
  */
-export const SUBCOMMANDS: string = [...BY_SUBCOMMAND.keys()].map((word) => `${word}?`).join('|')
+const SUBCOMMANDS = [...BY_SUBCOMMAND.keys()].map((word) => `${word}?`).join('|')
 const COMMAND = new RegExp(String.raw`(?<![\w-])airflow[\s\\]+(?:(?:celery|edge)\s+)?(${SUBCOMMANDS})\b`, 'g')
+
+/** The same in a running process. With SPT_NOENV, setproctitle cuts the last character off the command line. */
+export const RUNNING_SUBCOMMANDS: string = `${SUBCOMMANDS.replaceAll('|', '?|')}?`
+
+export function componentOfProcess(command: string): Component | undefined {
+  const cut = command.trimEnd()
+  const whole = [...BY_SUBCOMMAND.keys()].find((word) => cut.endsWith(` ${word.slice(0, -1)}`))
+  return componentOfCommand(cut + (whole?.at(-1) ?? ''))
+}
 
 /** Returns `all` for a script that starts several components. */
 export function componentOfCommand(command: string): Component | undefined {

@@ -1,5 +1,5 @@
 /** The command that starts Airflow's Python in a running container. */
-import { SUBCOMMANDS } from './components.ts'
+import { RUNNING_SUBCOMMANDS } from './components.ts'
 import type { KnownError } from './launcher.ts'
 
 /** Shell code that may change the secrets backend: it names the backend's variables, or loads variables from a file. */
@@ -23,7 +23,7 @@ const AS_AIRFLOW = String.raw`
 import sys
 sys.path[:] = filter(None, sys.path)
 import os, re, shutil
-COMPONENT = rb"(-m |\S*/)airflow (celery |edge )?(${SUBCOMMANDS})"
+COMPONENT = rb"(-m |\S*/)airflow (celery |edge )?(${RUNNING_SUBCOMMANDS})"
 TASK_POD = rb"-c .* plenum-probe"
 RETITLED = rb"airflow api_server|\[celeryd|gunicorn: master"
 def read(path):

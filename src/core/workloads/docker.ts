@@ -11,6 +11,7 @@ import { parseRecord } from '../../base/json/record.ts'
 import { run, type RunResult } from '../../base/system/run.ts'
 import { realPath } from '../runtime/consent-records.ts'
 import type { Container } from './containers.ts'
+import { mayBeCrashLooping } from './crash-loop.ts'
 import { explainFailure, type KnownError } from './launcher.ts'
 import { roleFoldersIn } from './role-folders.ts'
 import type { Obstacle } from './workload.ts'
@@ -32,6 +33,7 @@ const texts = z.array(z.string()).nullish()
 const INSPECTED = z.object({
   Id: z.string().regex(/^\w+$/),
   Image: z.string(),
+  RestartCount: z.number().default(0),
   State: z.object({ Status: z.string(), StartedAt: z.string() }),
   Config: z.object({
     Image: z.string(),
@@ -73,7 +75,9 @@ function obstacleOf(result: RunResult): Obstacle {
   }
 }
 
-function containerOf({ Id, Image, State, Config, Mounts, NetworkSettings }: z.infer<typeof INSPECTED>): Container {
+function containerOf(inspected: z.infer<typeof INSPECTED>): Container {
+  const { Id, Image, RestartCount, State, Config, Mounts, NetworkSettings } = inspected
+  const isRestarting = State.Status === 'running' && mayBeCrashLooping(RestartCount, State.StartedAt, Date.now())
   const label = (name: string): string => Config.Labels[LABEL + name] ?? ''
   const folder = resolve('/', label('project.working_dir'))
   const files = label('project.config_files').split(',')
@@ -92,7 +96,7 @@ function containerOf({ Id, Image, State, Config, Mounts, NetworkSettings }: z.in
     folder: realPath(folder),
     files:
       'io.astronomer.docker.cli' in Config.Labels ? undefined : files.map((file) => realPath(resolve(folder, file))),
-    status: State.Status,
+    status: isRestarting ? 'restarting' : State.Status,
     entrypoint: Config.Entrypoint?.join(' ') ?? '',
     command: Config.Cmd?.join(' ') ?? '',
     isAirflowImage: /(?:^|[/_-])airflow(?:[:@]|$)/.test(Config.Image) || 'org.apache.airflow.version' in Config.Labels,

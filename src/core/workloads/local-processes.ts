@@ -6,7 +6,7 @@ import { readProcFile } from '../../base/system/proc.ts'
 import { listProcesses } from '../../base/system/process-table.ts'
 import { findProgram } from '../../base/system/programs.ts'
 import { realPath } from '../runtime/consent-records.ts'
-import { componentOfCommand } from './components.ts'
+import { componentOfProcess } from './components.ts'
 import type { Component } from './workload.ts'
 
 export interface AirflowProcess {
@@ -30,7 +30,7 @@ export async function listAirflowProcesses(python: string): Promise<AirflowProce
     // In Airflow 2, setproctitle has already joined the arguments with spaces.
     const command = readProcFile(pid, 'cmdline').replaceAll('\0', ' ')
     const [, program, words = ''] = /^(.*?python[\d.]*) (?:-m |(?!-).*?\/)(airflow .*)/s.exec(command) ?? []
-    const component = componentOfCommand(words)
+    const component = componentOfProcess(words)
     if (program === undefined || component === undefined || !isPeer(pid)) return []
     const variables = readProcFile(pid, 'environ').matchAll(/([^\0=]+)=([^\0]*)\0/g)
     const env = Object.fromEntries([...variables].map(([, name = '', value]) => [name, value]))

@@ -10,6 +10,7 @@ import type { ReleaseOptions } from '../kubernetes/release.ts'
 import { namedRole } from '../kubernetes/workload-settings.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { componentOfName } from './components.ts'
+import { mayBeCrashLooping } from './crash-loop.ts'
 import { podWorkload, requestObstacle } from './pod-exec.ts'
 import { taskPodWorkload } from './task-pod.ts'
 import { readTaskPods } from './task-pod-template.ts'
@@ -82,7 +83,9 @@ async function inWorkload(search: Search, workload: AirflowWorkload, all: readon
   )
   if (pods.length === 0) return [stopped(`${workload.name} has no running pod`)]
   return pods.map(({ name: pod, running, state }): Candidate => {
-    if (!running.has(container)) return stopped(`pod ${pod} is not running (${state})`)
+    const own = running.get(container)
+    if (own === undefined) return stopped(`pod ${pod} is not running (${state})`)
+    if (mayBeCrashLooping(own.restarts, own.since, Date.now())) return stopped(`pod ${pod} is restarting`)
     const name = workload.name.includes('/') ? `pod ${pod}/${container}` : `pod ${pod}`
     const component = componentOfName(workload.component) ?? 'all'
     return podWorkload(search.kubectl, { name, component, project }, { namespace, pod, container })

@@ -55,7 +55,9 @@ export function stepOf(
     return { step, status: 'failed', text: 'gets nothing from Vault, its environment or its database' }
   const text = `gets the ${kind} from ${SOURCES[source]}${via === null ? '' : `, through ${via}`}`
   if (source !== 'vault') return { step, status: 'failed', text }
-  const isFaulty = checks.some(({ state, evidence }) => state === 'problem' && evidence?.split(', ').includes(step))
+  const states = new Set(checks.flatMap(({ state, evidence }) => (evidence?.split(', ').includes(step) ? state : [])))
+  const isFaulty = states.has('problem')
+  if (!isFaulty && states.has('not-checked')) return { step, status: 'unchecked', text: `a new process ${text}` }
   return isFaulty ? { step, status: 'failed', text: `${text}, but see the reason above` } : { step, status: 'ok', text }
 }
 
