@@ -38,8 +38,8 @@ const EXCEPTIONS = {
     'the digests of revoked values are not an entry',
   ],
   'src/features/access/last-review.ts': ['writeSecret', 'the record of the last access review is not an entry'],
-  'src/features/publish/status.ts': ['writeSecret', 'the published status is a generated record, not an entry'],
-  'src/features/rotate/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],
+  'src/core/health/published.ts': ['writeSecret', 'the published status is a generated record, not an entry'],
+  'src/core/rotation/journal.ts': ['writeSecret', 'the journal of rotations is not an entry'],
   'src/features/sync/model/sync-key.ts': ['writeSecret', "the key of sync's digests is not an entry"],
   'src/sources/clean-up/undo-store.ts': ['removeSecret writeSecret', 'undo records are not entries'],
   'src/features/sync/model/vault-object.ts': [

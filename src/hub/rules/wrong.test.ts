@@ -755,6 +755,11 @@ const WRONG: readonly Case[] = [
     hub(`${HEAD}environments: { dev: { vault: embedded, overrides: { nobody: {} } } }\n`),
     'error hub-override at environments.dev.overrides.nobody',
   ],
+  [
+    'two places for one Airflow',
+    hub(`${HEAD}environments: { dev: { vault: embedded, airflow_location: { python: auto, compose: {} } } }`),
+    'error hub-airflow-location at environments.dev.airflow_location',
+  ],
   // Teams (more cases are in `teams.test.ts`)
   ['teams as a boolean', hub(`${HEAD}teams: true\n`), 'error hub-teams at teams'],
   [
