@@ -37,9 +37,10 @@ const LOGINS = {
 /** The files allowed to look up a secret ID, and why. Like a login, a lookup sends the secret ID to the server. */
 const LOOKUPS = {
   'core/credentials/credentials.ts': 'only at a declared address, or where the role ID matches',
+  'core/credentials/holdings.ts': 'after `requireOwnServer`',
+  'core/health/role-files.ts': 'after `requireOwnServer`',
   'core/reconcile/login-facts.ts': 'only after `connect` has tried to log in there',
   'core/runtime/other-credentials.ts': 'asks a copy of the embedded store in this process',
-  'features/credentials/list.ts': 'after `requireOwnServer`',
 }
 
 it('only connect and the listed exceptions log in as a role', () => {

@@ -18,6 +18,7 @@ const ALL = runnable(Object.values(COMMANDS))
 const READ_ONLY = [
   'access',
   'admin',
+  'airflow dag',
   'backup list',
   'ci plan',
   'cluster check',
