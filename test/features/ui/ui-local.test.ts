@@ -107,7 +107,7 @@ it("presents no client certificate from this machine to a connection's host", as
   expect(await ask('airflow/connections/trading/mutual')).toMatchObject({
     status: 'unverified',
     method: 'reachability',
-    note: expect.stringContaining("this machine's credentials"),
+    note: expect.stringContaining('local credentials'),
   })
   expect(received).toEqual([])
 })
