@@ -1,5 +1,5 @@
 /** The result of `plenum verify`. Pure. */
-import { type CheckResult, lookupsPass, THIS_MACHINE } from '../../hub/check-result.ts'
+import { type CheckResult, passes, THIS_MACHINE } from '../../hub/check-result.ts'
 import type { ReleaseReport } from '../kubernetes/release-findings.ts'
 import type { VerifyReport } from '../verify/index.ts'
 import type { RealReport } from './verify-interpreter.ts'
@@ -15,12 +15,10 @@ export interface Verified {
   readonly release?: ReleaseReport
 }
 
-/** Returns true if no check found a problem. With `strict`, a check that could not run fails too. */
-export function isVerified(
-  { checks, release }: Verified,
-  { strict }: { readonly strict?: boolean | undefined } = {},
-): boolean {
-  return lookupsPass(checks, strict) && release?.ok !== false
+/** Returns true if no check found a problem. Without `checks`, judges the reports alone. */
+export function isVerified({ checks, report, real, release }: Omit<Verified, 'checks'> & Partial<Verified>): boolean {
+  if (release?.ok === false) return false
+  return checks === undefined ? report.ok && passes(checksOfInterpreter(real)) : passes(checks)
 }
 
 export function checksOfInterpreter(real: RealReport | undefined): CheckResult[] {

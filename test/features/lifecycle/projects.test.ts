@@ -121,6 +121,8 @@ it("a team deletes what it no longer declares, and neither deletes nor sees othe
 
   const verified = await verifyOpenHub(openHub(options, silent, 'unchecked'), { ...doing, project })
   expect(isVerified(verified)).toBe(true)
+  const withoutChecks = [true, false].map((ok) => ({ report: { ...verified.report, ok }, real: undefined }))
+  expect(withoutChecks.map(isVerified)).toEqual([true, false])
   expect(verified.report.lookups.map(({ id }) => id)).toEqual(['symbols'])
   expect(new Set(verified.report.isolation.map(({ role }) => role))).toEqual(
     new Set([`plenum-${name}-airflow`, `plenum-${name}-project-trading`]),

@@ -17,6 +17,7 @@ import { usageError } from '../../../base/findings/failure.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { ReleaseReport } from '../../../core/kubernetes/release-findings.ts'
 import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
+import { lookupsPass } from '../../../hub/check-result.ts'
 import { verifyUndeclared } from '../verify-undeclared.ts'
 import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
@@ -47,7 +48,7 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
       })
     })
     const { report, real, release, checks } = verified
-    const ok = isVerified(verified, options)
+    const ok = isVerified(verified) && lookupsPass(verified.checks, options.strict)
     for (const warning of versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider)) screen.warn(warning)
     screen.print(screen.calls(renderVerify(report, screen.paint)))
     if (real !== undefined) screen.print(renderReal(real, screen.paint))
