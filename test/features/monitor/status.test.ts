@@ -99,7 +99,7 @@ it('reports an active revocation, and its value until that is replaced', async (
   await run('revoke fresh --yes')
   expect(await status(1)).toContain('`plenum revoke variable:fresh --lift`')
   await run('revoke variable:fresh --lift --yes')
-  expect(await status(1)).toContain('`plenum set fresh`')
+  expect(await status(1)).toContain('`plenum edit fresh`')
   edit('fresh: one', 'fresh: two')
   await run('apply --yes')
   await status(0)
