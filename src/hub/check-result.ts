@@ -21,6 +21,17 @@ export interface CheckResult {
 
 export const THIS_MACHINE = 'this machine'
 
+type VerdictCode = 'airflow-lookup'
+
+/** The code of the result that says whether Airflow gets its entries from Vault. */
+export const VERDICT: VerdictCode = 'airflow-lookup'
+export const NOT_ASKED = 'not checked in Airflow'
+
+/** Returns the workloads in which a result of the probe was observed. */
+export function workloadsOf({ evidence }: CheckResult): string[] {
+  return evidence?.split(', ') ?? []
+}
+
 /** With `strict`, a check that could not run is a failure too. */
 export function passes(results: readonly Pick<CheckResult, 'state' | 'omitted'>[], strict = false): boolean {
   return results.every(({ state, omitted }) => state !== 'problem' && !(strict && state === 'not-checked' && !omitted))

@@ -1,10 +1,9 @@
 /** Formats the health checks for `verify` and `why`. Of those that passed, only Airflow's answer is shown. Pure. */
 import { groupBy } from '../base/collections/groups.ts'
 import { visible } from '../base/sensitive/index.ts'
-import { VERDICT } from '../core/health/probe-runs.ts'
 import type { Paint } from '../core/plan/index.ts'
 import { describeCheck } from '../core/reconcile/report-findings.ts'
-import type { CheckResult } from '../hub/check-result.ts'
+import { type CheckResult, VERDICT } from '../hub/check-result.ts'
 
 export function checkLines(checks: readonly CheckResult[], paint: Paint): string[] {
   const marks = {

@@ -1,5 +1,5 @@
 /** Decides whether `verify` or `why` may ask Airflow now, asks it, and keeps the result for the other views. */
-import type { CheckResult } from '../../hub/check-result.ts'
+import { type CheckResult, VERDICT, workloadsOf } from '../../hub/check-result.ts'
 import { type HubRole, shortRoleName } from '../../hub/index.ts'
 import type { Session } from '../entries/find.ts'
 import { type AirflowReport, askAirflow, type AskOptions } from '../probe/ask.ts'
@@ -9,7 +9,6 @@ import { type FindOptions, findWorkloads, locationOf } from '../workloads/find.t
 import { runChecks } from './checks.ts'
 import type { EntryScope } from './entry-states.ts'
 import { saveLastProbe } from './last-probe.ts'
-import { VERDICT } from './probe-runs.ts'
 
 export interface AirflowOptions extends Pick<FindOptions, 'kubectl' | 'release' | 'namespace'> {
   /** If false, nothing is run where Airflow runs. Default true. */
@@ -33,9 +32,7 @@ export interface Consulted extends AirflowReport {
 export async function consultAirflow(session: Session, options: Consultation): Promise<Consulted> {
   const refusal = reasonNotToAsk(session, options)
   const { checks, answers } = refusal === undefined ? await ask(session, options) : { checks: [refusal], answers: [] }
-  const passed = checks.flatMap(({ code, state, evidence }) =>
-    code === VERDICT && state === 'ok' ? (evidence?.split(', ') ?? []) : [],
-  )
+  const passed = checks.filter(({ code, state }) => code === VERDICT && state === 'ok').flatMap(workloadsOf)
   const confirmed = new Set(
     answers.flatMap(({ workload, role, lookups }) => (lookups.length > 0 && passed.includes(workload) ? role : [])),
   )

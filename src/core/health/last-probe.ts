@@ -2,7 +2,7 @@
 import * as z from 'zod'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
-import type { CheckResult } from '../../hub/check-result.ts'
+import { type CheckResult, NOT_ASKED, VERDICT } from '../../hub/check-result.ts'
 import { type DatedSection, section, withEnvironment } from '../../hub/status-format.ts'
 import type { Session } from '../entries/find.ts'
 import { warn } from '../runtime/observer.ts'
@@ -12,11 +12,10 @@ import { type EntryScope, isInScope } from './entry-states.ts'
 import { readLocalRecord, writeLocalRecord } from './local-record.ts'
 import { type Finding, findingsOf, note, notChecked, type Outcome } from './outcome.ts'
 import { readProbeBasis, whyOutdated } from './probe-basis.ts'
-import { isObstacle, isProblem, PROBE_RUNS, type ProbeRun, probeRunOf, settle, VERDICT } from './probe-runs.ts'
+import { isObstacle, isProblem, PROBE_RUNS, type ProbeRun, probeRunOf, settle } from './probe-runs.ts'
 import { changePublished, readPublished } from './published.ts'
 
 const LOCAL = z.object({ runs: PROBE_RUNS })
-export const NOT_ASKED = 'not checked in Airflow'
 
 /**
  * Records the checks of one probe, or of an attempt that could not ask. `startedAt` is the time before the first lookup.

@@ -4,7 +4,7 @@
  * Invariant: a failure stays until a later probe has asked the same question, and only a probe of the whole hub passes.
  */
 import * as z from 'zod'
-import type { CheckResult } from '../../hub/check-result.ts'
+import { type CheckResult, VERDICT, workloadsOf } from '../../hub/check-result.ts'
 
 export interface ProbeRun {
   /** When the probe started, in Unix ms. */
@@ -58,15 +58,12 @@ export const PROBE_RUNS: z.ZodType<ProbeRun[]> = z.array(
   }),
 )
 
-export const VERDICT = 'airflow-lookup'
 const MAX_RESULTS = 20
 const MAX_CLOCK_SKEW_MS = 300_000
 
 export const isProblem = ({ state }: CheckResult): boolean => state === 'problem'
 
 export const isObstacle = ({ code, state }: CheckResult): boolean => code === VERDICT && state === 'not-checked'
-
-const workloadsOf = ({ evidence }: CheckResult): string[] => evidence?.split(', ') ?? []
 
 export function probeRunOf(checks: readonly CheckResult[], run: Pick<ProbeRun, 'at' | 'scope' | 'basis'>): ProbeRun {
   const verdicts = checks.filter(({ code }) => code === VERDICT)

@@ -1,7 +1,7 @@
 /** Decides whether Airflow gets Vault's current values from Vault. Pure. */
 import { plural } from '../../base/text/plural.ts'
 import { type HubRole, lookupFoldersOf } from '../../hub/index.ts'
-import type { CheckResult } from '../../hub/check-result.ts'
+import { type CheckResult, NOT_ASKED, VERDICT } from '../../hub/check-result.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { differingFields } from '../verify/digest.ts'
 import type { LookupFinding } from '../verify/findings.ts'
@@ -13,17 +13,16 @@ import { mergeObservations, type Observation } from './observations.ts'
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'message' | 'hint'>
 
-const CODE = 'airflow-lookup'
 const SETTINGS = 'the settings that `plenum airflow config` prints'
 const COMPARE = `compare Airflow's settings with ${SETTINGS} for this environment`
 
 export function notChecked(cause: string, hint: string): CheckResult {
   return {
-    code: CODE,
+    code: VERDICT,
     state: 'not-checked',
     subject: null,
     evidence: null,
-    message: `not checked in Airflow: ${cause}`,
+    message: `${NOT_ASKED}: ${cause}`,
     hint,
   }
 }
@@ -70,7 +69,7 @@ function startupProblems({ workload: { name }, answer }: Probed): Observation[] 
   const { state, message } = isUnasked
     ? notChecked(text, hint)
     : problem(`Airflow cannot read from Vault: ${text}`, hint)
-  return [{ code: CODE, workload: name, state, message, hint }]
+  return [{ code: VERDICT, workload: name, state, message, hint }]
 }
 
 /** A server needs no backend if the workers have their own. What tasks still get from it is judged with the workers. */
@@ -81,7 +80,13 @@ function servesNoTask({ component, backend }: WorkloadAnswer, answers: readonly 
 
 function judgeWorkload(hub: Deployment, role: HubRole, answer: WorkloadAnswer): Observation[] {
   const { workload, lookups, results, changedFiles } = answer
-  const observe = ({ state, message, hint }: Verdict): Observation => ({ code: CODE, workload, state, message, hint })
+  const observe = ({ state, message, hint }: Verdict): Observation => ({
+    code: VERDICT,
+    workload,
+    state,
+    message,
+    hint,
+  })
   const found: Observation[] = lookups.flatMap((lookup) => {
     const subject = subjectOf(lookup)
     const result = results.get(subject)

@@ -1,6 +1,5 @@
 /** Combines this machine's trace of a lookup with the health checks and Airflow's own answers. Pure. */
-import type { CheckResult } from '../../hub/check-result.ts'
-import { VERDICT } from '../../core/health/probe-runs.ts'
+import { type CheckResult, VERDICT, workloadsOf } from '../../hub/check-result.ts'
 import { type Source, subjectOf } from '../../core/probe/answer.ts'
 import type { WorkloadAnswer } from '../../core/probe/combine.ts'
 import { describeCheck } from '../../core/reconcile/report-findings.ts'
@@ -55,10 +54,10 @@ export function stepOf(
     return { step, status: 'failed', text: 'gets nothing from Vault, its environment or its database' }
   const text = `gets the ${kind} from ${SOURCES[source]}${via === null ? '' : `, through ${via}`}`
   if (source !== 'vault') return { step, status: 'failed', text }
-  const states = new Set(checks.flatMap(({ state, evidence }) => (evidence?.split(', ').includes(step) ? state : [])))
-  const isFaulty = states.has('problem')
-  if (!isFaulty && states.has('not-checked')) return { step, status: 'unchecked', text: `a new process ${text}` }
-  return isFaulty ? { step, status: 'failed', text: `${text}, but see the reason above` } : { step, status: 'ok', text }
+  const states = new Set(checks.filter((one) => workloadsOf(one).includes(step)).map(({ state }) => state))
+  if (states.has('problem')) return { step, status: 'failed', text: `${text}, but see the reason above` }
+  if (states.has('not-checked')) return { step, status: 'unchecked', text: `a new process ${text}` }
+  return { step, status: 'ok', text }
 }
 
 /** This machine's part of the verdict. Its login and its permissions do not matter once Airflow has read the entry. */

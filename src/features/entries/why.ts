@@ -11,11 +11,10 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
 import { runChecks } from '../../core/health/checks.ts'
 import { type AirflowOptions, consultAirflow } from '../../core/health/consult-airflow.ts'
-import { VERDICT } from '../../core/health/probe-runs.ts'
 import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { checkServing } from '../../core/runtime/with-vault.ts'
-import { type CheckResult, lookupsPass, THIS_MACHINE } from '../../hub/check-result.ts'
+import { type CheckResult, lookupsPass, THIS_MACHINE, VERDICT } from '../../hub/check-result.ts'
 import {
   accessOf,
   centralReader,

@@ -1,8 +1,8 @@
 /** `plenum why`: prints the verdict, the lookup from this machine, and what each of Airflow's workloads got. */
+import { VERDICT } from '../../../hub/check-result.ts'
 import { shellQuote } from '../../../airflow/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
-import { VERDICT } from '../../../core/health/probe-runs.ts'
 import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { describeCheck } from '../../../core/reconcile/report-findings.ts'

@@ -1,9 +1,7 @@
 /** `plenum status`: prints the status report, and exits with status 1 if there are problems. */
 import { plural } from '../../../base/text/plural.ts'
-import { NOT_ASKED } from '../../../core/health/last-probe.ts'
-import { VERDICT } from '../../../core/health/probe-runs.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { type CheckResult, passes } from '../../../hub/check-result.ts'
+import { type CheckResult, passes, NOT_ASKED, VERDICT } from '../../../hub/check-result.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
