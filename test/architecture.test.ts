@@ -119,7 +119,7 @@ const TABLE = parseTable({
   'features/import': 'features/doctor',
   'features/init': 'features/adopt features/doctor features/import',
   'features/init/cli': 'features/adopt features/adopt/cli',
-  'features/lifecycle': 'features/publish features/uses',
+  'features/lifecycle': 'features/publish features/services features/uses',
   'features/lifecycle/cli': 'features/adopt features/entries/cli features/rotate',
   'features/monitor': 'features/access features/sync features/uses',
   'features/monitor/model': 'core/audit-log core/health core/verify hub node:crypto yaml',

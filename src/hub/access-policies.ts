@@ -11,9 +11,11 @@
  *   list each role by its full name.
  */
 import { outsideRefusal } from './allow-list.ts'
+import { envVarsOf } from './env-vars.ts'
 import { OBJECT_KINDS, objectFolder, optionKey, ownFolder, projectFolder } from './layout.ts'
 import type { Hub } from './hub.ts'
 import type { PolicyRule } from './policy-text.ts'
+import type { RolePurpose } from './role.ts'
 
 export const AUTH_MOUNT = 'approle'
 export const ROLES: string = `auth/${AUTH_MOUNT}/role`
@@ -50,6 +52,16 @@ export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): 
       mayRead(`${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}`, `Airflow's own option ${option}`),
     ),
   ]
+}
+
+/** Lets a role read the entries behind its `env_vars` that are outside its own folders. */
+export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
+  const outside = envVarsOf(hub, purpose).filter(
+    ({ entry }) => (entry.kind === 'secret') !== (purpose.kind === 'project'),
+  )
+  return [...new Set(outside.map(({ path }) => path))].map((path) =>
+    mayRead(`${hub.vault.mount}/data/${path}`, 'listed under env_vars'),
+  )
 }
 
 export function projectRules(hub: Hub, project: string): PolicyRule[] {

@@ -22,6 +22,7 @@ import {
   AUTH_MOUNT,
   airflowRules,
   ciRules,
+  envVarRules,
   mayRead,
   namePrefix,
   LOCKOUT_RULES,
@@ -274,6 +275,7 @@ function textOf(
   target?: VaultTarget,
 ): string {
   const [readers, rules] = contentOf(hub, purpose, mounts)
+  rules.push(...envVarRules(hub, purpose))
   if (purpose.kind === 'ci') rules.push(...platformRoleRules(hub, pipelineMounts, 'read'))
   if (purpose.kind === 'operator')
     rules.push(...platformRoleRules(hub, pipelineMounts, 'write'), ...REVOKING_RULES, ...LOCKOUT_RULES, WRITERS_RULE)

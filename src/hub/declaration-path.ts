@@ -10,9 +10,17 @@ type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
 
 /** Returns the location where the entry is, or would be, declared. */
 export function declarationPath(hub: Hub, entry: Named): YamlLocation {
-  const own = hub.projects.find(({ name }) => name === entry.project)?.file
-  const keys = keysInProject(entry)
-  return own === undefined ? { file: hub.file, keys: ['projects', entry.project, ...keys] } : { file: own, keys }
+  return pathInProject(hub, entry.project, keysInProject(entry))
+}
+
+/** Returns the location where an environment variable is, or would be, listed. */
+export function envVarPath(hub: Hub, project: string, name: string): YamlLocation {
+  return pathInProject(hub, project, ['env_vars', name])
+}
+
+function pathInProject(hub: Hub, project: string, keys: readonly string[]): YamlLocation {
+  const own = hub.projects.find(({ name }) => name === project)?.file
+  return own === undefined ? { file: hub.file, keys: ['projects', project, ...keys] } : { file: own, keys }
 }
 
 /** Returns, for each environment, the location where the entry is, or would be, overridden. */

@@ -30,6 +30,7 @@ export const EMPTY_IN_PROJECT: EmptyKey = {
     connections: { ...LEFT_OUT, below: { '*': CONNECTION } },
     variables: LEFT_OUT,
     secrets: LEFT_OUT,
+    env_vars: LEFT_OUT,
   },
 }
 

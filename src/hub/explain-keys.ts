@@ -32,6 +32,7 @@ function mappingAt(path: DocPath): MappingKind | undefined {
       return top === 'environments' ? 'target' : undefined
     case 4:
       if (top === 'environments') return key === 'airflow_auth' ? key : 'auth'
+      if (section === 'env_vars') return 'env_var'
       return section === 'connections' ? 'connection' : undefined
     case 5:
       return top === 'environments' && isLoginMethod(inner) ? inner : undefined

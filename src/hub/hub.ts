@@ -63,9 +63,19 @@ export interface DeclaredEntry {
   readonly rotate?: RotationRule
   /** True if `airflow.options` maps `core.fernet_key` to this entry. Airflow reads its `value` field. */
   readonly isFernetKey?: true
+  /** The variables under the project's `env_vars` that take their value from this entry. Default: none. */
+  readonly envVars?: readonly EnvVar[]
   readonly at: Position
   /** The current environment's override of this entry, if any. It is already applied to `fields`. */
   readonly override?: Override
+}
+
+export interface EnvVar {
+  readonly name: string
+  /** A dotted field name, as in `Fields`. */
+  readonly field: string
+  /** Whether the variable has the path of a file with the value. */
+  readonly isFile: boolean
 }
 
 /** The connection type and the fields of an `external` entry, without their values. */

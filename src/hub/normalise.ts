@@ -18,6 +18,7 @@ import type { Complaint, DocPath } from './messages.ts'
 import { overridesLocation } from './overrides.ts'
 import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
+import { readEnvVars, withEnvVars } from './read-env-vars.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
 import {
@@ -121,7 +122,12 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     return entry.kind === 'secret' && entry.id === fernetKey ? { ...one, entry: { ...entry, isFernetKey: true } } : one
   })
   const placed = hub.prefix === undefined ? read : withSources(read, (path) => translatePath(path, declared, hub))
-  const entries = written.teams === undefined ? placed : pointingAtOriginals(hub, placed)
+  const pointed = written.teams === undefined ? placed : pointingAtOriginals(hub, placed)
+  const listed = readEnvVars(written, { ...hub, entries: pointed.map(({ entry }) => entry) }, document)
+  const entries = pointed.map((one) => {
+    const envVars = listed.get(one.entry)
+    return envVars === undefined ? one : { ...one, entry: withEnvVars(one.entry, envVars) }
+  })
   return { hub: { ...hub, entries: entries.map(({ entry }) => entry) }, entries }
 }
 

@@ -38,6 +38,16 @@ export function lookupFoldersOf(hub: Layout, reader: RolePurpose, kind: ObjectKi
   return supportsPathLists(hub.airflow.provider) ? [own, shared] : [own]
 }
 
+/** Returns the path at which a role finds an entry: the entry's own, or that of a copy in the role's folders. */
+export function pathForReader(
+  hub: Layout,
+  reader: RolePurpose,
+  { kind, id, path, copies = [] }: DeclaredEntry,
+): string {
+  const asked = kind === 'secret' ? [] : lookupFoldersOf(hub, reader, kind).map((folder) => `${folder}/${id}`)
+  return asked.find((one) => one === path || copies.includes(one)) ?? path
+}
+
 export function isMeantFor(reader: RolePurpose, { project, sharedWith = [] }: DeclaredEntry): boolean {
   if (reader.kind === 'airflow' || sharedWith === 'all') return true
   return 'project' in reader && (reader.project === project || sharedWith.includes(reader.project))
@@ -48,8 +58,9 @@ export function isMeantFor(reader: RolePurpose, { project, sharedWith = [] }: De
  * read. Pipelines, `plenum sync` and the `operator` role serve no entries.
  */
 export function isRoleInUse({ entries, airflow }: Hub, { purpose }: Pick<HubRole, 'purpose'>): boolean {
+  const isForAirflow = ({ kind, envVars }: DeclaredEntry): boolean => kind !== 'secret' || envVars !== undefined
   if (purpose.kind === 'team')
-    return airflow.options.size > 0 || entries.some((entry) => entry.kind !== 'secret' && isMeantFor(purpose, entry))
+    return airflow.options.size > 0 || entries.some((entry) => isForAirflow(entry) && isMeantFor(purpose, entry))
   if (purpose.kind === 'project')
     return entries.some(({ kind, project }) => kind === 'secret' && project === purpose.project)
   return isReader(purpose) || purpose.kind === 'page'

@@ -10,6 +10,7 @@ import type { Json } from '../base/sensitive/index.ts'
 import { AGENT, AGENT_KEYS } from './agent-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'
 import { DIFFERENCES } from './differences-schema.ts'
+import { ENV_VAR_KEYS, ENV_VARS } from './env-vars-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
 import { LOCATION, LOCATION_KEYS } from './location-schema.ts'
 import { PIPELINE, PIPELINE_KEYS } from './pipeline-schema.ts'
@@ -216,8 +217,9 @@ const project = z
     variables: z.record(z.string(), variable).optional().meta({ description: 'Airflow variables by key.' }),
     secrets: z.record(z.string(), secret).optional().meta({
       description:
-        "Secrets for the project's own services, stored at <vault.projects>/<project>/<name>. Only the project's role reads them.",
+        "Secrets for the project's own services, stored at <vault.projects>/<project>/<name>. Airflow reads only those that env_vars or airflow.options name.",
     }),
+    env_vars: ENV_VARS,
   })
   .meta({ description: 'The connections, variables and secrets of one team.' })
 
@@ -462,6 +464,7 @@ export type MappingKind =
   | 'project'
   | 'allow'
   | 'connection'
+  | 'env_var'
 export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   hub: Object.keys(hub.shape),
   airflow: Object.keys(hub.shape.airflow.shape),
@@ -477,4 +480,5 @@ export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   project: Object.keys(project.shape),
   allow: ALLOW_KEYS,
   connection: Object.keys(connection.shape),
+  env_var: ENV_VAR_KEYS,
 }

@@ -3,6 +3,7 @@
  * them to a `Hub`, and no later step uses them.
  */
 import type { AgentRule } from './agent-schema.ts'
+import type { WrittenEnvVar } from './env-vars-schema.ts'
 import type { AirflowLocation } from './location-schema.ts'
 import type { AllowList, Hub, Pipeline } from './hub.ts'
 import type { Json } from '../base/sensitive/index.ts'
@@ -56,6 +57,7 @@ export interface WrittenProject {
   readonly connections?: Readonly<Record<string, WrittenConnection>> | undefined
   readonly variables?: Readonly<Record<string, Json>> | undefined
   readonly secrets?: Readonly<Record<string, WrittenSecret>> | undefined
+  readonly env_vars?: Readonly<Record<string, WrittenEnvVar>> | undefined
 }
 
 /** A credential that Plenum must read before it can connect to Vault. */

@@ -15,6 +15,7 @@ import { VaultUsageError } from './errors.ts'
 import { refusalFolderOf } from './login-guard.ts'
 import { afterCheck, appRoleToken } from './token-providers.ts'
 import { clusterIdsAt, readClusterId } from './cluster-id.ts'
+import { isListedVariable, type ListedVariable } from './listed-variables.ts'
 
 export const SERVICE_FILE = 'service.json'
 
@@ -37,6 +38,8 @@ export interface ServiceFile extends FolderVault {
   readonly secrets: readonly string[]
   /** The fields that contain base64-encoded binary data, each as `secret.field`. */
   readonly binary: readonly string[]
+  /** The project's `env_vars`, if it has any. */
+  readonly envVars?: readonly ListedVariable[] | undefined
   /**
    * The names of the environment variables that Plenum itself uses to log in to Vault. These variables are not passed
    * on to the service.
@@ -70,6 +73,8 @@ export function readServiceFile(folder: string): ServiceFile {
 export function isServiceFile(file: Partial<Record<keyof ServiceFile, unknown>>): file is ServiceFile {
   const texts = [file.mount, file.path, file.stamp, file.namespace ?? '', file.authority ?? '', file.clusterId ?? '']
   const lists = [texts, file.addresses, file.secrets, file.binary, file.withheld, file.sources]
+  const { envVars = [] } = file
+  if (!Array.isArray(envVars) || !envVars.every(isListedVariable)) return false
   return file.format === 1 && lists.every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string'))
 }
 

@@ -12,6 +12,7 @@ import { VaultError, VaultUsageError } from './errors.ts'
 import { inMount, readSecret } from './kv2.ts'
 import { readServiceFile, serviceClient, type ServiceFile } from './service-folder.ts'
 import { revokeSelf } from './token.ts'
+import { type ListedVariable, textAtKeys } from './listed-variables.ts'
 
 export interface ServiceOptions {
   /** The project's credential folder. Default: PLENUM_CREDENTIALS. */
@@ -40,6 +41,8 @@ export interface ServiceField {
   readonly value: Sensitive<string>
   /** Whether the value is base64-encoded binary data. */
   readonly isBinary: boolean
+  /** Set if the project lists the field under `env_vars`. For a connection or variable, `secret` is its path. */
+  readonly listed?: Pick<ListedVariable, 'name' | 'isFile'>
 }
 
 export interface ServiceSecrets {
@@ -90,7 +93,7 @@ interface SecretSource {
   /** The client to read with. It is closed when `ServiceSecrets.close` is called. */
   readonly client: VaultClient
   /** Returns which secrets to read. Called before each refresh. */
-  readonly describe: () => Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary'>
+  readonly describe: () => Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary' | 'envVars'>
   /** Whether to revoke the client's token on close. */
   readonly ownsToken: boolean
 }
@@ -158,24 +161,35 @@ async function readAll(
   only: ServiceOptions['secrets'],
   signal: AbortSignal,
 ): Promise<ServiceField[]> {
-  const { mount, path, secrets, binary } = describe()
-  const fields = await mapBounded([...new Set(only ?? secrets)], client.pace, async (secret) => {
-    const secretPath = `${path}/${secret}`
-    const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
-    if (read.kind !== 'found') {
+  const { mount, path, secrets, binary, envVars = [] } = describe()
+  const own = (only ?? secrets).map((secret) => `${path}/${secret}`)
+  const paths = new Set([...own, ...(only === undefined ? envVars.map((one) => one.path) : [])])
+  const fields = await mapBounded([...paths], client.pace, async (secretPath) => {
+    const lacks = (what: string): VaultError => {
       const call = { method: 'GET', path: inMount(mount, 'data', secretPath), address: client.address } as const
-      throw new VaultError(
-        'vault-no-field',
-        `${mount}/${secretPath} is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`,
-        call,
-      )
+      return new VaultError('vault-no-field', `${mount}/${secretPath} ${what}`, call)
     }
-    return Object.entries(read.data.reveal()).map(([field, value]) => ({
+    const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
+    if (read.kind !== 'found') throw lacks(`is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`)
+    const isOwn = own.includes(secretPath)
+    const secret = isOwn ? secretPath.slice(path.length + 1) : secretPath
+    const fieldOf = (field: string, value: Sensitive<string>): ServiceField => ({
       secret,
       field,
-      value: sensitive(typeof value === 'string' ? value : exactJsonText(value)),
+      value,
       isBinary: binary.includes(`${secret}.${field}`),
-    }))
+    })
+    const listed = envVars
+      .filter((one) => one.path === secretPath)
+      .map(({ name, keys, isFile }) => {
+        const value = textAtKeys(read.data, keys)
+        if (value === undefined) throw lacks(`has no field ${keys.join('.')} for ${name}; set it with \`plenum set\``)
+        return { ...fieldOf(keys.join('.'), value), listed: { name, isFile } }
+      })
+    const others = Object.entries(isOwn ? read.data.reveal() : {})
+      .filter(([field]) => !listed.some((one) => one.field === field))
+      .map(([field, value]) => fieldOf(field, sensitive(typeof value === 'string' ? value : exactJsonText(value))))
+    return [...listed, ...others]
   })
   return fields.flat()
 }

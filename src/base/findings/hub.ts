@@ -97,6 +97,11 @@ export const HUB = {
       'a number has too many digits or is infinite, so Airflow would get a different value. If only the formatting would change, such as `007` to `7`, this is a warning instead of an error',
     fix: 'put the number in quotes',
   },
+  'hub-env-var': {
+    happened:
+      "an item of [`env_vars`](plenum-yaml.md#env_vars) is invalid: the name is reserved or listed twice, or it does not point to a field of one of the project's entries",
+    fix: 'for example, write `API_TOKEN: { secret: airflow_env }` or `DBT_PASSWORD: { connection: warehouse, field: password }`',
+  },
   'hub-option': {
     happened:
       '`airflow.options` or `airflow.ui_url` is invalid. `ui_url` must be a URL without a path. Each item in `options` must map an Airflow option to an existing secret with a `value` field. An option is rejected if Airflow needs it before connecting to Vault, and gets a warning if Airflow might not read it from Vault',

@@ -37,6 +37,7 @@ import { parseRecord } from '../../base/json/record.ts'
 import { readClientFile } from './compare-files.ts'
 import { WAIT_COMMAND } from './wait-program.ts'
 import { VAULT_SERVICE } from '../runtime/service/names.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
 
 /** The address and TLS settings that Airflow uses to connect to Vault. */
 export interface AirflowEndpoint
@@ -117,8 +118,9 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
   }
   const listens = listensForContainers(hub)
   const { caCert, clientCert, platform } = options
-  // Kubernetes and JWT auth use no credential files, so they need the folder only if it contains certificates.
-  const needsFolder = platform === undefined || caCert === files.caFile || clientCert !== undefined
+  // Kubernetes and JWT auth use no credential files, so they need the folder only for its other files.
+  const hasFiles = caCert === files.caFile || clientCert !== undefined || envVarsOf(hub.hub, role.purpose).length > 0
+  const needsFolder = platform === undefined || hasFiles
   return {
     settings: secretsSettings({ ...options, kwargsFile: listens ? files.containerKwargs : files.kwargs }),
     // Only this user may read the mounted files.

@@ -70,6 +70,8 @@ export interface AirflowLogin {
   readonly settings: AirflowSettings
   /** The role whose folders Airflow reads. */
   readonly role: HubRole
+  /** The private folder with the credentials, which is removed afterwards. */
+  readonly folder: string
   /** Set if Airflow uses the user's token instead of logging in with the role. */
   readonly own: OwnLogin | undefined
 }
@@ -116,7 +118,7 @@ export async function withAirflowSettings<T>(
       : await asUser(hub, files, local, options)
     const inherited = Object.entries(withoutLogins(hub.env.all())).filter(([name]) => !BACKEND_VARIABLE.test(name))
     const given = login.settings.settings.map((setting) => [environmentName(setting), setting.value] as const)
-    return await work({ ...login, role, env: Object.fromEntries([...inherited, ...given]) })
+    return await work({ ...login, role, folder: files.folder, env: Object.fromEntries([...inherited, ...given]) })
   } finally {
     process.off('exit', remove)
     remove()

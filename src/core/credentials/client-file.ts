@@ -10,7 +10,7 @@ export interface ClientFile {
   /** Undefined if nothing may exist at the path. */
   readonly text: Sensitive<string> | undefined
   /** How to compare the file. Default: as plain text. */
-  readonly format?: 'kwargs' | 'settings' | 'service' | 'agent' | 'ca' | 'certificate' | 'program'
+  readonly format?: 'kwargs' | 'settings' | 'service' | 'agent' | 'ca' | 'certificate' | 'program' | 'exact'
   /** The secret ID in the file, and the name of its role in Vault. */
   readonly login?: { readonly role: string; readonly secretId: Sensitive<string> } | undefined
   /** Modes 0644 and 0755 for the file and its folder, instead of 0600 and 0700. Only inside a private folder. */

@@ -59,6 +59,8 @@ export function meaningOfChange(file: ClientFile, text: Sensitive<string>, aroun
       return isUsablePair(found, around.now) ? [] : problem('does not contain a valid certificate and its key')
     case 'program':
       return isIntactProgram(found) ? warning('is outdated') : problem('is damaged')
+    case 'exact':
+      return problem('is outdated')
     case 'text':
       return warning('is outdated')
   }
@@ -94,7 +96,12 @@ function compareService(wanted: Fields, found: Fields, around: Surroundings): Fi
   if (!isServiceFile(found)) return problem('is damaged')
   // After plenum.yaml changes, `plenum run` and `plenum env` update the lists before they use them.
   const isCurrent = found['stamp'] === wanted['stamp'] && wanted['stamp'] !== 'unknown'
-  return compareFields([...VAULT_FIELDS, 'path', ...(isCurrent ? ['secrets', 'binary'] : [])], wanted, found, around)
+  return compareFields(
+    [...VAULT_FIELDS, 'path', ...(isCurrent ? ['secrets', 'binary', 'envVars'] : [])],
+    wanted,
+    found,
+    around,
+  )
 }
 
 function compareFields(names: readonly string[], wanted: Fields, found: Fields, around: Surroundings): FileFinding[] {

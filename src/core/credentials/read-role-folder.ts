@@ -12,6 +12,7 @@ import { airflowCredentialFiles, type AirflowEndpoint, servesPage, settingsOptio
 import { servicesOf } from './managed-files.ts'
 import type { RoleFolder, RoleLogin } from './role-folder.ts'
 import { declaredService } from './service-file.ts'
+import { listedVariables } from './env-vars-files.ts'
 
 /**
  * `clusterId` identifies the Vault that issued a service's credentials.
@@ -38,6 +39,7 @@ export function readRoleFolder(
     login: hasLogin ? { role: role.name, ...requireCredentials(hub, role, endpoint.storeId) } : undefined,
     service: purpose.kind === 'project' ? { clusterId, ...declaredService(hub.hub, purpose.project) } : undefined,
     options: isAirflow ? settingsOptions(hub, role, endpoint) : undefined,
+    envVars: isAirflow ? listedVariables(hub.hub, purpose) : [],
     settingsFiles: [files.settings, ...(isCentral ? [hub.run.airflowEnv(hub.environment)] : [])],
     pageLogin: readPageLogin(hub, role),
     hasPod: isAirflow && existsSync(files.pod),

@@ -26,6 +26,8 @@ import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
 import { managedFiles } from './managed-files.ts'
 import { waitProgram } from './wait-program.ts'
+import { envVarsFiles } from './env-vars-files.ts'
+import type { ListedVariable } from '../../vault/listed-variables.ts'
 
 export interface RoleLogin extends Credentials {
   /** The role's name in Vault. */
@@ -46,6 +48,8 @@ export interface RoleFolder {
   readonly service: Omit<ServiceFile, 'format' | 'addresses'> | undefined
   /** Only for Airflow's roles. */
   readonly options: SettingsOptions | undefined
+  /** The variables that Airflow gets with this role. */
+  readonly envVars: readonly ListedVariable[]
   readonly settingsFiles: readonly string[]
   /** The login of Plenum's page in the Airflow UI. It is stored next to the kwargs, so it needs no mount of its own. */
   readonly pageLogin: RoleLogin | undefined
@@ -149,6 +153,7 @@ function airflowFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
           absent(files.secretId),
         ]),
     pageLoginFile(files.folder, pageLogin),
+    ...envVarsFiles(files.folder, folder.envVars),
     ...containerKwargs(folder, options),
     ...mountedFiles(folder, options).map((file) => ({ ...file, isWorldReadable: true })),
     ...forDeployment.map((file) => ({ ...file, isSpare: true })),
@@ -188,6 +193,7 @@ function mountedFiles(folder: RoleFolder, options: BackendOptions): ClientFile[]
     kwargs,
     ...(readsKwargsCommand(options.airflowVersion) ? [] : [inline]),
     pageLoginFile(here.folder, pageLogin),
+    ...envVarsFiles(here.folder, folder.envVars),
   ]
 }
 

@@ -8,6 +8,7 @@ import { usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { stampAsRead } from './stamp.ts'
+import { listedVariables } from './env-vars-files.ts'
 
 /**
  * Returns the project named by `given`. Defaults to the hub's project if there is exactly one.
@@ -40,6 +41,7 @@ export function declaredService(hub: Hub, project: string): Omit<ServiceFile, 'f
     .map((entry) => ({ name: entry.path.slice(path.length + 1), fields: [...entry.fields] }))
   const files = new Set([hub.file, hub.projects.find(({ name }) => name === project)?.file ?? hub.file])
   const sources = [...files].map((file) => relative(dirname(hub.file), file))
+  const envVars = listedVariables(hub, { kind: 'project', project })
   return {
     mount: hub.vault.mount,
     path,
@@ -49,6 +51,7 @@ export function declaredService(hub: Hub, project: string): Omit<ServiceFile, 'f
         from.kind === 'file' && from.encoding === 'base64' ? [`${name}.${field}`] : [],
       ),
     ),
+    envVars: envVars.length === 0 ? undefined : envVars,
     withheld: loginVariables(hub),
     sources,
     stamp: stampAsRead(dirname(hub.file), sources),

@@ -28,7 +28,7 @@ export function isIntactProgram(text: string): boolean {
   return text === withChecksum(text.slice(text.indexOf('\n') + 1))
 }
 
-function withChecksum(text: string): string {
+export function withChecksum(text: string): string {
   return `# sha256 ${createHash('sha256').update(text).digest('hex')}\n${text}`
 }
 

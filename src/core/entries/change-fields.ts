@@ -48,6 +48,7 @@ import { variablePlaces } from './variable-places.ts'
 import { withCurrentCopies, withStoredCopies } from './stored-copies.ts'
 import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, type Write, writeSteps } from './write.ts'
 import { PROJECT } from '../../hub/marks.ts'
+import { restartNotes } from './restart-notes.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -149,6 +150,7 @@ export async function changeFields(
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
+        ...restartNotes(entry.declared, content === undefined ? [] : changed),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),

@@ -103,6 +103,13 @@ export async function findEntry(session: Session, name: string, wanted?: CopyFal
   if (found !== undefined) return found
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
+  const listing = session.hub.entries.find(({ envVars }) => envVars?.some((one) => one.name === name))
+  if (listing !== undefined) {
+    const field = listing.envVars?.find((one) => one.name === name)?.field
+    throw new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
+      hint: `its value is in \`${nameOf(session, listing)} ${field}\`; use that in place of the name`,
+    })
+  }
   const ids = known.map((one) => one.id)
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
   throw new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {

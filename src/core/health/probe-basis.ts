@@ -44,7 +44,8 @@ export async function whyOutdated(
     return 'credentials have changed since the last probe'
   const { live, missing, hidden } = await states()
   const options = new Set(session.hub.airflow.options.values())
-  const isProbed = ({ kind, id, declared }: Entry) => declared !== undefined && (kind !== 'secret' || options.has(id))
+  const isProbed = ({ kind, id, declared }: Entry) =>
+    declared !== undefined && (kind !== 'secret' || options.has(id) || declared.envVars !== undefined)
   const written = live.filter(({ stored }) => (stored?.versions.at(-1)?.createdAt ?? 0) > at)
   const changed = [...missing, ...written].find(isProbed)
   if (changed !== undefined) return `${titleOf(changed)} has changed since the last probe`

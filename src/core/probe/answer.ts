@@ -14,6 +14,8 @@ export function subjectOf({ kind, id }: ProbedId): string {
 const SOURCES = ['vault', 'environment', 'database', 'other', 'none'] as const
 export type Source = (typeof SOURCES)[number]
 
+const DELIVERIES = ['skipped', 'unloaded', 'unlisted', 'old', 'unseen'] as const
+
 const CAUSES = [
   'dns',
   'refused',
@@ -56,6 +58,12 @@ export interface LookupResult {
   readonly fallback?: 'environment' | 'database' | undefined
   /** True if a task would go on to ask Airflow 3's API server. */
   readonly asksApiServer: boolean
+  /**
+   * For an environment variable. `skipped`: the service is set up not to get it. `unloaded`: Airflow did not load the
+   * module that sets it. `unlisted`: the module's list lacks it. `old`: a running process has another value, or none.
+   * `unseen`: a running process does not show its value.
+   */
+  readonly delivery?: (typeof DELIVERIES)[number] | undefined
   /** The API server's workload, if this is its result. */
   readonly via?: string | undefined
 }
@@ -118,6 +126,7 @@ const LOOKUP = z.object({
   failure: FAILURE.optional(),
   fallback: z.enum(['environment', 'database']).optional(),
   asksApiServer: z.boolean(),
+  delivery: z.enum(DELIVERIES).optional(),
 })
 const AIRFLOW = z.object({
   airflow: z.string(),

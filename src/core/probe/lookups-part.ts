@@ -6,6 +6,7 @@
  * triggerer and the DAG processor answer that last request themselves.
  */
 import { NO_WAIT_VARIABLE } from '../../airflow/settings.ts'
+import { DELIVERED_VARIABLE } from '../../airflow/env-vars.ts'
 
 export const LOOKUPS_PART: string = `
 import builtins, io, logging, os, re, shutil, tempfile, traceback
@@ -35,6 +36,8 @@ def import_airflow(settings, version):
     os.environ.update(_AIRFLOW_PROCESS_CONTEXT="server", _AIRFLOW__AS_LIBRARY="1")
     # The backend's own request names the cause if Vault is unavailable.
     os.environ["${NO_WAIT_VARIABLE}"] = "1"
+    os.environ.pop("${DELIVERED_VARIABLE}", None)
+    cleanups.append(remove_env_files)
     logging.disable(logging.CRITICAL)
     # Hide the _SECRET variables at first: Airflow resolves them at startup and would fail before the cause is known.
     late = {name: os.environ.pop(name) for name in list(os.environ) if re.fullmatch("AIRFLOW__.+_SECRET", name)}
@@ -153,8 +156,11 @@ def perform_lookups(order):
     lookups = order.get("lookupsByFolder", {}).get(folder, order["lookups"])
     rows, database_error = (set(), None) if handed or is_client else database_ids(conf)
     backends = [backend for backend in (custom, None if handed else environment) if backend]
-    connections = {}
+    connections, env_vars = {}, EnvVars(watch)
     for kind, name in lookups:
+        if kind == "env":
+            say(kind="lookup", subject="env:" + name, asksApiServer=False, **env_vars.look_up(order["key"], name))
+            continue
         watch.first_read, fallback = None, None
         if kind == "option":
             source, found, error = look_up_option(conf, settings, watch, name)

@@ -11,6 +11,7 @@ import { DIGEST_PART } from './digest-part.ts'
 import { LOOKUPS_PART } from './lookups-part.ts'
 import { SETTINGS_PART } from './settings-part.ts'
 import { VAULT_PART } from './vault-part.ts'
+import { ENV_VARS_PART } from './env-vars-part.ts'
 
 /** The prefix of the program's result lines, which separates them from other output. */
 export const ANSWER_MARK = 'plenum-answer:'
@@ -58,7 +59,7 @@ def main(encoded):
     leave("done")
 `
 
-const PARTS = [FRAME, DIGEST_PART, SETTINGS_PART, VAULT_PART, CHAIN_PART, DATABASE_PART, LOOKUPS_PART]
+const PARTS = [FRAME, DIGEST_PART, SETTINGS_PART, VAULT_PART, CHAIN_PART, DATABASE_PART, ENV_VARS_PART, LOOKUPS_PART]
 
 /** Returns the program with its order. The order is encoded, so that no ID can be read as Python. */
 export function probeProgram(order: Sensitive<object>, extension = ''): Sensitive<string> {

@@ -42,22 +42,28 @@ COMPONENTS = {"scheduler", "worker", "triggerer", "dag-processor", "api-server",
 # setproctitle may cut off the last character.
 COMPONENTS |= {name[:-1] for name in COMPONENTS}
 
-def start_times(names):
-    """Yields the start time of each running Airflow component that has our values for these environment variables."""
-    def read(path):
-        with open(path, errors="replace") as file:
-            return file.read()
+def read_proc(path):
+    with open(path, errors="replace") as file:
+        return file.read()
 
+def component_processes():
+    """Yields the folder in /proc of each running Airflow component."""
     for process in glob.glob("/proc/[0-9]*/"):
         try:
-            words = [os.path.basename(word) for word in read(process + "cmdline").replace("\0", " ").split()]
-            is_component = COMPONENTS.intersection(words) and {"airflow", "entrypoint"}.intersection(words)
-            if not is_component and "[celeryd:" not in words:
-                continue
-            theirs = dict(pair.partition("=")[::2] for pair in read(process + "environ").split("\0"))
+            words = [os.path.basename(word) for word in read_proc(process + "cmdline").replace("\0", " ").split()]
+        except OSError:
+            continue  # The process has ended.
+        if "[celeryd:" in words or (COMPONENTS.intersection(words) and {"airflow", "entrypoint"}.intersection(words)):
+            yield process
+
+def start_times(names):
+    """Yields the start time of each running Airflow component that has our values for these environment variables."""
+    for process in component_processes():
+        try:
+            theirs = dict(pair.partition("=")[::2] for pair in read_proc(process + "environ").split("\0"))
             # A container's main process is ours, even if setproctitle has overwritten its variables.
             if all(theirs.get(name) == os.environ.get(name) for name in names) if "PATH" in theirs else process == "/proc/1/":
-                ticks = int(read(process + "stat").rpartition(")")[2].split()[19])
+                ticks = int(read_proc(process + "stat").rpartition(")")[2].split()[19])
                 yield time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
         except OSError:
             continue  # The process has ended, or belongs to another user.

@@ -40,6 +40,7 @@ class VaultWatch:
         self.token_checks = {}
         self.logged_in = set()
         self.first_read = None
+        self.reads = []
 
     def install(self):
         try:
@@ -84,10 +85,11 @@ class VaultWatch:
             self.logged_in.add(address)
         elif token:
             self.token_checks[token] = response
-        # Building a connection may go on to read the Fernet key.
-        elif self.first_read is None:
+        else:
             path = "/".join(filter(None, ((adapter.namespace or "") + "/" + unquote(url).partition("v1/")[2]).split("/")))
-            self.first_read = {"address": address, "path": path}
+            self.reads.append({"address": address, "path": path})
+            # Building a connection may go on to read the Fernet key.
+            self.first_read = self.first_read or self.reads[-1]
         return response
 
 def failure_of(error):

@@ -91,8 +91,11 @@ function judgeWorkload(hub: Deployment, role: HubRole, answer: WorkloadAnswer): 
     const subject = subjectOf(lookup)
     const result = results.get(subject)
     if (result === undefined) throw new Error(`the probe's answer lacks ${subject}`)
+    if (result.delivery === 'skipped') return []
     const verdict =
-      result.source === 'vault' ? judgeValue(hub, role, lookup, result) : judgeMiss(lookup, result, answer)
+      result.source === 'vault'
+        ? (judgeValue(hub, role, lookup, result) ?? RUNNING[result.delivery ?? ''])
+        : judgeMiss(lookup, result, answer)
     return verdict === undefined ? [] : [{ ...observe(verdict), subject }]
   })
   if (found.some(({ state }) => state !== 'warning')) return found
@@ -103,7 +106,19 @@ function judgeWorkload(hub: Deployment, role: HubRole, answer: WorkloadAnswer): 
   return [...found, observe({ state: 'ok', message: successMessage(answer), hint: null })]
 }
 
-function successMessage({ airflow, lookups }: WorkloadAnswer): string {
+const RESTART = 'restart Airflow, because each process reads its environment variables when it starts'
+
+/** What the running processes have, if a new one gets Vault's value. */
+const RUNNING: Readonly<Record<string, Verdict>> = {
+  old: problem('a running Airflow process has an old value, or none', RESTART),
+  unseen: notChecked(
+    'a running Airflow process does not show its environment variables',
+    'check again once it has started. If it has, restart it, and make sure that its start script keeps PYTHONPATH',
+  ),
+}
+
+function successMessage({ airflow, lookups: all, results }: WorkloadAnswer): string {
+  const lookups = all.filter((one) => results.get(subjectOf(one))?.delivery !== 'skipped')
   if (lookups.length === 0) return `Airflow ${airflow} answered, and has no declared entry to read`
   const uncompared = lookups.filter(({ outcome }) => outcome.kind !== 'resolved').length
   const note =
@@ -122,7 +137,8 @@ function judgeValue(
 ): Verdict | undefined {
   const { kind, id, request, outcome } = lookup
   const purposes = [role.purpose, ...(hub.teams === undefined ? [] : [{ kind: 'shared' } as const])]
-  const folders = kind === 'option' ? [] : purposes.flatMap((purpose) => lookupFoldersOf(hub, purpose, kind))
+  const folders =
+    kind === 'option' || kind === 'env' ? [] : purposes.flatMap((purpose) => lookupFoldersOf(hub, purpose, kind))
   const paths = [request, ...folders.map((folder) => `${hub.vault.mount}/data/${folder}/${id}`)]
   const path = paths.find((one) => `/${read?.path}`.endsWith(`/${one}`))
   if (read !== undefined && path === undefined)
@@ -181,7 +197,7 @@ function judgeMiss(lookup: LookupFinding, result: LookupResult, answer: Workload
 
 function causeOfMiss(
   { kind, outcome }: LookupFinding,
-  { failure }: LookupResult,
+  { failure, delivery }: LookupResult,
   { backend, provider }: WorkloadAnswer,
 ): Cause {
   const [setting] = causesOf(backend, SETTINGS)
@@ -194,6 +210,16 @@ function causeOfMiss(
     return provider === undefined
       ? { ...setting, text: `${setting.text}, and the HashiCorp provider is not installed` }
       : setting
+  if (delivery === 'unloaded')
+    return {
+      text: 'Airflow did not load the module that sets the variables under env_vars',
+      hint: "run `plenum up`, add the folder with Airflow's credentials to its PYTHONPATH (/run/plenum in an adopted compose project), and recreate Airflow. This needs Airflow 2.6.2 or later",
+    }
+  if (delivery === 'unlisted')
+    return {
+      text: "the list in Airflow's credential folder is outdated",
+      hint: 'run `plenum up`, then restart Airflow',
+    }
   if (outcome.kind === 'missing' || outcome.kind === 'lost')
     return { text: 'Vault has no usable entry', hint: 'restore or correct the entry in Vault' }
   if (kind === 'option')

@@ -7,9 +7,11 @@ import type { DeclaredEntry, RolePurpose, ValueProblem } from '../../hub/index.t
 
 /** A lookup that Airflow will perform. */
 export interface Lookup {
-  readonly kind: 'connection' | 'variable' | 'option'
-  /** The conn_id, the variable key, or an Airflow option such as `core.fernet_key`. */
+  readonly kind: 'connection' | 'variable' | 'option' | 'env'
+  /** The conn_id, the variable key, an Airflow option such as `core.fernet_key`, or a name under `env_vars`. */
   readonly id: string
+  /** For `env`, the keys that lead to the value. */
+  readonly keys?: readonly string[]
   readonly project: string
   /** The request path without `/v1/`, such as `secret/data/airflow/connections/x`. */
   readonly request: string

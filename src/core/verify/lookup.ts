@@ -25,6 +25,10 @@ import type { FingerprintKey } from '../../base/sensitive/index.ts'
 import { readSecret, type SecretData, type SecretRead, type VaultClient, VaultError } from '../../vault/index.ts'
 import { digestsOf } from './digest.ts'
 import type { Lookup, LookupOutcome } from './findings.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
+import { splitFieldPath } from '../../hub/field-path.ts'
+import { pathForReader } from '../../hub/readers.ts'
+import { textAtKeys } from '../../vault/listed-variables.ts'
 
 interface PlannedLookup extends Lookup {
   readonly path: string
@@ -37,15 +41,16 @@ interface DeclaredLookup extends PlannedLookup {
 }
 
 /**
- * Returns a lookup for every connection, variable and option that the role should be able to read, including external
- * entries.
+ * Returns a lookup for every connection, variable, option and environment variable that the role should be able to
+ * read, including external entries.
  */
 export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[] {
   const { entries, vault, airflow } = hub
   const lookup = (kind: Lookup['kind'], id: string, entry: DeclaredEntry): DeclaredLookup => {
-    const { project, external, copies = [] } = entry
-    const asked = kind === 'option' ? [] : lookupFoldersOf(hub, purpose, kind).map((folder) => `${folder}/${id}`)
-    const path = asked.find((one) => one === entry.path || copies.includes(one)) ?? entry.path
+    const { project, external } = entry
+    const folders = kind === 'connection' || kind === 'variable' ? lookupFoldersOf(hub, purpose, kind) : []
+    const asked = folders.map((folder) => `${folder}/${id}`)
+    const path = pathForReader(hub, purpose, entry)
     const before = asked.slice(0, asked.indexOf(path))
     const role = hub.teams === undefined ? {} : { role: name }
     return { kind, id, project, entry, path, before, request: `${vault.mount}/data/${path}`, external, ...role }
@@ -59,6 +64,10 @@ export function lookupsOf(hub: Hub, { name, purpose }: HubRole): DeclaredLookup[
       const entry = secrets.get(secret)
       return entry === undefined ? [] : [lookup('option', option, entry)]
     }),
+    ...envVarsOf(hub, purpose).map((one) => ({
+      ...lookup('env', one.name, one.entry),
+      keys: splitFieldPath(one.field),
+    })),
   ]
 }
 
@@ -150,9 +159,15 @@ const OTHER: Readonly<
 }
 
 export function readAs(
-  { kind, id }: Pick<Lookup, 'kind' | 'id'>,
+  { kind, id, keys }: Pick<Lookup, 'kind' | 'id' | 'keys'>,
   data: SecretData,
   generation: ProviderGeneration,
 ): AirflowReading {
+  if (keys !== undefined) {
+    const value = textAtKeys(data, keys)
+    return value === undefined
+      ? { kind: 'lost', reason: `it has no field ${keys.join('.')}` }
+      : { kind: 'variable', value }
+  }
   return kind === 'connection' ? readStoredConnection(id, data, generation) : readStoredVariable(data)
 }

@@ -178,6 +178,8 @@ function lookupLine(
     case 'denied':
       return line('x', `403 on ${request} as role ${role}`, deniedHint(role))
     case 'lost':
+      if (kind === 'env')
+        return line('x', `${request} exists, but ${outcome.reason}`, 'add the field with `plenum set`')
       return line(
         'x',
         `exists in Vault, but Airflow cannot read it: ${outcome.reason}`,

@@ -193,11 +193,13 @@ function comparedWithOriginals(
 ): readonly LookupFinding[] {
   if (hub.teams === undefined) return lookups
   const owners = new Map(hub.projects.map(({ name }) => [name, roleOf(access, readerOfProject(hub, name)).name]))
+  // Two teams may list the same environment variable.
+  const keyOf = ({ project, kind, id }: LookupFinding): string => `${project} ${kind}:${id}`
   const originals = new Map(
-    lookups.flatMap((one) => (one.role === owners.get(one.project) ? [[`${one.kind}:${one.id}`, one.outcome]] : [])),
+    lookups.flatMap((one) => (one.role === owners.get(one.project) ? [[keyOf(one), one.outcome]] : [])),
   )
   return lookups.map((one) => {
-    const original = originals.get(`${one.kind}:${one.id}`)
+    const original = originals.get(keyOf(one))
     if (one.outcome.kind !== 'resolved' || original?.kind !== 'resolved') return one
     const fields = differingFields(original.digests, one.outcome.digests)
     const { hiddenBy } = one.outcome

@@ -50,7 +50,10 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   await requireChangeable(session, entry)
   if (declared?.rotate !== undefined)
     await (await import('../../core/rotation/journal.ts')).Journal.requireFinished(session, entry)
-  const users = [...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`))]
+  const users = [
+    ...new Set(allCopiers(session, entry).map((one) => `${one.field} of ${titleOf(one.entry)}`)),
+    ...(declared?.envVars ?? []).map(({ name }) => `${name} under env_vars`),
+  ]
   if (users.length > 0)
     throw new CommandError('entry-in-use', `${titleOf(entry)} is referenced by ${users.join(', ')}`, {
       hint: 'change or remove those references first',

@@ -57,6 +57,7 @@ import { denied } from '../../core/entries/refusals.ts'
 import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
 import { type Target, targetOf } from './rename-target.ts'
 import { RENAMING_TO, isCopy } from '../../hub/marks.ts'
+import { envVarPath } from '../../hub/declaration-path.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function renameEntry(
@@ -230,8 +231,13 @@ function redeclared(session: Session, entry: Entry, target: Entry): FileEdits {
         hint: "remove the option from airflow.options first, and update Airflow's settings afterwards",
       })
   if (entry.declared === undefined) return edits
+  const name = target.id.slice(projectPart(entry).length)
   for (const { file, keys } of writtenPlaces(session, edits, entry.declared))
-    edits.edit(file, (text) => renameKey(text, keys, target.id.slice(projectPart(entry).length)))
+    edits.edit(file, (text) => renameKey(text, keys, name))
+  for (const one of entry.declared.envVars ?? []) {
+    const { file, keys } = envVarPath(hub, entry.declared.project, one.name)
+    edits.edit(file, (text) => setValue(text, [...keys, entry.kind], name))
+  }
   return edits
 }
 

@@ -49,6 +49,7 @@ import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { serviceEndpoint } from '../../core/runtime/service/running.ts'
 import { serviceFileName, VAULT_SERVICE } from '../../core/runtime/service/names.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
 
 export interface AirflowConfigOptions extends KubernetesConfigOptions {
   readonly format: SettingsFormat | 'compose' | 'pod' | KubernetesFormat
@@ -97,6 +98,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
+  const hasEnvVars = envVarsOf(hub.hub, purpose).length > 0
+  if (hasEnvVars && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...NO_ENV_VARS)
   if (ofKubernetes !== undefined) {
     const { notes, ...made } = configureForKubernetes(
       hub,
@@ -143,10 +146,18 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const notes = [
     ...(title === undefined ? [] : [`for ${title}: ${how}`]),
     ...(service?.vault === undefined ? [] : [vaultServiceNote(hub)]),
+    ...(hasEnvVars && format !== 'pod'
+      ? [`for the variables under env_vars, add ${service?.vault?.target ?? there.folder} to Airflow's PYTHONPATH`]
+      : []),
     ...(isCopied ? [`copy ${shown(folder)} to ${there.folder} on Airflow's machines`] : []),
   ]
   return { text, settings: settings.settings, note: notes.length === 0 ? undefined : notes.join('\n') }
 }
+
+const NO_ENV_VARS = [
+  'these settings do not give pods the variables under env_vars',
+  'read the values as connections or variables, or set them from a Kubernetes Secret',
+] as const
 
 function vaultServiceNote({ environment }: OpenHub): string {
   const file = JSON.stringify(`./.plenum/${serviceFileName(environment)}`)

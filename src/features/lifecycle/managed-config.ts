@@ -142,7 +142,7 @@ function requireReachable(hub: OpenHub, title: string, endpoint: Endpoint): void
 }
 
 function* warningsFor(
-  { hub: { airflow } }: OpenHub,
+  { hub: { airflow, entries } }: OpenHub,
   service: ManagedService,
   address: string,
 ): Generator<{ text: string; hint?: string }> {
@@ -153,6 +153,11 @@ function* warningsFor(
       hint: `set airflow.provider to "${installed}", so that \`plenum verify\` checks entries against that provider version`,
     }
   for (const text of [...versionWarnings(airflow.version, installed), ...transportWarnings(address)]) yield { text }
+  if (entries.some(({ envVars }) => envVars !== undefined))
+    yield {
+      text: `these settings do not give ${SERVICE_TITLES[service]} the variables under env_vars`,
+      hint: "read the values as connections or variables, or set them in the service's own configuration",
+    }
   for (const option of airflow.options.keys())
     if (SERVICE_OPTIONS.has(option))
       yield {

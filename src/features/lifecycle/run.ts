@@ -30,6 +30,8 @@ import { keepRenewed } from './keep-renewed.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { connect, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
+import type { PreparedProgramEnv } from '../services/index.ts'
+import { withEnvVars } from './run-env-vars.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
   /**
@@ -67,6 +69,7 @@ export async function runWithAirflow(
   const isFirstUse = usesEmbedded(hub) && isUnannounced(hub) && !isOnDemand(hub)
   const held = usesLocalVault(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
   let program: Program | undefined
+  let prepared: PreparedProgramEnv | undefined
   let release = (): void => undefined
   try {
     if (isFirstUse) recordStarter(hub, 'run')
@@ -88,6 +91,7 @@ export async function runWithAirflow(
           },
         })
       }
+      prepared = await withEnvVars(hub, login, { endpoint, observer, signal })
       signal.throwIfAborted()
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.
       release = catchSignals((name) => program?.pass(name))
@@ -95,7 +99,7 @@ export async function runWithAirflow(
       // Checks read Airflow's variables from /proc. SPT_NOENV keeps setproctitle from overwriting them.
       const env = {
         SPT_NOENV: '1',
-        ...login.env,
+        ...prepared.env,
         [ROLE_FOLDER_VARIABLE]: airflowCredentialFiles(hub, login.role).folder,
       }
       program = startProgram(command, env, { ...options, ownSession: isStandalone(command) })
@@ -109,6 +113,7 @@ export async function runWithAirflow(
       }
     })
   } finally {
+    prepared?.removeFiles()
     await held?.release()
     release()
   }

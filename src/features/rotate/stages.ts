@@ -32,6 +32,7 @@ import {
 } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { withLease } from '../../core/lease/lease.ts'
+import { restartNotes } from '../../core/entries/restart-notes.ts'
 
 export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
 
@@ -98,7 +99,8 @@ export class Stages {
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
-    return { old: subject.current, login, notes: [...notes, ...shared], policy }
+    const restart = restartNotes(subject.entry.declared, [subject.rule.field, 'login'])
+    return { old: subject.current, login, notes: [...notes, ...shared, ...restart], policy }
   }
 
   async begin(): Promise<RotationHalt> {

@@ -17,7 +17,10 @@ export async function readVariables(choice: ServiceChoice, observer: Observer): 
     onError: ({ message }) => warn(observer, message),
   })
   await secrets.close()
-  return variablesOf(secrets.fields(), choice.prefix)
+  const variables = variablesOf(secrets.fields(), choice.prefix)
+  for (const { name } of variables.filter(({ isFile }) => isFile))
+    warn(observer, `left out ${name}, because it names a temporary file`, 'start the program with `plenum exec`')
+  return variables.filter(({ isFile }) => !isFile)
 }
 
 export function writeEnvFile(path: string, text: Sensitive<string>): void {

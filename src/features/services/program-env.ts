@@ -42,7 +42,8 @@ export function prepareProgramEnv(
     for (const one of variables) {
       if (one.isFile) {
         folder ??= mkdtempSync(resolve(options.filesIn ?? memoryDisk(inherited), 'plenum-exec-'))
-        const path = join(folder, one.name)
+        const isJson = one.listed?.isFile === true && one.value.reveal().trimStart().startsWith('{')
+        const path = join(folder, isJson ? `${one.name}.json` : one.name)
         writeFileSync(path, bytesOf(one), { mode: 0o400 })
         env[one.name] = path
       } else env[one.name] = one.value.reveal()
@@ -98,8 +99,12 @@ function bytesOf(one: Variable): Buffer {
   )
 }
 
-function memoryDisk({ XDG_RUNTIME_DIR = '' }: NodeJS.ProcessEnv): string {
-  const found = [XDG_RUNTIME_DIR, '/dev/shm'].find((path) => existsSync(path) && IN_MEMORY.has(statfsSync(path).type))
+export function findMemoryDisk({ XDG_RUNTIME_DIR = '' }: NodeJS.ProcessEnv): string | undefined {
+  return [XDG_RUNTIME_DIR, '/dev/shm'].find((path) => existsSync(path) && IN_MEMORY.has(statfsSync(path).type))
+}
+
+function memoryDisk(env: NodeJS.ProcessEnv): string {
+  const found = findMemoryDisk(env)
   if (found !== undefined) return found
   throw new CommandError('exec-files', 'a secret must be passed as a file, but no RAM disk was found', {
     hint: FILES_IN_HINT,

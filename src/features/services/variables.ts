@@ -1,9 +1,7 @@
-/**
- * Maps secret fields to environment variable names. Every name contains an underscore, so it can never be PATH, HOME or
- * PYTHONPATH. Pure.
- */
+/** Maps secret fields to environment variable names: the name under `env_vars`, or else `SECRET_FIELD`. Pure. */
 import { type Sensitive, visible } from '../../base/sensitive/index.ts'
 import type { ServiceField } from '../../vault/service.ts'
+import { isReservedDerivedName, isReservedName } from '../../base/text/reserved-variables.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 
 export interface Variable extends ServiceField {
@@ -18,19 +16,6 @@ export interface Variable extends ServiceField {
 /** Half of the Linux size limit for a single environment variable. */
 const MAX_VARIABLE_BYTES = 64 * 1024
 
-/**
- * Environment variables that control which code a program loads or which servers it trusts. A secret must not set them,
- * or anyone who can edit the secret could take over the program.
- */
-const RESERVED = [
-  /^(?:LD|DYLD|GLIBC|GCONV|BASH|OPENSSL|XDG|NPM_CONFIG|CORECLR|DOTNET|LUA|PYTHON|PERL|VAULT|BAO|PLENUM)_/,
-  /^NODE_(?:OPTIONS|PATH|EXTRA_CA_CERTS|TLS_\w+)$/,
-  /^GIT_(?:SSH|EXEC_PATH|EXTERNAL_DIFF|DIR|TEMPLATE_DIR|EDITOR|PAGER|(?:CONFIG|SSL)\w*)$/,
-  /^(?:PROMPT|GIT_SSH|GIT_PROXY)_COMMAND$|_ASKPASS$|_CA_BUNDLE$/,
-  /^(?:JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS$|^(?:JAVA|GEM)_(?:HOME|OPTS|PATH)$/,
-  /^(?:HTTPS?|ALL|NO)_PROXY$|^SSL_CERT_(?:FILE|DIR)$/,
-]
-
 export function fitsVariable(value: Sensitive<string>): boolean {
   return Buffer.byteLength(value.reveal()) <= MAX_VARIABLE_BYTES && !value.reveal().includes('\0')
 }
@@ -43,9 +28,11 @@ export function variablesOf(
 ): Variable[] {
   const variables = new Map<string, Variable>()
   for (const one of fields) {
-    const plain = `${prefix}${one.secret}_${one.field}`.replaceAll(/\W/gu, '_').replace(/^\d/, '_$&').toUpperCase()
-    const isFile = wantsFile(one, plain)
-    const name = isFile ? `${plain}_FILE` : plain
+    const { listed } = one
+    const derived = `${prefix}${one.secret}_${one.field}`.replaceAll(/\W/gu, '_').replace(/^\d/, '_$&').toUpperCase()
+    const plain = listed?.name ?? derived
+    const isFile = listed?.isFile === true || wantsFile(one, plain)
+    const name = isFile && listed?.isFile !== true ? `${plain}_FILE` : plain
     const other = variables.get(name)
     if (other !== undefined)
       throw new CommandError(
@@ -55,7 +42,7 @@ export function variablesOf(
           hint: 'rename one of them, or select only one of the secrets with --secret',
         },
       )
-    if (RESERVED.some((pattern) => pattern.test(name)))
+    if ((listed === undefined ? isReservedDerivedName : isReservedName)(name))
       throw new CommandError(
         'variable-reserved',
         `${label(one)} maps to the variable ${name}, which is reserved because it affects how programs run`,

@@ -1,0 +1,45 @@
+/**
+ * The environment variables that a project lists under `env_vars`, and the roles that get them. Pure.
+ *
+ * Invariant: a variable takes its value from an entry of its own project. With `teams: apart`, it reaches other teams
+ * and the shared processes only if that entry is shared with all, and plenum.yaml itself declares the project.
+ */
+import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
+import { findProject } from './layout.ts'
+import { pathForReader } from './readers.ts'
+import type { RolePurpose } from './role.ts'
+import { entriesWithEnvVars } from './entry-groups.ts'
+
+export interface DeliveredVar extends EnvVar {
+  readonly entry: DeclaredEntry
+  /** Where the role reads the entry, relative to the mount. */
+  readonly path: string
+}
+
+/** Returns the variables for Airflow's processes with this role, or for a project's services. */
+export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
+  return entriesWithEnvVars(hub.entries).flatMap((entry) => {
+    if (entry.envVars === undefined || !reaches(hub, entry, purpose)) return []
+    const path = purpose.kind === 'project' ? entry.path : pathForReader(hub, purpose, entry)
+    return entry.envVars.map((one) => ({ ...one, entry, path }))
+  })
+}
+
+function reaches(hub: Hub, entry: DeclaredEntry, purpose: RolePurpose): boolean {
+  switch (purpose.kind) {
+    case 'airflow':
+      return true
+    case 'shared':
+      return reachesAllTeams(hub, entry)
+    case 'team':
+      return entry.project === purpose.project || reachesAllTeams(hub, entry)
+    case 'project':
+      return entry.project === purpose.project
+    default:
+      return false
+  }
+}
+
+export function reachesAllTeams({ projects }: Hub, { project, sharedWith }: DeclaredEntry): boolean {
+  return sharedWith === 'all' && findProject(projects, project)?.file === undefined
+}
