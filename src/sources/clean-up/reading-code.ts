@@ -2,6 +2,7 @@
  * Distinguishes code that may read a variable from text that only mentions it, such as comments, tests and files for
  * other deployments. Pure.
  */
+import { F_STRING } from '../dags/f-strings.ts'
 import type { CodeFile } from '../dags/index.ts'
 
 const TEST =
@@ -51,7 +52,7 @@ const DOCSTRING = String.raw`(?:^|(?<=\)(?: *->[^\n]+)?:|\bclass \w+:)[ \t\r]*\n
  * Patterns for stripping comments. They also match string literals, in the first group, so that the text of a string is
  * never mistaken for a comment.
  */
-const PYTHON = new RegExp(`${DOCSTRING}|(${LONG_STRING}|${STRING})|#.*`, 'g')
+const PYTHON = new RegExp(`${DOCSTRING}|(${F_STRING}|${LONG_STRING}|${STRING})|#.*`, 'g')
 const SQL = new RegExp(String.raw`(${STRING})|--.*`, 'g')
 const OTHER = new RegExp(String.raw`(${STRING})|(?<!\S)#.*`, 'g')
 

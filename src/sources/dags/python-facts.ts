@@ -35,8 +35,12 @@ export function pythonFacts(code: Follower, module: Module, placeOf: (at: number
   const facts: PythonFacts = { uses: [], leaks: [], clients: [], runs: new Map(), tasks: [], dags: [] }
   const keys = new Map<Expression, string[]>()
   for (const scope of module.scopes) new Gatherer(code, scope, facts, keys, placeOf).gather()
-  for (const { text, at: start } of module.templates) {
-    for (const { at, ...one } of mentionsInJinja(text)) facts.uses.push({ ...one, ...placeOf(start + at), scope: '' })
+  for (const { text, at: start, scope, fields } of module.templates) {
+    const valueOf = (field: string): string => {
+      const [only = '*', other] = code.textsOf({ it: fields.get(field) ?? UNKNOWN, scope })
+      return other === undefined ? only : '*'
+    }
+    for (const { at, ...one } of mentionsInJinja(text, valueOf)) facts.uses.push({ ...one, ...placeOf(start + at), scope: '' })
   }
   return facts
 }

@@ -84,8 +84,17 @@ export class Scope {
 export interface Module {
   readonly top: Scope
   readonly scopes: readonly Scope[]
-  /** The source of each string that may contain Jinja, excluding docstrings. */
-  readonly templates: readonly { readonly text: string; readonly at: number }[]
+  /** Each string that may contain Jinja, excluding docstrings. */
+  readonly templates: readonly Template[]
+}
+
+interface Template {
+  /** The source of the string. */
+  readonly text: string
+  readonly at: number
+  readonly scope: Scope
+  /** Maps the source of each field of an f-string, such as `{name}`, to its expression. */
+  readonly fields: ReadonlyMap<string, Expression>
 }
 
 export const UNKNOWN: Expression = { is: 'unknown' }
@@ -99,7 +108,7 @@ export function moduleOf(file: string, text: string, root: Syntax): Module {
 
 class ScopeReader {
   readonly scopes: Scope[] = []
-  readonly templates: { text: string; at: number }[] = []
+  readonly templates: Template[] = []
   readonly #text: string
 
   constructor(text: string) {
@@ -167,7 +176,8 @@ class ScopeReader {
     const [first, second] = children
     switch (node.type) {
       case 'expression_statement':
-        if (first?.type !== 'string') this.#all(node, scope)
+        // Skip docstrings. Only an f-string has children.
+        if (first?.type !== 'string' || first.children.length > 0) this.#all(node, scope)
         return
       case 'decorated_definition': {
         const decorators = children.slice(0, -1).map((child) => this.read(child, scope))
@@ -216,13 +226,19 @@ class ScopeReader {
 
   #string(node: Syntax, scope: Scope): Expression {
     const source = this.#source(node)
-    if (source.includes('{')) this.templates.push({ text: source, at: node.start })
+    const fields = new Map<string, Expression>()
+    if (source.includes('{')) this.templates.push({ text: source, at: node.start, scope, fields })
     if (node.children.length === 0) {
       const [opening = '', quotes = ''] = /^\w*("""|'''|.)/.exec(source) ?? []
       return { is: 'text', text: source.slice(opening.length, -quotes.length), at: node.start + opening.length }
     }
-    const piece = (child: Syntax): Expression =>
-      child.type === 'interpolation' ? this.read(child.children[0], scope) : { is: 'text', text: this.#source(child) }
+    const piece = (child: Syntax): Expression => {
+      if (child.type !== 'interpolation') return { is: 'text', text: this.#source(child) }
+      // The other children are the conversion and the format, which may contain fields of its own.
+      const [value = UNKNOWN] = this.#all(child, scope)
+      fields.set(this.#source(child), value)
+      return value
+    }
     return { is: 'joined', parts: node.children.slice(1, -1).map(piece) }
   }
 

@@ -9,23 +9,23 @@ export interface Mention extends Reference {
 }
 
 /**
- * Matches one Jinja tag. A match never extends past the start of the next tag, so unclosed braces do not slow down the
- * search.
+ * Matches one Jinja tag, whose braces are doubled if it is in an f-string. A match never extends past the start of the
+ * next tag, so unclosed braces do not slow down the search.
  */
-const TEMPLATE = /\{[{%](?:(?!\{[{%])[\s\S])*?[%}]\}/g
+const TEMPLATE = /\{{4}(?:(?!\{{4})[\s\S])*?\}{4}|\{[{%](?:(?!\{[{%])[\s\S])*?[%}]\}/g
 /**
  * Matches a `var` or `conn` reference. The quotes may be escaped, because templates appear inside Python and YAML
  * strings.
  */
 const REFERENCE =
-  /(?<![\w.])(var\.(?:value|json)|conn)(?:(?:\.get\(|\[)\s*\\?["']+([^"'\\]+)\\?["']+\s*([,~+])?|\.(?!get\()((?:\w|\{\w+\})+))/g
+  /(?<![\w.])(var\.(?:value|json)|conn)(?:(?:\.get\(|\[)\s*\\?["']+((?:\{[^{}]*\}|[^"'\\{])+)\\?["']+\s*([,~+])?|\.(?!get\()((?:\w|\{[^{}]+\})+))/g
 
-export function* mentionsInJinja(text: string): Generator<Mention> {
+/** `valueOf` returns the text of an f-string's field, such as `{name}`, with `*` for the parts that are unknown. */
+export function* mentionsInJinja(text: string, valueOf: (field: string) => string = () => '*'): Generator<Mention> {
   if (!/var\.|conn[.[]/.test(text)) return
   for (const template of text.matchAll(TEMPLATE)) {
     for (const { 1: root, 2: quoted, 3: next, 4: named = '', index } of template[0].matchAll(REFERENCE)) {
-      // Single braces are f-string placeholders, so that part of the id is unknown.
-      const id = (quoted ?? named).replaceAll(/\{\w*\}/g, '*') + (next === '~' || next === '+' ? '*' : '')
+      const id = (quoted ?? named).replaceAll(/\{[^{}]*\}/g, valueOf) + (next === '~' || next === '+' ? '*' : '')
       const kind = root === 'conn' ? 'connection' : 'variable'
       if (isId(id))
         yield { kind, id, how: 'template', by: 'Jinja', hasDefault: next === ',', at: template.index + index }

@@ -10,6 +10,7 @@
  * Invariant: when in doubt, a spelling is included. An extra spelling only creates an unused entry, but a missing
  * spelling breaks a DAG.
  */
+import { F_STRING, fieldsIn } from '../dags/f-strings.ts'
 import { mentionsInJinja } from '../dags/templates.ts'
 import type { DagFile } from './dag-mentions.ts'
 
@@ -47,14 +48,15 @@ function* idUsesIn(path: string, text: string): Generator<IdUse> {
 }
 
 /**
- * Matches a string literal. The pattern also matches comments, environment lookups and triple-quoted strings, but only
- * to skip over them.
+ * Matches a string literal. The pattern also matches comments, environment lookups and plain triple-quoted strings, but
+ * only to skip over them.
  */
 const QUOTED = new RegExp(
   [
     /#.*/,
     /environ(?:\.\w+\(|\[)\s*(?:"[^"\n]*"|'[^'\n]*')/,
     /getenv\(\s*(?:"[^"\n]*"|'[^'\n]*')/,
+    new RegExp(String.raw`${F_STRING}(?<after>\s*:)?`),
     /"""[\s\S]*?"""|'''[\s\S]*?'''/,
     /(?<quote>["'])(?<text>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>(?<colon>\s*:)?/,
   ]
@@ -66,6 +68,9 @@ const QUOTED = new RegExp(
 function* quotedIn(text: string): Generator<IdUse> {
   for (const { groups } of text.matchAll(QUOTED)) {
     if (groups?.['text'] !== undefined) yield { id: groups['text'], isKey: groups['colon'] !== undefined }
+    if (groups?.['body'] === undefined) continue
+    yield { id: groups['body'], isKey: groups['after'] !== undefined }
+    for (const field of fieldsIn(groups['body'])) yield* quotedIn(field)
   }
 }
 
