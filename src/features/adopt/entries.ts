@@ -64,6 +64,7 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
         airflow: versions.some((one) => one?.startsWith('2')) || hub.warnings.length > 0 ? 2 : 3,
         ...(moves ? values.names() : {}),
         stays: (read) => isAcceptedRead(examination.silenced, read),
+        mounts: survey.facts.dags.mounts,
         readers: readingCode(input.code),
         holdJinja: values.withJinja(),
         taken: takenIds(survey),

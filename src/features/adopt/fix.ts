@@ -52,6 +52,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   const reported = new Set(findings.map(({ at }) => `${at?.file}:${at?.line}`))
   const made = await editDagCode(code, {
     airflow: airflow?.startsWith('3') === true ? 3 : 2,
+    mounts: facts.dags.mounts,
     stays: (read) => !reported.has(`${read.file}:${read.line}`) || isAcceptedRead(silenced, read),
   })
   project.takeCode(code, made)

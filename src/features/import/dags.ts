@@ -6,8 +6,12 @@
  */
 import { readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type DagFile, ImportError } from '../../sources/read/index.ts'
+import { isTest } from '../../sources/clean-up/index.ts'
+import { codeMountsOf, type DagFile, ImportError } from '../../sources/read/index.ts'
+import { projectFiles } from '../doctor/index.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { readBytes, decodeLossy } from '../../base/text/index.ts'
+import { diskFilesWith } from './files.ts'
 import { containersAround } from './readers.ts'
 import { reading } from './reading.ts'
 import type { ImportOptions } from './options.ts'
@@ -67,14 +71,15 @@ function filesNearby(
 ): DagFile[] {
   const roots = [...files.map(dirname), ...(airflowHome === undefined ? [] : [airflowHome])]
   const defaultHome = defaultAirflowHome(options)
-  const mounted = containersAround(files, options)()
+  const containers = containersAround(files, options)()
+  const mounted = containers
     .flatMap(({ isAirflow, mounts }) => (isAirflow ? mounts : []))
     .flatMap(({ source, target }) => (CODE_FOLDERS.some((name) => `${target}/`.includes(`/${name}/`)) ? source : []))
   const near = roots.flatMap((folder) => CODE_FOLDERS.map((name) => join(folder, name)))
   const folders = [...new Map([...mounted, ...near].map((path) => [resolve(path), path])).values()].filter(isFolder)
-  return (folders.length > 0 ? folders : [join(defaultHome, 'dags')].filter(isFolder)).flatMap((folder) => {
+  const orWarn = (read: () => DagFile[]): DagFile[] => {
     try {
-      return dagFiles(folder, observer)
+      return read()
     } catch (error) {
       if (!(error instanceof ImportError)) throw error
       warn(
@@ -84,6 +89,28 @@ function filesNearby(
       )
       return []
     }
+  }
+  const dags = (folders.length > 0 ? folders : [join(defaultHome, 'dags')].filter(isFolder)).flatMap((folder) =>
+    orWarn(() => dagFiles(folder, observer)),
+  )
+  // With Airflow's home on PYTHONPATH, the logs are among these mounts.
+  const others = codeMountsOf(containers, resolve).flatMap(({ source, target }) =>
+    target === 'logs' || folders.some((folder) => resolve(folder) === source) ? [] : source,
+  )
+  const modules = [...new Set(others)].flatMap((path) => orWarn(() => reading(path, () => modulesAt(path, options))))
+  return [...new Map([...dags, ...modules].map((file) => [file.path, file])).values()]
+}
+
+/** Reads the Python files at a path that Airflow imports from. That may be a whole repository, with tests and data. */
+function modulesAt(root: string, options: EnvironmentOptions): DagFile[] {
+  if (!isFolder(root)) {
+    const file = root.endsWith('.py') ? diskFilesWith(new Map()).read(root) : undefined
+    return file === undefined ? [] : [{ path: root, text: decodeLossy(file) }]
+  }
+  const files = projectFiles(root, processEnvOf(options))
+  return files.paths.flatMap((path) => {
+    const text = path.endsWith('.py') ? files.read(path) : undefined
+    return text === undefined || isTest({ path, text }) ? [] : { path: join(root, path), text }
   })
 }
 

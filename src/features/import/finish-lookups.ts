@@ -25,7 +25,7 @@ import {
 import { readDagCode } from '../../sources/dags/index.ts'
 import { isDevServer } from '../doctor/index.ts'
 import { parseDotenv, type EnvSource } from '../../hub/index.ts'
-import { type Container, decodeText, type TextFile } from '../../sources/read/index.ts'
+import { codeMountsOf, type Container, decodeText, type TextFile } from '../../sources/read/index.ts'
 import { shown, type EnvironmentOptions, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { diskFilesWith } from './files.ts'
@@ -41,8 +41,8 @@ export async function changesByFinish(
 ): Promise<LookupChange[]> {
   const { readings, selection, files } = opened
   const code = readingCode(opened.dags().map(({ path, text }) => ({ path: shown(path), text })))
-  const { uses } = await readDagCode(code)
   const containers = containersAround(files, options)
+  const { uses } = await readDagCode(code, { mounts: codeMountsOf(containers(), shown) })
   const vault = storeOf(selection.entries)
   const rows = readings.flatMap(({ source, found }) => (source === 'airflow-db' ? found : []))
   const emptied = new Set(plan.rows.map(({ kind, id }) => `${kind}:${id}`))

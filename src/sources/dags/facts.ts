@@ -15,7 +15,18 @@ export interface CodeFile {
   readonly text: string
 }
 
+/** A file or folder that is mounted or copied to where Airflow imports code from. */
+export interface CodeMount {
+  /** The path relative to the project. Empty for the project itself. */
+  readonly source: string
+  /** The DAG folder, the plugins folder, or any other folder on Python's path. */
+  readonly root: 'dags' | 'plugins' | 'path'
+  /** The path relative to the root. Empty for the root itself. */
+  readonly target: string
+}
+
 export interface ReadCodeOptions {
+  readonly mounts?: readonly CodeMount[] | undefined
   /** Saves parsing the files that are unchanged since an earlier run. */
   readonly cache?: Cache | undefined
   /** Counts the files that are parsed. */
@@ -100,4 +111,6 @@ export interface DagFacts {
   readonly clients: readonly OwnClient[]
   /** The first syntax error in each invalid file. The rest of such a file is still analyzed as far as possible. */
   readonly unparsed: readonly FilePosition[]
+  /** The mounts that imports were resolved with. */
+  readonly mounts: readonly CodeMount[]
 }

@@ -8,7 +8,8 @@
 import { hash } from 'node:crypto'
 import { groupBy } from '../../base/collections/groups.ts'
 import type { Cache } from '../../base/system/cache.ts'
-import type { CodeFile } from './facts.ts'
+import type { CodeFile, CodeMount } from './facts.ts'
+import { mountedPath } from './mounts.ts'
 import type { BatchResult, ReadFile } from './read-batch.ts'
 import { type FindModule, type Outline, outlineOf } from './survey.ts'
 
@@ -40,17 +41,18 @@ export class PythonCache {
   /** Set if a file was edited during this run. The results may then match neither version. */
   #isEdited = false
 
-  constructor(files: readonly CodeFile[], cache: Cache | undefined) {
+  constructor(files: readonly CodeFile[], mounts: readonly CodeMount[], cache: Cache | undefined) {
     this.#cache = cache
     this.#files = new Map(files.map((file) => [file.path, file]))
     const outlines = new Map<string, Outline>()
     for (const [name, members] of groupBy(files, ({ path }) => groupOf(path))) {
       const texts = members.map(({ path, text }) => ({ path, text }))
       const digests = texts.map(({ path, text }) => [path, digestOf(text)] as const)
-      const key = hash('sha256', JSON.stringify(digests), 'buffer')
+      const key = hash('sha256', JSON.stringify([digests, mounts]), 'buffer')
       const record = cache?.read(name, key) as GroupRecord | undefined
       for (const [path, digest] of digests) this.#digests.set(path, digest)
-      for (const file of texts) outlines.set(file.path, record?.outlines.get(file.path) ?? outlineOf(file))
+      for (const { path, text } of texts)
+        outlines.set(path, record?.outlines.get(path) ?? outlineOf({ path: mountedPath(path, mounts), text }))
       this.#groups.push({ name, key, record, paths: members.map(({ path }) => path) })
     }
     this.outlines = pick(outlines, this.#files.keys())

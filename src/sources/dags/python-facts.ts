@@ -40,7 +40,8 @@ export function pythonFacts(code: Follower, module: Module, placeOf: (at: number
       const [only = '*', other] = code.textsOf({ it: fields.get(field) ?? UNKNOWN, scope })
       return other === undefined ? only : '*'
     }
-    for (const { at, ...one } of mentionsInJinja(text, valueOf)) facts.uses.push({ ...one, ...placeOf(start + at), scope: '' })
+    for (const { at, ...one } of mentionsInJinja(text, valueOf))
+      facts.uses.push({ ...one, ...placeOf(start + at), scope: '' })
   }
   return facts
 }

@@ -19,15 +19,16 @@ const MAX_SMALL_PROJECT_FILES = 500
 
 export async function readPython(
   files: readonly CodeFile[],
-  { cache, onProgress }: ReadCodeOptions,
+  options: ReadCodeOptions,
 ): Promise<{ project: Survey; read: Map<string, ReadFile> }> {
-  const known = new PythonCache(files, cache)
-  const project = survey(known.outlines)
+  const { cache, mounts = [] } = options
+  const known = new PythonCache(files, mounts, cache)
+  const project = survey(known.outlines, mounts)
   const { code, scripts, telling } = project
   const wanted = [...scripts, ...code].filter((path) => code.size <= MAX_SMALL_PROJECT_FILES || telling.has(path))
   const cached = known.results(wanted, project.find)
   const missing = wanted.filter((path) => !cached.has(path))
-  const batches = await parseAll(missing, project, known, onProgress)
+  const batches = await parseAll(missing, project, known, options)
   known.store(batches)
   const all = new Map([...cached, ...batches.flatMap(({ read }) => [...read])])
   const read = new Map<string, ReadFile>()
@@ -43,7 +44,7 @@ async function parseAll(
   paths: readonly string[],
   { find, importers, airflowModules }: Survey,
   { textOf, outlines }: PythonCache,
-  onProgress: ReadCodeOptions['onProgress'],
+  { mounts = [], onProgress }: ReadCodeOptions,
 ): Promise<BatchResult[]> {
   const imported = new Set(importers.keys())
   const done = new Int32Array(new SharedArrayBuffer(4))
@@ -58,7 +59,7 @@ async function parseAll(
   const middle = Math.ceil(paths.length / 2)
   const wanted = paths.slice(middle)
   const texts = new Map([...new Set([...wanted, ...imported])].map((path) => [path, textOf(path)]))
-  const workerData: ThreadInput = { wanted, imported, paths: [...outlines.keys()], airflowModules, texts, done }
+  const workerData: ThreadInput = { wanted, imported, paths: [...outlines.keys()], airflowModules, mounts, texts, done }
   const thread = new Worker(new URL('./read-thread.js', import.meta.url), { workerData, execArgv: [] })
   try {
     const [[message], first] = await Promise.all([once(thread, 'message'), readHere(paths.slice(0, middle))])

@@ -91,6 +91,25 @@ describe('finding the entries that code uses', () => {
   })
 })
 
+describe('code that is mounted under another name', () => {
+  const files = Object.entries({
+    'dags/a.py': 'from etl.keys import setting\nsetting("Tide_Key")\nDAG("a")',
+    'etl/keys.py': 'Variable.get("not_mounted")',
+    'etl_code/keys.py': 'def setting(key):\n    return Variable.get(key)\ndef later():\n    os.environ["PIN"]',
+    'etl_code/run.sh': 'echo {{ var.value.row }}',
+  }).map(([path, text]) => ({ path, text }))
+
+  it.each(['dags', 'plugins', 'path'] as const)('is followed in %s', async (root) => {
+    const { uses } = await readDagCode(files, { mounts: [{ source: 'etl_code', root, target: 'etl' }] })
+    expect(uses.map(({ id, atParseTime }) => `${id} ${atParseTime}`)).toEqual([
+      'Tide_Key true',
+      '* true',
+      'PIN false',
+      ...(root === 'path' ? [] : ['row false']),
+    ])
+  })
+})
+
 describe('bad input', () => {
   it('reports a syntax error and reads the rest', async () => {
     expect(await read({ 'dags/a.py': 'Variable.get("a")\ndef f(:\n' })).toMatchObject({

@@ -3,10 +3,11 @@
  * file's top level runs at parse time. Any code that the top level reaches through calls and imports also counts as
  * running at parse time.
  */
-import type { CodeFile, DagFacts, ReadCodeOptions, Use } from './facts.ts'
+import type { CodeFile, CodeMount, DagFacts, ReadCodeOptions, Use } from './facts.ts'
+import { IN_DAG_FOLDER, mountedPath } from './mounts.ts'
 import { placesIn } from './positions.ts'
 import { readPython } from './read-python.ts'
-import { IN_DAG_FOLDER, reachable } from './survey.ts'
+import { reachable } from './survey.ts'
 import { isYamlDag, mentionsInJinja, readYamlDag } from './templates.ts'
 import type { FilePosition } from '../../base/findings/index.ts'
 
@@ -15,10 +16,11 @@ export function isCodeFile(path: string): boolean {
 }
 
 export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOptions = {}): Promise<DagFacts> {
+  const { mounts = [] } = options
   const files = [...given].filter(({ path }) => isCodeFile(path))
   const python = files.filter(({ path }) => path.endsWith('.py'))
   const { project, read } = await readPython(python, options)
-  const others = files.filter(({ path }) => !path.endsWith('.py')).map(readOther)
+  const others = files.filter(({ path }) => !path.endsWith('.py')).map((file) => readOther(file, mounts))
   const all = [...read].flatMap(([path, file]) => (project.scripts.has(path) ? [] : file))
   const tops = [...read].flatMap(([path, { top }]) => (project.loaded.has(path) ? top : []))
   const parseTime = reachable(tops, new Map(all.flatMap(({ runs }) => [...runs])))
@@ -42,13 +44,17 @@ export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOp
     ),
     clients: all.flatMap(({ clients }) => clients.map(timed)),
     unparsed: [...all, ...others].flatMap(({ error }) => error ?? []),
+    mounts,
   }
 }
 
-function readOther(file: CodeFile): { readonly uses: Use[]; readonly error?: FilePosition | undefined } {
+function readOther(
+  file: CodeFile,
+  mounts: readonly CodeMount[],
+): { readonly uses: Use[]; readonly error?: FilePosition | undefined } {
   const { path } = file
   const isYaml = /\.ya?ml$/.test(path)
-  const isTemplate = IN_DAG_FOLDER.test(path) || /(?:^|\/)include\/|\.sql$/.test(path)
+  const isTemplate = IN_DAG_FOLDER.test(mountedPath(path, mounts)) || /(?:^|\/)include\/|\.sql$/.test(path)
   if ((!isYaml && !isTemplate) || /^tests?\//.test(path)) return { uses: [] }
   const { text } = file
   const placeOf = placesIn(path, text)

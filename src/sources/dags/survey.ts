@@ -4,8 +4,9 @@
  * is DAG code too.
  */
 import { posix } from 'node:path'
-import type { CodeFile } from './facts.ts'
+import type { CodeFile, CodeMount } from './facts.ts'
 import { submodule } from './follow.ts'
+import { IN_DAG_FOLDER, modulePathOf, mountedModules } from './mounts.ts'
 import { append } from '../../base/collections/groups.ts'
 
 export interface Survey {
@@ -25,7 +26,6 @@ export interface Survey {
 /** Returns the path of the file that the file `from` gets when it imports `module`. */
 export type FindModule = (module: string, from: string) => string | undefined
 
-export const IN_DAG_FOLDER: RegExp = /(?:^|\/)(?:dags|plugins)\//
 const SETTINGS =
   /(?:^|\/)(?:webserver_config|airflow_local_settings|(?:log|logging|celery)_?config|conftest|setup)\.py$/
 const TEST = /(?:^|\/)(?:tests\/|test_[^/]*$)|_test\.py$/
@@ -40,30 +40,41 @@ const IMPORT = /^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^()]*\)|(?:\
 
 /**
  * Returns a function that resolves a module name to its file. Any folder may be on Python's path, so the match nearest
- * to the importing file wins.
+ * to the importing file wins. Only a name that a mount gives to a file takes precedence.
  *
  * To support monorepos, the files in `airflowModules` are found wherever they are in the project. Doing that for every
  * file would give too many matches for a name such as `config`.
  */
-export function moduleFinder(paths: Iterable<string>, airflowModules: Iterable<string> = []): FindModule {
+export function moduleFinder(
+  paths: Iterable<string>,
+  airflowModules: Iterable<string>,
+  mounts: readonly CodeMount[],
+): FindModule {
+  const renamed = new Map<string, string>()
   const byEnding = new Map<string, string[]>()
   const byStem = new Map<string, string>()
-  for (const path of paths) byStem.set(path.replace(/(?:\/__init__)?\.py$/, ''), path)
+  for (const path of paths) byStem.set(modulePathOf(path), path)
+  for (const [stem, path] of byStem) {
+    for (const name of mountedModules(path, mounts))
+      if (`/${stem}`.endsWith(`/${name}`)) append(byEnding, name, path)
+      else renamed.set(name, path)
+  }
   for (const [stem, path] of byStem) {
     for (const { 0: folder, index } of stem.matchAll(/(?<=^|\/)(?:dags|plugins|include|src|config)\//g))
       append(byEnding, stem.slice(index + folder.length), path)
   }
   for (const path of airflowModules) {
-    const parts = path.replace(/(?:\/__init__)?\.py$/, '').split('/')
+    const parts = modulePathOf(path).split('/')
     for (const index of parts.keys()) append(byEnding, parts.slice(index).join('/'), path)
   }
-  const lastNames = new Set([...byStem.keys()].map((stem) => stem.slice(stem.lastIndexOf('/') + 1)))
+  const lastNames = new Set([...byStem.keys(), ...renamed.keys()].map((stem) => stem.slice(stem.lastIndexOf('/') + 1)))
   return (module, from) => {
     // Most imports are of installed packages. Rule those out before searching.
     if (!lastNames.has(module.slice(module.lastIndexOf('.') + 1)) && !module.startsWith('.')) return undefined
     const dots = module.search(/[^.]|$/)
     const stem = module.slice(dots).replaceAll('.', '/')
     if (dots > 0) return byStem.get(posix.join(from, ...Array.from({ length: dots }, () => '..'), stem))
+    if (renamed.has(stem)) return renamed.get(stem)
     for (let end = from.length; end > 0; ) {
       end = from.lastIndexOf('/', end - 1)
       const found = byStem.get(from.slice(0, end + 1) + stem)
@@ -107,11 +118,11 @@ export function outlineOf({ path, text }: CodeFile): Outline {
   }
 }
 
-export function survey(outlines: ReadonlyMap<string, Outline>): Survey {
+export function survey(outlines: ReadonlyMap<string, Outline>, mounts: readonly CodeMount[]): Survey {
   const pathsWith = (trait: 'isTelling' | 'reads' | 'creates'): string[] =>
     [...outlines.keys()].filter((path) => outlines.get(path)?.[trait])
   const airflowModules = pathsWith('reads')
-  const find = moduleFinder(outlines.keys(), airflowModules)
+  const find = moduleFinder(outlines.keys(), airflowModules, mounts)
   const imports = new Map<string, string[]>()
   const importers = new Map<string, string[]>()
   const roles = new Map<string, Role>()

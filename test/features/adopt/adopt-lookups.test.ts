@@ -30,6 +30,16 @@ it.each([
   ['code outside of ./dags', { 'pipeline/dags/pit.py': dagWith('Variable.get("TIDE_KEY")') }, ['TIDE_KEY']],
   ['a template', { 'include/q.sql': "select '{{ var.value.Tide_Key }}'" }, ['Tide_Key']],
   ['an id with a computed part', { 'dags/pit.py': dagWith('Variable.get(f"{os.getcwd()}_KEY")') }, ['TIDE_KEY']],
+  ['an f-string', { 'dags/pit.py': dagWith(`print(f"{Variable.get('Tide_Key')}")`) }, ['Tide_Key']],
+  [
+    'a package that is named by its mount',
+    {
+      'compose.yaml': `${SMALL['compose.yaml']}    volumes: [./etl_code:/opt/airflow/plugins/etl]\n`,
+      'dags/pit.py': dagWith('key("TIDE")', 'from etl.keys import key'),
+      'etl_code/keys.py': 'from compat import Variable\ndef key(name):\n    return Variable.get(f"{name}_KEY")\n',
+    },
+    ['TIDE_KEY'],
+  ],
   ['a computed id', { 'dags/pit.py': dagWith('Variable.get(os.getcwd())') }, ['TIDE_KEY', 'tide_key']],
   [
     'code with one literal and one lowercased id',
@@ -254,6 +264,16 @@ it('repeats the options of the run in the commands that it prints', async () => 
 const IMPORT = ['import', 'folder', '.', '--port', '0', '--yes']
 const BACKEND = `AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend
       AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: cat /run/plenum/backend_kwargs.json`
+
+it('import spells an ID as an f-string on PYTHONPATH looks it up', async () => {
+  const folder = project({
+    ...BASE,
+    'compose.yaml': `${composeWith('PYTHONPATH: /libs')}    volumes: [./etl_code:/libs/etl]\n`,
+    'etl_code/keys.py': `def header():\n    return f"Bearer {Variable.get('Tide_Key')}"\n`,
+  })
+  expect((await plenumIn(folder, ...IMPORT)).status).toBe(0)
+  expect(filesOf(folder)['plenum.yaml']).toContain('Tide_Key')
+})
 
 it('import --finish keeps the copy that a service without the backend reads', async () => {
   const unwired = `  worker:\n    ${IMAGE}\n    env_file: .env\n`

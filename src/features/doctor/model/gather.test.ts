@@ -67,3 +67,42 @@ it('reports each cause once', async () => {
     'os.getenv reads the secret S3_SECRET_KEY from the environment',
   ])
 })
+
+const service = (rest: string): string => `services:\n  scheduler: { image: "apache/airflow:3.3.2", ${rest} }\n`
+const BUILT = service('build: .')
+
+it.each<[string, Record<string, string>]>([
+  ['a mount in dags', { 'compose.yaml': service('volumes: ["./code/v2:/opt/airflow/dags/etl:ro"]') }],
+  ['a mount in plugins', { 'run/compose.yaml': service('volumes: ["${PWD}/../code/v2:/opt/airflow/plugins/etl"]') }],
+  ['a mounted file', { 'compose.yaml': service('volumes: ["./code/v2/keys.py:/opt/airflow/dags/etl/keys.py"]') }],
+  [
+    'a mount in an override file',
+    {
+      'compose.yaml': service('command: scheduler'),
+      'compose.dev.yaml': 'services:\n  scheduler: { volumes: ["./code/v2:/opt/airflow/plugins/etl"] }\n',
+    },
+  ],
+  [
+    'a mount on PYTHONPATH',
+    { 'compose.yaml': service('volumes: ["./code/v2:/libs/etl"], environment: { PYTHONPATH: "/a:/libs" }') },
+  ],
+  [
+    'a mount in a configured DAG folder',
+    { 'compose.yaml': service('volumes: ["./code/v2:/x/etl"], environment: { AIRFLOW__CORE__DAGS_FOLDER: /x }') },
+  ],
+  ['a copy', { 'compose.yaml': BUILT, Dockerfile: 'FROM a\nCOPY --chown=a code/v2/ ${AIRFLOW_HOME}/dags/etl/\n' }],
+  [
+    "a copy on the image's PYTHONPATH",
+    {
+      'compose.yaml': BUILT,
+      Dockerfile: 'FROM a\nWORKDIR /app\nCOPY code/v2 etl\nENV PYTHONPATH="$PYTHONPATH:/app"\n',
+    },
+  ],
+])('follows a package that is named by %s', async (_, files) => {
+  const { dags } = await gather({
+    ...files,
+    'dags/a.py': 'from etl.keys import KEY\nDAG("a")',
+    'code/v2/keys.py': 'import os\nKEY = os.environ["TIDE_KEY"]',
+  })
+  expect(dags.uses).toMatchObject([{ id: 'TIDE_KEY', file: 'code/v2/keys.py', atParseTime: true, dags: ['a'] }])
+})

@@ -5,6 +5,7 @@ import { type CodeFile, isCodeFile, readDagCode, type ReadCodeOptions } from '..
 import { imageVersion, pinnedVersions } from '../../../sources/read/detected-version.ts'
 import { backendsOf, definitionsIn, foldersOf, readsVault } from './backends.ts'
 import type { Definition, Facts, FileFacts, ProjectFiles, Setting } from './facts.ts'
+import { findCodeMounts } from './mounts.ts'
 import { isSample, NOT_IN_USE } from './places.ts'
 import { readDagLiterals } from './read/dag-literals.ts'
 import { kindOfFile, readFile } from './read/file.ts'
@@ -32,6 +33,7 @@ export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOpti
     },
   })
   const dags = await readDagCode(files.paths.filter((path) => isCodeFile(path)).map(codeFile), {
+    mounts: findCodeMounts(used.services, read),
     cache: files.cache,
     onProgress,
   })

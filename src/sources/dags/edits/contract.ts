@@ -1,5 +1,5 @@
 /** The options and results of `editDagCode`. That function receives the names of secrets but never their values. */
-import type { CodeFile, Use } from '../facts.ts'
+import type { CodeFile, CodeMount, Use } from '../facts.ts'
 
 export interface EditOptions {
   /**
@@ -24,6 +24,7 @@ export interface EditOptions {
    * once. If such a value were read with `{{ var.value.x }}`, the Jinja inside it would stay unrendered.
    */
   readonly holdJinja?: ReadonlySet<string>
+  readonly mounts?: readonly CodeMount[]
   /** The files that may read environment variables, with comments stripped. Default: all files, unmodified. */
   readonly readers?: readonly CodeFile[]
   /**

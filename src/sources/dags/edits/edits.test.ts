@@ -183,6 +183,14 @@ it.each([
   }
 })
 
+it('knows the importers of a package that is mounted under another name', async () => {
+  const { files, left } = await edit(
+    { 'etl_code/__init__.py': HEAD + ROW + inTask('post(ROW)'), 'dags/a.py': 'from etl import ROW\nDAG(ROW)\n' },
+    { mounts: [{ source: 'etl_code', root: 'dags', target: 'etl' }] },
+  )
+  expect([files, left.map(({ why }) => why)]).toEqual([[], [REASONS.exported]])
+})
+
 it.each<[Reason, string, Record<string, string>?]>([
   ['shape', 'DAG("d", schedule=Variable.get("cron"))'],
   ['shape', `${ROW}if ROW == "a":\n    pass\n${inTask('post(ROW)')}`],

@@ -5,7 +5,7 @@
  */
 import type { CodeFile, Use } from '../facts.ts'
 import { pythonParser } from '../parser.ts'
-import { isCodeFile, readDagCode } from '../read.ts'
+import { readDagCode } from '../read.ts'
 import { type Candidate, entriesFor, belongsInVault, type Value } from './entries.ts'
 import { projectOf } from './project.ts'
 import { type Reason, REASONS } from './reasons.ts'
@@ -26,9 +26,9 @@ export const READ_BY_OTHERS: RegExp =
  */
 export async function editDagCode(files: readonly CodeFile[], options: EditOptions): Promise<CodeEdits> {
   const parse = await pythonParser()
-  const { uses: all, files: dagCode } = await readDagCode(files.filter(({ path }) => isCodeFile(path)))
-  const uses = all.filter(({ isInScript }) => isInScript !== true)
-  const project = projectOf(files, dagCode, parse)
+  const dags = await readDagCode(files, { mounts: options.mounts })
+  const uses = dags.uses.filter(({ isInScript }) => isInScript !== true)
+  const project = projectOf(files, dags, parse)
   const outcomes = survey(project, uses, options)
   for (;;) {
     const { edits, left, needs } = decide(outcomes, files, uses, options)

@@ -2,7 +2,8 @@
  * Tracks a name through the files that import it. A file is parsed only if its imports mention the module that defines
  * the name.
  */
-import type { CodeFile } from '../facts.ts'
+import type { CodeFile, DagFacts } from '../facts.ts'
+import { modulePathOf, mountedModules } from '../mounts.ts'
 import type { Node, ParsePython } from '../parser.ts'
 import { fullName, mentionsOf, type Module, moduleOf } from './module.ts'
 import { parentAs } from './tree.ts'
@@ -11,6 +12,8 @@ export interface Project {
   readonly python: readonly CodeFile[]
   /** The paths of the files that Airflow loads, excluding scripts and tests. */
   readonly dagCode: ReadonlySet<string>
+  /** Returns the last part of each module name under which `file` may be imported. */
+  namesOf(file: CodeFile): readonly string[]
   /** Returns the files that may import `file`. The result can include false positives. */
   importersOf(file: CodeFile): readonly CodeFile[]
   open<T>(file: CodeFile, read: (module: Module) => T): T
@@ -18,9 +21,7 @@ export interface Project {
 
 const IMPORT = /\b(?:from|import)\b(?:\\\r?\n|[^\n(])*(?:\((?:#.*|[^)])*)?/g
 
-const stemOf = (path: string): string => path.replace(/(?:\/__init__)?\.py$/, '').replace(/.*\//, '')
-
-export function projectOf(files: readonly CodeFile[], dagCode: readonly string[], parse: ParsePython): Project {
+export function projectOf(files: readonly CodeFile[], dags: DagFacts, parse: ParsePython): Project {
   const python = files.filter(({ path }) => path.endsWith('.py'))
   const importers = new Map<string, Set<CodeFile>>()
   for (const file of python) {
@@ -29,10 +30,17 @@ export function projectOf(files: readonly CodeFile[], dagCode: readonly string[]
     for (const word of `${lines} ${packages}`.split(/[^\p{L}\p{N}_]+/u))
       importers.set(word, (importers.get(word) ?? new Set<CodeFile>()).add(file))
   }
+  const namesOf = ({ path }: CodeFile): string[] => [
+    ...new Set([modulePathOf(path), ...mountedModules(path, dags.mounts)].map((name) => name.replace(/.*\//, ''))),
+  ]
   return {
     python,
-    dagCode: new Set(dagCode),
-    importersOf: ({ path }) => [...(importers.get(stemOf(path)) ?? [])].filter((other) => other.path !== path),
+    dagCode: new Set(dags.files),
+    namesOf,
+    importersOf: (file) =>
+      namesOf(file)
+        .flatMap((name) => [...(importers.get(name) ?? [])])
+        .filter((other) => other.path !== file.path),
     open: (file, read) => parse(file.text, (root) => read(moduleOf(file, root))),
   }
 }
@@ -50,8 +58,9 @@ export function everyUseElsewhere(
 ): boolean {
   if (seen.has(`${home.path} ${name}`)) return true
   seen.add(`${home.path} ${name}`)
+  const names = project.namesOf(home)
   const isOurs = (dotted: string, end: string): boolean =>
-    !dotted.startsWith('airflow.') && `.${dotted}`.endsWith(`.${stemOf(home.path)}${end}`)
+    !dotted.startsWith('airflow.') && names.some((own) => `.${dotted}`.endsWith(`.${own}${end}`))
   return project.importersOf(home).every((file) =>
     project.open(file, (module) => {
       if (module.root.hasError) return !file.text.includes(name)
