@@ -46,8 +46,17 @@ export function suffixesOf(field: string): readonly string[] {
 
 export const belongsInVault = (name: string): boolean => suggestsSecret(name) || objectOfName(name) !== undefined
 
-const partOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[2] ?? ''
-const stemOf = ([{ read }]: Value): string => PART.exec(read.name.toLowerCase())?.[1] ?? ''
+const suffixOf = (name: string): string => PART.exec(name.toLowerCase())?.[2] ?? ''
+/** Returns the id of the connection that a value with this name may belong to, or an empty string. */
+const connectionIdOf = (name: string): string => {
+  const id = PART.exec(name.toLowerCase())?.[1] ?? ''
+  // Never create a connection with an id like `postgres_default`. Hooks use such ids by default, so the new connection
+  // would affect other tasks.
+  return name.startsWith('AIRFLOW_') || id.endsWith('_default') ? '' : id
+}
+const entryIdOf = (name: string): string => objectOfName(name)?.id ?? name.toLowerCase()
+const partOf = ([{ read }]: Value): string => suffixOf(read.name)
+const stemOf = ([{ read }]: Value): string => connectionIdOf(read.name)
 const filesOf = (candidates: readonly Candidate[]): string[] => [...new Set(candidates.map(({ path }) => path))]
 const functionsOf = (value: Value): string[] =>
   value.flatMap(({ path, tasks }) => tasks.map(({ scope }) => `${path} ${scope}`))
@@ -64,9 +73,7 @@ export function entriesFor(
   const needs: NeededEntry[] = []
   const targets = new Map<Candidate, Target>()
   for (const [id, alike] of groupBy(values.filter(fitsConnection), stemOf)) {
-    // Never create a connection with an id like `postgres_default`. Hooks use such ids by default, so the new
-    // connection would affect other tasks.
-    const members = taken.connections.has(id) || id.endsWith('_default') ? [] : readTogether(alike)
+    const members = taken.connections.has(id) ? [] : readTogether(alike)
     const fields = members.map((value) => {
       const field = fieldFor(partOf(value), members.map(partOf))
       for (const candidate of value) targets.set(candidate, { id, field })
@@ -78,10 +85,7 @@ export function entriesFor(
   const single = values.filter(
     ([one]) => one.read.kind === 'environment' && belongsInVault(one.read.name) && !targets.has(one),
   )
-  for (const [id, [value, ...rivals]] of groupBy(
-    single,
-    ([{ read }]) => objectOfName(read.name)?.id ?? read.name.toLowerCase(),
-  )) {
+  for (const [id, [value, ...rivals]] of groupBy(single, ([{ read }]) => entryIdOf(read.name))) {
     if (rivals.length > 0 || taken.variables.has(id)) continue
     for (const candidate of value) targets.set(candidate, { id })
     needs.push({ kind: 'variable', id, source: sourceOf(value), files: filesOf(value) })
@@ -90,18 +94,30 @@ export function entriesFor(
 }
 
 /**
+ * Returns the entry that each environment variable could become if the user changed the code. Goes by the names alone,
+ * and omits those that are computed.
+ */
+export function suggestedTargets(names: readonly string[]): Map<string, Target> {
+  const known = [...new Set(names)].filter((name) => /^\w+$/.test(name))
+  return new Map(
+    [...groupBy(known, connectionIdOf)].flatMap(([id, alike]) => {
+      const parts = alike.map(suffixOf)
+      const isConnection = id !== '' && formConnection(parts)
+      return alike.map((name): [string, Target] => [
+        name,
+        isConnection ? { id, field: fieldFor(suffixOf(name), parts) } : { id: entryIdOf(name) },
+      ])
+    }),
+  )
+}
+
+/**
  * Checks whether a value can become a connection field. It cannot if any code reads it with a default, deserializes it
  * as JSON, or needs it in a template.
  */
 const fitsConnection = (value: Value): boolean =>
   stemOf(value) !== '' &&
-  value.every(
-    ({ read, templates }) =>
-      templates.length === 0 &&
-      !read.isJson &&
-      (read.fallback ?? 'None') === 'None' &&
-      !read.name.startsWith('AIRFLOW_'),
-  )
+  value.every(({ read, templates }) => templates.length === 0 && !read.isJson && (read.fallback ?? 'None') === 'None')
 
 /**
  * Picks the values that make up one connection: a password, and the values that are read in the same function as that
@@ -113,10 +129,15 @@ function readTogether(alike: readonly Value[]): Value[] {
   if (password === undefined || new Set(parts).size < parts.length) return []
   const functions = new Set(functionsOf(password))
   const members = alike.filter((value) => functionsOf(value).some((one) => functions.has(one)))
+  return formConnection(members.map(partOf)) ? members : []
+}
+
+/** Checks whether values with these suffixes are a password and at least one other field. */
+function formConnection(parts: readonly string[]): boolean {
+  const password = parts.find((part) => fieldFor(part, parts) === 'password')
   // The suffix `_key` alone does not indicate a credential: `sheet_key` and `s3_key` are identifiers. Require a
   // matching `_secret` too.
-  const isLogin = partOf(password) !== 'key' || members.some((value) => partOf(value) === 'secret')
-  return members.length > 1 && isLogin ? members : []
+  return parts.length > 1 && password !== undefined && (password !== 'key' || parts.includes('secret'))
 }
 
 function fieldFor(part: string, parts: readonly string[]): NeededField['field'] {

@@ -3,6 +3,7 @@
  * splices is preserved byte for byte.
  */
 import { type Candidate, type Target } from './entries.ts'
+import { fieldCode, IMPORT_MODULES } from './lookups.ts'
 import { isBound, mentionsOf, type Module } from './module.ts'
 import type { TaskSite } from './moves.ts'
 import { jinjaOf } from './templates.ts'
@@ -17,11 +18,6 @@ export interface Edit extends Candidate {
    */
   readonly target: Target | undefined
 }
-
-const IMPORT_MODULES = {
-  2: { Variable: 'airflow.models', BaseHook: 'airflow.hooks.base' },
-  3: { Variable: 'airflow.sdk', Connection: 'airflow.sdk' },
-} as const
 
 export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3): Splice[] {
   // If the file already uses Airflow 2 import paths, use them for new imports too. Those paths work on both versions,
@@ -71,9 +67,7 @@ export function splicesOf(module: Module, edits: readonly Edit[], version: 2 | 3
     // Pass the default positionally, because its keyword differs between Airflow's two `Variable` classes.
     if (target.field === undefined)
       return `${imported('Variable', IMPORT_MODULES[airflow].Variable)}.get(${quote}${target.id}${quote}${fallback === undefined ? '' : `, ${fallback}`})`
-    const connection = fetched.get(site) ?? fetch(target.id, quote)
-    if (target.field === 'port') return `str(${connection}.port)`
-    return `${connection}.${target.field.replace(/^extra\.(.*)/, `extra_dejson.get(${quote}$1${quote})`)}`
+    return fieldCode(fetched.get(site) ?? fetch(target.id, quote), target.field, quote)
   }
   for (const { edit, site } of sites) {
     const text = expression(edit, site)
