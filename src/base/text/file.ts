@@ -17,6 +17,21 @@ export function readBytes(path: string, maxBytes: number = MAX_FILE_SIZE): Buffe
 }
 
 /**
+ * Reads a file of any size in parts, with one character for each byte. Use this to search a file for ASCII text.
+ * @throws a system error
+ */
+export function* readChunks(path: string): Generator<string> {
+  const file = openSync(path, constants.O_RDONLY)
+  try {
+    const bytes = Buffer.allocUnsafe(CHUNK)
+    for (let size = readSync(file, bytes); size > 0; size = readSync(file, bytes))
+      yield bytes.toString('latin1', 0, size)
+  } finally {
+    closeSync(file)
+  }
+}
+
+/**
  * Reads a user-specified file, which may be a pipe. A regular file that is too large is rejected without being read.
  * @throws {FileLimitError}, or a system error
  */

@@ -75,9 +75,9 @@ export async function rebuildEntries(
     ...one,
     found: one.found.filter(({ fromShell = [] }) => fromShell.every((name) => env.get(name))),
   }))
-  const code = survey.code.map(({ path, text }) => {
-    const file = old.get(project.at(path))
-    return { path, text: file === undefined ? text : decodeText(file).text }
+  const code = survey.code.map((one) => {
+    const file = old.get(project.at(one.path))
+    return file === undefined ? one : { path: one.path, text: decodeText(file).text }
   })
   const input = {
     readings,

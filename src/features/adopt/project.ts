@@ -8,6 +8,7 @@ import { Draft, type Snapshot } from './model/draft.ts'
 import { formatOf } from './model/settings.ts'
 import type { FileEdit } from '../../sources/clean-up/index.ts'
 import type { CodeEdits } from '../../sources/dags/edits/index.ts'
+import { excerptOf, vocabularyOf } from '../../sources/dags/excerpt.ts'
 import type { CodeFile } from '../../sources/dags/facts.ts'
 import { pythonParser } from '../../sources/dags/parser.ts'
 import { NotEditable } from '../../hub/index.ts'
@@ -123,7 +124,7 @@ export class Project {
 
   /**
    * Returns the project's code as it is on disk. Any text file counts as code unless it holds settings, documentation
-   * or data. `unseen` lists the code that was not read.
+   * or data. Code that is too large or binary is returned as an excerpt. `unseen` lists the code that was not read.
    */
   code(): { code: CodeFile[]; unseen: string[] } {
     const files = projectFiles(this.folder, this.env.all())
@@ -135,11 +136,24 @@ export class Project {
           : files.read(path)
       return text === undefined ? [] : { path, text }
     })
+    const unread = [...files.unread.keys()].filter((path) => CODE.test(path))
+    const vocabulary = vocabularyOf(
+      unread.length === 0
+        ? []
+        : [
+            ...files.paths,
+            ...code.map(({ text }) => text),
+            ...this.settings.map((path) => decodeText(this.draftedFile(path)).text),
+            ...this.airflow().flatMap(({ environment }) => [...environment.keys()]),
+          ],
+    )
+    const excerpts = unread.flatMap((path) => files.scan(path, (chunks) => excerptOf(path, chunks, vocabulary)) ?? [])
+    const closed = unread.filter((path) => !excerpts.some((one) => one.path === path))
     const outside = this.airflow()
       .flatMap(({ mounts }) => mounts)
       .filter(({ source, target }) => !isInside(this.folder, source) && [source, target].some((one) => CODE.test(one)))
       .map(({ source }) => this.pathOf(source))
-    return { code, unseen: [...new Set([...[...files.unread.keys()].filter((path) => CODE.test(path)), ...outside])] }
+    return { code: [...code, ...excerpts], unseen: [...new Set([...closed, ...outside])] }
   }
 
   /** Applies the edits of `code` to the draft. */

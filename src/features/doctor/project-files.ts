@@ -6,7 +6,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
 import type { ProjectFiles } from './model/index.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
-import { readBytes, decodeLossy } from '../../base/text/index.ts'
+import { readBytes, readChunks, decodeLossy } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { openCache } from '../../base/system/cache.ts'
 import { git } from '../../base/system/git.ts'
@@ -19,6 +19,8 @@ export interface FolderFiles extends ProjectFiles {
   readonly skipped: readonly string[]
   /** Maps each unreadable path to the reason why it could not be read. The map grows as files are read. */
   readonly unread: ReadonlyMap<string, string>
+  /** Passes a file of any size or encoding to `search`, in parts. Returns undefined if the file cannot be opened. */
+  scan<T>(path: string, search: (chunks: Iterable<string>) => T): T | undefined
 }
 
 const SKIPPED = [
@@ -98,6 +100,7 @@ export function projectFiles(given: string, env: NodeJS.ProcessEnv, exclude: rea
     skipped,
     unread,
     read,
+    scan: (path, search) => (listed.has(path) ? attempt(path, (whole) => search(readChunks(whole))) : undefined),
     cache: openCache(folder, env),
     isShared: (path) => (isShared ??= sharedFiles(folder, env))(path),
     exists: (path) => existsSync(resolve(folder, path)),

@@ -13,6 +13,8 @@ export interface CodeFile {
    * memory.
    */
   readonly text: string
+  /** Set if the file cannot be parsed, and `text` only lists some of its words. See `excerpt.ts`. */
+  readonly isExcerpt?: boolean
 }
 
 /** A file or folder that is mounted or copied to where Airflow imports code from. */

@@ -17,7 +17,7 @@ export function isCodeFile(path: string): boolean {
 
 export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOptions = {}): Promise<DagFacts> {
   const { mounts = [] } = options
-  const files = [...given].filter(({ path }) => isCodeFile(path))
+  const files = [...given].filter(({ path, isExcerpt }) => isCodeFile(path) && !isExcerpt)
   const python = files.filter(({ path }) => path.endsWith('.py'))
   const { project, read } = await readPython(python, options)
   const others = files.filter(({ path }) => !path.endsWith('.py')).map((file) => readOther(file, mounts))

@@ -56,6 +56,22 @@ it.each([
   )
 })
 
+it.each([
+  ['dags/rows.py', `ROWS = "${'1 '.repeat(1_200_000)}"\n`],
+  ['dags/bin/tool', '\0ELF\n'],
+])('holds back only what %s mentions, although it cannot be parsed', async (path, start) => {
+  const folder = project({
+    ...SMALL,
+    '.env': `${SMALL['.env']}${BASE['.env']}AIRFLOW_VAR_ORE=kanary-5\n`,
+    [path]: `${start}os.environ["AIRFLOW_VAR_ORE"], os.environ["PIT_TOKEN"], Variable.get("Tide_Key")\n`,
+  })
+  const done = await adopt(folder, QUICK)
+  const after = filesOf(folder)
+  expect(after['.env']?.match(/^\w+(?==kanary)/gm)).toEqual(['PIT_TOKEN', 'AIRFLOW_VAR_ORE'])
+  expect(idsOf(done)).toContain('variable:Tide_Key')
+  expect(after['dags/pit.py']).toBe(SMALL['dags/pit.py'])
+})
+
 it('spells a connection ID as an Airflow setting refers to it', async () => {
   const env = 'AIRFLOW_CONN_LOG_STORE=aws://key:kanary@\nAIRFLOW__LOGGING__REMOTE_LOG_CONN_ID=Log_Store\n'
   expect(idsOf(await adopt(project({ ...BASE, '.env': env }), DRY))).toEqual(['connection:Log_Store'])

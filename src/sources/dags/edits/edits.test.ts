@@ -183,6 +183,22 @@ it.each([
   }
 })
 
+it.each([
+  ['a value', inTask(TOKEN), 'PIT_TOKEN', REASONS.elsewhere],
+  ['a constant and its module', ROW + inTask('post(ROW)'), 'pit\nROW', REASONS.exported],
+])('does not edit %s that a file too large to parse mentions', async (_, code, words, why) => {
+  const edited = (text: string) =>
+    editDagCode(
+      [
+        { path: 'dags/pit.py', text: HEAD + code },
+        { path: 'dags/large.py', text, isExcerpt: true },
+      ],
+      OPTIONS,
+    )
+  expect(await edited(words)).toMatchObject({ files: [], left: [{ why }] })
+  expect((await edited('pit\npost')).left).toEqual([])
+})
+
 it('knows the importers of a package that is mounted under another name', async () => {
   const { files, left } = await edit(
     { 'etl_code/__init__.py': HEAD + ROW + inTask('post(ROW)'), 'dags/a.py': 'from etl import ROW\nDAG(ROW)\n' },

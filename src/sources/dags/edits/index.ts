@@ -124,6 +124,7 @@ function reasonNotMovable(
   if (!(kind === 'environment' ? options.environment : options.variables)?.has(name)) return 'value'
   if (uses.filter((use) => use.id !== '*' && mayReferTo(use, { kind, id: name })).length > value.length)
     return 'elsewhere'
+  if (files.some(({ isExcerpt, text }) => isExcerpt && text.split(/\W/).includes(name))) return 'elsewhere'
   if (kind === 'variable') return undefined
   const mentioning = (options.readers ?? files).filter(({ text }) => text.includes(name))
   const inShell = new RegExp(`\\$\\{*${name}\\b`)

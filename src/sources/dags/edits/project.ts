@@ -25,7 +25,7 @@ export function projectOf(files: readonly CodeFile[], dags: DagFacts, parse: Par
   const python = files.filter(({ path }) => path.endsWith('.py'))
   const importers = new Map<string, Set<CodeFile>>()
   for (const file of python) {
-    const lines = file.text.match(IMPORT)?.join(' ') ?? ''
+    const lines = file.isExcerpt ? file.text : (file.text.match(IMPORT)?.join(' ') ?? '')
     const packages = /from\s*\.+\s*import/.test(lines) ? file.path : ''
     for (const word of `${lines} ${packages}`.split(/[^\p{L}\p{N}_]+/u))
       importers.set(word, (importers.get(word) ?? new Set<CodeFile>()).add(file))
@@ -63,7 +63,7 @@ export function everyUseElsewhere(
     !dotted.startsWith('airflow.') && names.some((own) => `.${dotted}`.endsWith(`.${own}${end}`))
   return project.importersOf(home).every((file) =>
     project.open(file, (module) => {
-      if (module.root.hasError) return !file.text.includes(name)
+      if (file.isExcerpt || module.root.hasError) return !file.text.includes(name)
       const asAttribute = module.spelled(name).every((node) => {
         const whole = parentAs(node, 'attribute', 'attribute')
         const dotted = fullName(module, whole)
