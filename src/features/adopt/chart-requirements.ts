@@ -24,7 +24,8 @@ import { isMapping } from '../../hub/value.ts'
 import type { ReleaseFacts } from './chart-release.ts'
 import { backendSettings } from './model/chart-backend.ts'
 import { chartValues } from './model/chart-files.ts'
-import { PROVIDER, provideImage } from './model/provider.ts'
+import { provideImage } from './model/image-provider.ts'
+import { PROVIDER } from './model/provider.ts'
 import { RERUN_ADOPT, NotWirable, someOf } from './model/step.ts'
 import { leadsToHub } from './model/wiring.ts'
 import { inScheduler } from './database.ts'
@@ -144,9 +145,8 @@ export function requireProvider(project: Project, { code, early }: Survey, value
     {
       version: early.hub.airflow.provider,
       requirements: undefined,
-      avoidsBuilds: true,
       exists: (path) => existsSync(project.at(path)),
-      check: () => `${inScheduler(facts)} pip show ${PROVIDER}`,
+      check: `${inScheduler(facts)} pip show ${PROVIDER}`,
     },
   )
 }

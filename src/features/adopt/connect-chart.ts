@@ -33,6 +33,7 @@ import { type Code, refusedReader, sharingFor } from './model/chart-sharing.ts'
 import { RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf } from './model/step.ts'
 import { importVaultCommand, leadsToHub } from './model/wiring.ts'
 import type { Project } from './project.ts'
+import { provideForTasks } from './provide.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import { requireOwnFile, requireProvider, requireQueues, requireWirable } from './chart-requirements.ts'
 
@@ -132,6 +133,9 @@ export async function connectChart(
         `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
         [importVaultCommand(survey.facts.backends[0]?.kwargs), RERUN_ADOPT],
       )
+    if (settings.length === 0) provideForTasks(project, survey, options)
+    // A task's requirements are deployed with the DAGs, so they need no new image.
+    for (const path of draft.changed()) others.add(path)
     if (settings.length === 0 && options.provider === undefined) requireProvider(project, survey, release.values, facts)
     const switches = hiddenOptions(hub.hub.airflow.options.keys(), release.values).flatMap((option): ValueChange[] =>
       facts.options.get(option) === 'same'

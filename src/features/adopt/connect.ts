@@ -6,7 +6,7 @@ import { hideFromCompose } from './model/astro.ts'
 import { type ComposeWiring, hasAddress } from './model/compose.ts'
 import { composeWords } from './model/deployment.ts'
 import { requireUnmanaged } from './model/managed.ts'
-import { pinOf, PROVIDER, provideImage, requireProvider } from './model/provider.ts'
+import { pinOf, PROVIDER } from './model/provider.ts'
 import { formatOf } from './model/settings.ts'
 import { inEnvironment, type Item, NotWirable } from './model/step.ts'
 import { OLD_KEYS_VARIABLE } from './model/vault-service.ts'
@@ -36,12 +36,13 @@ import { wireWithWaiting } from './waiting.ts'
 import { requireRunnable, startOnHost } from './on-host.ts'
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
+import { knownProvider, provide } from './provide.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import type { VaultChoiceOptions } from './choose-vault.ts'
 import { routeToVault, type VaultRoute } from './reach-vault.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion'>
+export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
 export interface Connection extends Pick<VaultRoute, 'declare' | 'write'> {
   /**
@@ -120,7 +121,7 @@ export async function connect(
         where: draft.dotenv,
         text: `this file is tracked by git; do not commit the variable ${OLD_KEYS_VARIABLE}, because it contains a path that is specific to this machine`,
       })
-    if (options.provider === undefined && !wasWired) provide(project, survey, compose)
+    if (!wasWired) provide(project, survey, options)
     checkMounts(project, hub.run.path, keys ?? hub.config.path)
     const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
     if (project.hasContainers && role.login === undefined && unwired !== undefined)
@@ -289,39 +290,8 @@ function isUsed(project: Project, { examination, facts, code }: Survey, server: 
   )
 }
 
-function knownProvider({ hub, early }: Survey): string | undefined {
-  return hub.warnings.length === 0 ? early.hub.airflow.provider : undefined
-}
-
 function installProvider({ installed }: Survey, version: string | undefined): string[] {
   return installed?.provider === undefined ? [`pip install ${shellQuote(PROVIDER + pinOf(version))}`] : []
-}
-
-function provide(project: Project, survey: Survey, compose: string): void {
-  const { draft, deployment, requirements } = project
-  const version = knownProvider(survey)
-  if (deployment.kind !== 'compose') return requireProvider(draft, requirements, version)
-  const exists = (path: string): boolean => existsSync(project.at(path))
-  const check = (service: string): string =>
-    `${compose} run --rm --no-deps --entrypoint pip ${shellQuote(service)} show ${PROVIDER}`
-  const beside = ['Dockerfile', 'dockerfile'].map((name) => posix.join(deployment.home, name)).find(exists)
-  for (const { name: service, image: name, build, dockerfile, environment, args } of project.airflow()) {
-    if (environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal().includes(PROVIDER) === true) continue
-    // Users often build the project's Dockerfile manually and use the result as the service's `image`.
-    const isByHand =
-      build === undefined &&
-      !/apache\/airflow\b/.test(name ?? '') &&
-      beside !== undefined &&
-      /airflow/i.test(draft.read(beside))
-    const path = isByHand ? beside : dockerfile && project.pathOf(dockerfile.path)
-    const context = build === undefined ? deployment.home : project.pathOf(build.context)
-    const argument = (key: string): string | undefined => args.get(key)?.reveal()
-    provideImage(
-      draft,
-      { service, name, dockerfile: path, context, argument },
-      { version, requirements, exists, check },
-    )
-  }
 }
 
 function checkMounts(project: Project, runFolder: string, keys: string): void {

@@ -120,7 +120,7 @@ async function attempt(
   limits: Limits,
 ): Promise<{ planned: Planned; changes: LookupChange[] }> {
   const { skip = [] } = options
-  const { code, stores } = survey
+  const { stores } = survey
   const project = survey.open()
   const { draft } = project
   // If Airflow is started with `plenum run`, it may already be reading from Vault even though no file configures that.
@@ -149,6 +149,10 @@ async function attempt(
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
   const wired = draft.snapshot()
+  // The wiring may have added the provider to a task's requirements.
+  const code = survey.code.map((file) =>
+    file.path.endsWith('.py') && wired.has(file.path) ? { path: file.path, text: draft.read(file.path) } : file,
+  )
   // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
   // another environment.
   const isWired = first.connection !== undefined || wiresChart || (wasWired && (release === undefined || !wires))

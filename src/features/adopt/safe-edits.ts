@@ -13,6 +13,7 @@ import { decodeText } from '../../sources/read/index.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
+import { isProviderInImages } from './provide.ts'
 import { isInside } from '../../base/system/programs.ts'
 
 /** Adopt moves some values into `.env`. If one is missing, as in a fresh clone, docker compose prints this message. */
@@ -51,6 +52,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
     usesHostPorts: texts.some((text) => /host\.docker\.internal|172\.17\.0\.1/.test(text)),
     settings,
     requirements,
+    hasProvider: () => isProviderInImages(project),
     newFernetKey: newKey(),
     isDotenvTracked: mayBeTracked(project.at(draft.dotenv), project.env.all()),
     otherDotenvReader: project

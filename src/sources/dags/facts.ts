@@ -102,6 +102,21 @@ export interface OwnClient extends Step {
   readonly store: string
 }
 
+/** A task that runs in a Python of its own, and inherits Airflow's settings from the environment. */
+export interface TaskPython extends FilePosition {
+  /** An `isolated` virtualenv has only its requirements. A plain `virtualenv` also sees the system's packages. */
+  readonly kind: 'isolated' | 'virtualenv' | 'external'
+  readonly requirements: readonly TaskRequirement[]
+  /** If the requirements are a list in the code, the offset after its last item. */
+  readonly listEnd?: { readonly file: string; readonly at: number } | undefined
+}
+
+export type TaskRequirement =
+  /** The name includes any extras, but no version. */
+  | { readonly is: 'package'; readonly name: string }
+  | { readonly is: 'file'; readonly path: string }
+  | { readonly is: 'unknown' }
+
 export interface DagFacts {
   /**
    * The paths of the DAG files, the plugins, and the modules that they import. The lists below describe what was found
@@ -111,6 +126,7 @@ export interface DagFacts {
   readonly uses: readonly Use[]
   readonly leaks: readonly Leak[]
   readonly clients: readonly OwnClient[]
+  readonly taskPythons: readonly TaskPython[]
   /** The first syntax error in each invalid file. The rest of such a file is still analyzed as far as possible. */
   readonly unparsed: readonly FilePosition[]
   /** The mounts that imports were resolved with. */

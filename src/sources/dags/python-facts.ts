@@ -2,7 +2,7 @@
  * Finds where one Python file uses connections, variables and secrets, and in which scope. Also records the calls and
  * imports between scopes. Once all files have been read, a later step works out which scopes run at parse time.
  */
-import type { Leak, OwnClient, Use } from './facts.ts'
+import type { Leak, OwnClient, TaskPython, Use } from './facts.ts'
 import { argument, inSameScope, type Follower, type Value } from './follow.ts'
 import { isId, takesConnection } from './names.ts'
 import { accessesOf, createdBy, lastOf, namedBy, namedIn, type Reference, storeOf } from './references.ts'
@@ -10,6 +10,7 @@ import { type Call, type Expression, type Item, type Module, type Pair, type Sco
 import { secretIn } from './secrets.ts'
 import { modulesOf } from './survey.ts'
 import { isTemplated } from './operators.ts'
+import { taskPythonOf } from './task-pythons.ts'
 import { mentionsInJinja } from './templates.ts'
 import { wrappedBy } from './wrappers.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -21,6 +22,7 @@ export interface PythonFacts {
   readonly uses: InScope<Use>[]
   readonly leaks: InScope<Leak>[]
   readonly clients: InScope<OwnClient>[]
+  readonly taskPythons: TaskPython[]
   /** The call graph: maps each scope to the scopes that it calls or imports. Scopes are identified by their keys. */
   readonly runs: Map<string, string[]>
   /** The keys of the scopes whose return value Airflow stores in XCom. */
@@ -32,7 +34,7 @@ const LOGS =
   /^(?:print|(?:pprint\.)?pprint)$|log(?:ger|ging)?(?:\(\))?\.(?:debug|info|warn|warning|error|exception|critical|log)$/i
 
 export function pythonFacts(code: Follower, module: Module, placeOf: (at: number) => FilePosition): PythonFacts {
-  const facts: PythonFacts = { uses: [], leaks: [], clients: [], runs: new Map(), tasks: [], dags: [] }
+  const facts: PythonFacts = { uses: [], leaks: [], clients: [], taskPythons: [], runs: new Map(), tasks: [], dags: [] }
   const keys = new Map<Expression, string[]>()
   for (const scope of module.scopes) new Gatherer(code, scope, facts, keys, placeOf).gather()
   for (const { text, at: start, scope, fields } of module.templates) {
@@ -193,6 +195,8 @@ class Gatherer {
       this.#use([one], at, one.how === 'read' ? { by: last, how: 'named', isWrapped: true, into } : { by: last })
     const store = storeOf(this.#code, this.#here, call, name)
     if (store !== undefined) this.#facts.clients.push({ store, ...this.#place(at) })
+    const python = taskPythonOf(this.#code, this.#here, call, name)
+    if (python !== undefined) this.#facts.taskPythons.push({ ...python, ...this.#place(at) })
     const all = (): Expression => ({ is: 'list', parts: [...values, ...pairs.map(({ value }) => value)] })
     if (last === 'DAG') this.#dag(argument(call, 0, 'dag_id'))
     if (last === 'xcom_push') this.#leak('xcom', { name: last, value: all(), at })

@@ -43,6 +43,7 @@ export async function readDagCode(given: Iterable<CodeFile>, options: ReadCodeOp
       leaks.filter((one) => one.through !== 'return' || tasks.has(one.scope)).map(timed),
     ),
     clients: all.flatMap(({ clients }) => clients.map(timed)),
+    taskPythons: all.flatMap(({ taskPythons }) => taskPythons),
     unparsed: [...all, ...others].flatMap(({ error }) => error ?? []),
     mounts,
   }

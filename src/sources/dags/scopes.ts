@@ -10,8 +10,10 @@ export type Expression =
   | { readonly is: 'text'; readonly text: string; readonly at?: number }
   | { readonly is: 'name'; readonly name: string; readonly at: number }
   | { readonly is: 'attribute'; readonly of: Expression; readonly name: string }
-  /** A concatenated string (`joined`), a list, or one of several alternative values (`either`). */
-  | { readonly is: 'joined' | 'list' | 'either'; readonly parts: readonly Expression[] }
+  /** A concatenated string (`joined`), or one of several alternative values (`either`). */
+  | { readonly is: 'joined' | 'either'; readonly parts: readonly Expression[] }
+  /** `end` is the offset after the last item. */
+  | { readonly is: 'list'; readonly parts: readonly Expression[]; readonly end?: number | undefined }
   | { readonly is: 'import'; readonly module: string; readonly name?: string }
   | { readonly is: 'definition' | 'instance'; readonly scope: Scope }
   | { readonly is: 'parameter'; readonly name: string }
@@ -121,6 +123,7 @@ class ScopeReader {
     const { children, start: at } = node
     switch (node.type) {
       case 'identifier':
+      case 'false':
         return { is: 'name', name: this.#source(node), at }
       case 'string':
         return this.#string(node, scope)
@@ -145,7 +148,7 @@ class ScopeReader {
       case 'tuple':
       case 'set':
       case 'expression_list':
-        return { is: 'list', parts: this.#all(node, scope) }
+        return { is: 'list', parts: this.#all(node, scope), end: children.at(-1)?.end }
       case 'boolean_operator':
         return { is: 'either', parts: this.#all(node, scope) }
       case 'conditional_expression':

@@ -3,14 +3,19 @@ import { posix } from 'node:path'
 import { instructionsOf } from './compose/dockerfile-lines.ts'
 import { dockerWords } from './compose/dockerfile-words.ts'
 
-export interface BuildStep {
+interface Stage {
+  /** The image that the stage starts from, directly or through earlier stages. */
+  base: string
+  /** The working directory. */
+  folder: string
+  /** The values of the `ARG` and `ENV` instructions so far. */
+  variables: ReadonlyMap<string, string>
+}
+
+export interface BuildStep extends Readonly<Stage> {
   readonly keyword: string
   /** The arguments, and the lines of any heredoc. An unknown variable stays as it is written. */
   readonly text: string
-  /** The working directory. */
-  readonly folder: string
-  /** The values of the `ARG` and `ENV` instructions so far. */
-  readonly variables: ReadonlyMap<string, string>
 }
 
 /** A `COPY` or `ADD` from the build context. */
@@ -27,30 +32,41 @@ const MAX_VALUE_LENGTH = 4096
 export function buildSteps(dockerfile: string, argument: (name: string) => string | undefined): BuildStep[] {
   const { escape, instructions } = instructionsOf(dockerfile)
   const lines = dockerfile.split(/\r?\n/)
+  const stages = new Map<string, Stage>()
   // Airflow's images work in their Airflow home.
-  let folder = /^\s*FROM\s.*astro/im.test(dockerfile) ? '/usr/local/airflow' : '/opt/airflow'
-  let variables = new Map([['AIRFLOW_HOME', folder]])
+  const home = /^\s*FROM\s.*astro/im.test(dockerfile) ? '/usr/local/airflow' : '/opt/airflow'
+  let stage: Stage = { base: '', folder: home, variables: new Map([['AIRFLOW_HOME', home]]) }
+  /** The state before the first `FROM`, whose arguments all stages can use. */
+  let first: Stage | undefined
   return instructions.map(({ keyword, rest, lastLine }, index) => {
+    if (keyword === 'FROM') stage = first ??= stage
     const below = lines.slice(lastLine, (instructions[index + 1]?.line ?? Infinity) - 1)
-    const text = [rest, ...below.filter((line) => !/^\s*(?:#|$)/.test(line))]
-      .join('\n')
-      .replaceAll(
-        /\$(?:(\w+)|\{(\w+)(?::?-([^{}]*))?\})/g,
-        (all, bare?: string, braced?: string, fallback?: string) =>
-          variables.get(bare ?? braced ?? '') ?? fallback ?? all,
-      )
-    if (keyword === 'WORKDIR') folder = posix.resolve(folder, unquoted(text))
+    const text = filledIn([rest, ...below.filter((line) => !/^\s*(?:#|$)/.test(line))].join('\n'), stage.variables)
+    if (keyword === 'FROM') {
+      const [, base = '', name = ''] = /^(?:--\S+\s+)*(\S+)(?:\s+as\s+(\S+))?/i.exec(text) ?? []
+      stage = { ...(stages.get(base) ?? { ...stage, base }) }
+      stages.set(name, stage)
+    }
+    if (keyword === 'WORKDIR') stage.folder = posix.resolve(stage.folder, unquoted(text))
     if (keyword === 'ARG' || keyword === 'ENV') {
-      variables = new Map(variables)
+      const variables = new Map(stage.variables)
       // `ENV NAME value` is the old form of `ENV NAME=value`.
       for (const word of dockerWords(keyword === 'ENV' ? text.replace(/^(\w+)\s+/, '$1=') : text, escape)) {
         const [, name = '', written] = /^([^=]*)(?:=(.*))?/s.exec(word) ?? []
         const value = (keyword === 'ARG' ? argument(name) : undefined) ?? written
         if (value !== undefined) variables.set(name, unquoted(value).slice(0, MAX_VALUE_LENGTH))
       }
+      stage.variables = variables
     }
-    return { keyword, text, folder, variables }
+    return { keyword, text, ...stage }
   })
+}
+
+function filledIn(text: string, variables: ReadonlyMap<string, string>): string {
+  return text.replaceAll(
+    /\$(?:(\w+)|\{(\w+)(?::?-([^{}]*))?\})/g,
+    (all, bare?: string, braced?: string, fallback?: string) => variables.get(bare ?? braced ?? '') ?? fallback ?? all,
+  )
 }
 
 export function copiesIn(steps: readonly BuildStep[]): Copy[] {

@@ -11,6 +11,7 @@ export { createRowReader, readAirflowDatabase, type RowReader } from './airflow-
 export { readAirflowExport } from './airflow-export/index.ts'
 export { readAirflowSettings } from './airflow-settings/index.ts'
 export { type Assignment, isExplicitRule, projectAssigner, type ProjectRules } from './assign.ts'
+export { type BuildStep, buildSteps, copiesIn } from './build-steps.ts'
 export { type ChosenVersions, chooseVersions } from './chosen-versions.ts'
 export { codeMountsOf } from './code-mounts.ts'
 export { chosenComposeFiles } from './compose/chosen-files.ts'

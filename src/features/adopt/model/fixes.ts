@@ -18,6 +18,8 @@ import { SharedYaml } from './shared-yaml.ts'
 export interface FixOptions {
   /** The Airflow version, if the project specifies it. */
   readonly airflow: string | undefined
+  /** Checks whether Airflow's images already have the HashiCorp provider. */
+  readonly hasProvider: () => boolean
   /** The compose file that starts Airflow. */
   readonly compose: string | undefined
   /** Airflow's services. */
@@ -193,11 +195,11 @@ function passVariableThrough(draft: Draft, { file, id }: FixableFinding, { servi
   draft.write(file, yaml.text)
 }
 
-function fixBackend(draft: Draft, { file }: FixableFinding, { requirements, airflow }: FixOptions): void {
+function fixBackend(draft: Draft, { file }: FixableFinding, { requirements, airflow, hasProvider }: FixOptions): void {
   const name = 'AIRFLOW__SECRETS__BACKEND'
   if (!/^airflow\..*\.VaultBackend$/.test(onlyValue(draft, file, name))) return
   setSetting(draft, file, name, BACKEND)
-  requireProvider(draft, requirements, airflow && shippedProvider(airflow))
+  if (!hasProvider()) requireProvider(draft, requirements, airflow && shippedProvider(airflow))
 }
 
 function mergeEnvironment(draft: Draft, { file, id }: FixableFinding): void {

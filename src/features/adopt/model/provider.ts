@@ -1,115 +1,58 @@
 /**
- * Ensures that Airflow's image has the HashiCorp provider. Without it, Airflow fails to start once the Vault backend is
- * configured. Pure.
+ * Finds the HashiCorp provider in requirements, and adds it to them. A Python that has Airflow but not the provider
+ * cannot import Airflow once the Vault backend is configured. Generated files are never edited. Pure.
  */
 import { posix } from 'node:path'
-import { NotEditable } from '../../../hub/index.ts'
+import { shellQuote } from '../../../airflow/index.ts'
 import type { Draft } from './draft.ts'
-import { NotWirable } from './step.ts'
+import { NotWirable, RERUN_ADOPT } from './step.ts'
 
 export const PROVIDER = 'apache-airflow-providers-hashicorp'
 
-/** A service's container image. Paths are relative to the project. */
-export interface Image {
-  readonly service: string
-  readonly name: string | undefined
-  readonly dockerfile: string | undefined
-  readonly context: string
-  /** Returns the value of a build argument. */
-  readonly argument: (name: string) => string | undefined
+/** The tools that install from a lock file, and the command with which each adds a package. */
+export const LOCKING_TOOLS = {
+  uv: { lock: 'uv.lock', add: 'uv add' },
+  poetry: { lock: 'poetry.lock', add: 'poetry add' },
+  pipenv: { lock: 'Pipfile.lock', add: 'pipenv install' },
+} as const
+
+export type LockingTool = keyof typeof LOCKING_TOOLS
+
+export function isProvider(requirement: string): boolean {
+  return /^apache[-_.]airflow(?:[-_.]providers[-_.]hashicorp(?![\w-])|\s*\[[^\]]*\bhashicorp\b)/i.test(requirement)
 }
 
-export interface ProviderOptions {
-  /** The provider version to pin, if it is known for certain. A wrong pin could make pip replace Airflow. */
-  readonly version: string | undefined
-  /** The project's requirements.txt. */
-  readonly requirements: string | undefined
-  /**
-   * If true, leaves the requirements file unchanged when the image already includes the provider. This avoids a
-   * rebuild.
-   */
-  readonly avoidsBuilds?: boolean
-  readonly exists: (path: string) => boolean
-  /** Returns the command that checks whether a service has the provider installed. */
-  readonly check: (service: string) => string
-}
-
-/** The official Airflow images include the provider, except for the slim ones. */
-const HAS_PROVIDER = /(?:^|\/)apache\/airflow(?:$|@|:(?!slim|1\.))/
-const NAMES_PROVIDER = /providers[-_]hashicorp|apache[-_]airflow\[[^\]]*hashicorp/i
-
-/** @throws {NotEditable} */
-export function provideImage(draft: Draft, image: Image, options: ProviderOptions): void {
-  const { service, name = '', dockerfile, context } = image
-  const text = dockerfile === undefined ? '' : draft.read(dockerfile).replaceAll(/^\s*#.*/gm, '')
-  const base = dockerfile === undefined ? name : baseOf(text, image)
-  const installed = installedLists(text)
-    .map((path) => posix.join(context, path))
-    .find((path) => options.exists(path))
-  const requirements = dockerfile === undefined ? options.requirements : installed
-  if (HAS_PROVIDER.test(base)) {
-    // Do not pin the version, because a pin could conflict with the image's constraints.
-    if (requirements !== undefined && options.avoidsBuilds !== true && !draft.read(requirements).includes('--hash='))
-      requireProvider(draft, requirements, undefined)
-    return
-  }
-  // `base` is empty if the service's Dockerfile is missing. That problem is reported separately.
-  if (base === '' || installed !== undefined) return requireProvider(draft, requirements, options.version)
-  const lists = ['pyproject.toml', 'Pipfile'].map((file) => posix.join(context, file)).filter(options.exists)
-  if ([text, ...lists.map((file) => draft.read(file))].some((one) => NAMES_PROVIDER.test(one))) return
-  if (dockerfile !== undefined && /apache\/airflow:slim/.test(base) && !/^USER +(?:root|0)\b(?![^]*^USER)/m.test(text))
-    return draft.addLine(dockerfile, `RUN pip install --no-cache-dir ${PROVIDER}${pinOf(options.version)}`)
-  throw new NotWirable(
-    `cannot confirm that the image of service ${service} includes ${PROVIDER}. Airflow cannot start with the Vault backend unless this provider is installed. Install it in the image, then specify its version`,
-    [options.check(service), 'plenum adopt --allow-dirty --provider VERSION'],
+/** Checks whether a requirement is Airflow, or a well-known package that depends on it. */
+export function bringsAirflow(requirement: string): boolean {
+  return /^(?:apache[-_.]airflow(?![-_.](?:client|ctl))|airflow[-_.]provider|astronomer[-_.]|dag[-_.]factory)/i.test(
+    requirement,
   )
+}
+
+/** Returns the lines of a requirements file and of the files that it includes, without comments. */
+export function requirementsIn(draft: Draft, file: string, seen: Set<string> = new Set()): string[] {
+  if (seen.has(file)) return []
+  seen.add(file)
+  return linesOf(draft.read(file)).flatMap((line) => {
+    const included = /^(?:-r|--requirement)[ =]*([^/\s]\S*)$/.exec(line)?.[1]
+    return included === undefined ? line : requirementsIn(draft, posix.join(posix.dirname(file), included), seen)
+  })
 }
 
 /**
- * Finds the requirements files that the Dockerfile passes to pip, and returns their possible paths in the build
- * context. Dev and test requirements come last.
- */
-function installedLists(dockerfile: string): string[] {
-  const copies = [...dockerfile.matchAll(/^\s*(?:COPY|ADD) +(.*)/gim)].map(([, line = '']) =>
-    (line.match(/[^\s[\]",]+/g) ?? []).filter((word) => !word.startsWith('--')),
-  )
-  const lists = [...dockerfile.matchAll(/\s(?:-r|--requirement|pip sync)[ =]*["']?([^\s"';&]+\.(?:txt|in))/g)].flatMap(
-    ([, path = '']) => {
-      const name = posix.basename(path)
-      const sources = copies.flatMap((words) =>
-        words.slice(0, -1).flatMap((source) => {
-          const isFile = [source, words.at(-1) ?? ''].some((one) => posix.basename(one) === name)
-          return isFile ? source : [posix.join(source, path), posix.join(source, name)]
-        }),
-      )
-      return [...sources, path]
-    },
-  )
-  return lists.toSorted((a, b) => Number(/dev|test/.test(a)) - Number(/dev|test/.test(b)))
-}
-
-/** Returns the base image of the last stage, with build arguments substituted. */
-function baseOf(dockerfile: string, { argument }: Image): string {
-  const defaults = new Map([...dockerfile.matchAll(/^ARG +(\w+)=["']?([^\s"']*)/gim)].map(([, key, is]) => [key, is]))
-  const stages = new Map<string | undefined, string>()
-  let base = ''
-  for (const [, written = '', stage] of dockerfile.matchAll(/^\s*FROM +(?:--\S+ +)*(\S+)(?: +as +(\S+))?/gim)) {
-    const from = written.replaceAll(/\$\{?(\w+)\}?/g, (all, key: string) => argument(key) ?? defaults.get(key) ?? all)
-    base = stages.get(from) ?? from
-    stages.set(stage, base)
-  }
-  return base
-}
-
-/**
- * Adds the provider to a requirements file. Also adds `hvac`, with a version range that works with every provider
- * version.
+ * Adds the provider to a requirements file. It depends on hvac, so hvac needs no line.
  * @throws {NotEditable}
  */
 export function requireProvider(draft: Draft, file: string | undefined, version: string | undefined): void {
-  if (file === undefined || NAMES_PROVIDER.test(draft.read(file).replaceAll(/#.*/g, ''))) return
-  addRequirement(draft, file, PROVIDER, pinOf(version))
-  addRequirement(draft, file, 'hvac', '>=1.1.0')
+  if (file === undefined) return
+  const lines = requirementsIn(draft, file)
+  if (lines.some(isProvider)) return
+  // A pin could contradict the constraints.
+  addRequirement(draft, file, PROVIDER, lines.some(isConstraint) ? '' : pinOf(version))
+}
+
+export function isConstraint(option: string): boolean {
+  return /^(?:-c|--constraint)/.test(option)
 }
 
 export function pinOf(version: string | undefined): string {
@@ -118,9 +61,47 @@ export function pinOf(version: string | undefined): string {
 
 /** @throws {NotEditable} */
 export function addRequirement(draft: Draft, file: string, name: string, versions: string): void {
-  const text = draft.read(file)
-  if (new RegExp(String.raw`^${name.replaceAll('-', '[-_]')}(?![\w-])`, 'im').test(text)) return
-  if (text.includes('--hash='))
-    throw new NotEditable(`${file} is a generated file; add ${name}${versions} to the file that it is generated from`)
-  draft.addLine(file, name + versions)
+  if (new RegExp(String.raw`^${name.replaceAll('-', '[-_]')}(?![\w-])`, 'im').test(draft.read(file))) return
+  if (!isLocked(draft, file)) return draft.addLine(file, name + versions)
+  const [source, generated] = [withExtension(file, 'in'), withExtension(file, 'txt')]
+  const tool = toolBeside(draft, file)
+  const hasSource = draft.read(source) !== ''
+  const command = hasSource
+    ? `echo ${shellQuote(name + versions)} >> ${shellQuote(source)}`
+    : tool && addCommand(tool, posix.dirname(file), name + versions)
+  throw new NotWirable(
+    `${generated} is a generated file. Add ${name}${versions} to ${hasSource ? source : 'the file that it is generated from'}, then generate it again`,
+    [...(command === undefined ? [] : [command]), RERUN_ADOPT],
+  )
+}
+
+/** Returns the command that adds a package to the Python project in `folder` and updates its lock file. */
+export function addCommand(tool: LockingTool, folder: string, requirement: string): string {
+  const command = `${LOCKING_TOOLS[tool].add} ${shellQuote(requirement)}`
+  return folder === '.' ? command : `(cd ${shellQuote(folder)} && ${command})`
+}
+
+/** Checks whether a requirements file is generated, or is the source of a file that an edit would make out of date. */
+export function isLocked(draft: Draft, file: string): boolean {
+  const generated = file.endsWith('.in') ? withExtension(file, 'txt') : file
+  const text = draft.read(generated)
+  if (/--hash=|^#.*\b(?:auto-?generated|pip-compile|uv export|uv pip compile)\b|^\s+# via\b/im.test(text)) return true
+  // Some tools write no header. Their output pins every package.
+  const packages = linesOf(text).filter((line) => !line.startsWith('-'))
+  const hasSource = draft.read(withExtension(file, 'in')) !== '' || toolBeside(draft, file) !== undefined
+  return hasSource && packages.length > 1 && packages.every((line) => /==| @ /.test(line))
+}
+
+function toolBeside(draft: Draft, file: string): LockingTool | undefined {
+  return (['uv', 'poetry', 'pipenv'] as const).find(
+    (tool) => draft.read(posix.join(posix.dirname(file), LOCKING_TOOLS[tool].lock)) !== '',
+  )
+}
+
+function withExtension(file: string, extension: string): string {
+  return file.replace(/\.(?:txt|in)$|$/, `.${extension}`)
+}
+
+function linesOf(text: string): string[] {
+  return text.split('\n').flatMap((line) => line.replace(/(?:^|\s)#.*/, '').trim() || [])
 }
