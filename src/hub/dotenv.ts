@@ -59,6 +59,21 @@ export interface Dotenv {
   readonly bare: readonly number[]
 }
 
+/** The position of an assignment, or of a name without `=`, in the file's text. */
+export interface DotenvStatement {
+  readonly name: string
+  /** False for a name without `=`, which sets nothing. */
+  readonly isSet: boolean
+  readonly isExported: boolean
+  /** The offset of `export`, or of the name if there is no `export`. */
+  readonly start: number
+  /** The offsets of the value as written, including its quotes. */
+  readonly valueStart: number
+  readonly valueEnd: number
+  /** The offset after any trailing comment, before the line break. */
+  readonly end: number
+}
+
 const EXPORT = /(?:export[^\S\r\n]+)?/y
 /** Matches the key, quoted or not, and the optional equals sign with any spaces after it. */
 const NAME = /(?:'(?<quoted>[^']+)'|(?<bare>(?!')[^\s=#]+))[^\S\r\n]*(?<equals>=[^\S\r\n]*)?/y
@@ -68,7 +83,8 @@ const NAME = /(?:'(?<quoted>[^']+)'|(?<bare>(?!')[^\s=#]+))[^\S\r\n]*(?<equals>=
 const SINGLE_QUOTED = /'(?<inner>[^'\\]*(?:\\[^][^'\\]*)*)'/y
 const DOUBLE_QUOTED = /"(?<inner>[^"\\]*(?:\\[^][^"\\]*)*)"/y
 const LINE = /[^\r\n]*/y
-const COMMENT_AND_END = /[^\S\r\n]*(?:#[^\r\n]*)?(?:\r\n|[\r\n]|$)/y
+const COMMENT_AND_END = /[^\S\r\n]*(?:#[^\r\n]*)?(?=[\r\n]|$)/y
+/** Also matches a byte order mark. */
 const SPACE = /\s*/y
 
 /** Parses a `.env` file. `env` is the process environment, used to expand `${NAME}`. */
@@ -76,35 +92,31 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
   const values = new Map<string, DotenvValue>()
   const problems: DotenvProblem[] = []
   const bare: number[] = []
-  const reader = new DotenvScanner(text.replace(/^\uFEFF/, ''))
-  for (;;) {
-    reader.read(SPACE)
-    if (reader.atEnd) return { values, problems, bare }
-    const line = reader.line
-    if (reader.read(COMMENT_AND_END) !== undefined) continue
-    const statement = readStatement(reader)
-    switch (statement.kind) {
-      case 'problem':
-        reader.read(LINE)
-        problems.push({ line, text: statement.text })
-        break
-      case 'bare':
-        values.delete(statement.key)
-        bare.push(line)
-        break
-      case 'assignment': {
-        const { key, value, expand, lastLine } = statement
-        const { text: clear, references } = expand
-          ? expandVariables(value, env, values)
-          : { text: value, references: [] }
-        const before = values.get(key)
-        const earlier = before === undefined ? [] : [...before.earlier, before.line]
-        const expands = references.flatMap(({ name, from }) => (from === 'file' ? (values.get(name) ?? []) : []))
-        const found = { value: sensitive(clear), line, lastLine, earlier, references }
-        values.set(key, expands.length === 0 ? found : { ...found, expands })
-      }
+  for (const entry of scan(text)) {
+    const { line } = entry
+    if ('problem' in entry) problems.push({ line, text: entry.problem })
+    else if (!entry.statement.isSet) {
+      values.delete(entry.statement.name)
+      bare.push(line)
+    } else {
+      const { statement, value, lastLine } = entry
+      const isLiteral = text.charAt(statement.valueStart) === "'"
+      const { text: clear, references } = isLiteral
+        ? { text: value, references: [] }
+        : expandVariables(value, env, values)
+      const before = values.get(statement.name)
+      const earlier = before === undefined ? [] : [...before.earlier, before.line]
+      const expands = references.flatMap(({ name, from }) => (from === 'file' ? (values.get(name) ?? []) : []))
+      const found = { value: sensitive(clear), line, lastLine, earlier, references }
+      values.set(statement.name, expands.length === 0 ? found : { ...found, expands })
     }
   }
+  return { values, problems, bare }
+}
+
+/** Returns the statements of a `.env` file in order, including overridden ones. */
+export function statementsOf(text: string): DotenvStatement[] {
+  return [...scan(text)].flatMap((entry) => ('problem' in entry ? [] : entry.statement))
 }
 
 /** Returns the names of all variables that are expanded into the value, directly or indirectly. */
@@ -114,37 +126,40 @@ export function expandedNames(value: DotenvValue): string[] {
   return [...all].flatMap(({ references }) => references.map(({ name }) => name))
 }
 
-type Statement =
-  | {
-      readonly kind: 'assignment'
-      readonly key: string
-      readonly value: string
-      readonly expand: boolean
-      readonly lastLine: number
-    }
-  | { readonly kind: 'bare'; readonly key: string }
-  | { readonly kind: 'problem'; readonly text: string }
+type Scanned =
+  /** `value` has its quotes and escapes removed, and is not yet expanded. */
+  | { readonly statement: DotenvStatement; readonly value: string; readonly lastLine: number }
+  | { readonly problem: string }
 
 const NO_ASSIGNMENT = 'skipped this line: expected KEY=value'
 const UNCLOSED = 'skipped this line: missing closing quote'
 const TEXT_AFTER_QUOTE = 'skipped this line: unexpected text after the closing quote'
 
-function readStatement(reader: DotenvScanner): Statement {
-  reader.read(EXPORT)
-  const name = reader.read(NAME)
-  const key = name?.groups?.['quoted'] ?? name?.groups?.['bare']
-  if (key === undefined) return { kind: 'problem', text: NO_ASSIGNMENT }
-  const equals = name?.groups?.['equals']
-  if (equals === undefined) {
-    const isAlone = reader.read(COMMENT_AND_END) !== undefined
-    return isAlone ? { kind: 'bare', key } : { kind: 'problem', text: NO_ASSIGNMENT }
+function* scan(text: string): Generator<Scanned & { readonly line: number }> {
+  const reader = new DotenvScanner(text)
+  for (reader.read(SPACE); !reader.atEnd; reader.read(SPACE)) {
+    const { line } = reader
+    if (reader.read(COMMENT_AND_END) !== undefined) continue
+    yield { ...readStatement(reader), line }
+    // Skip the rest of a line that has a problem.
+    reader.read(LINE)
   }
-  const quote = reader.peek()
-  const value = readValue(reader, quote, equals.length > 1)
-  if (value === undefined) return { kind: 'problem', text: UNCLOSED }
-  const lastLine = reader.line
-  if (reader.read(COMMENT_AND_END) === undefined) return { kind: 'problem', text: TEXT_AFTER_QUOTE }
-  return { kind: 'assignment', key, value, expand: quote !== "'", lastLine }
+}
+
+function readStatement(reader: DotenvScanner): Scanned {
+  const start = reader.offset
+  const isExported = reader.read(EXPORT)?.[0] !== ''
+  const { quoted, bare, equals } = reader.read(NAME)?.groups ?? {}
+  const name = quoted ?? bare
+  if (name === undefined) return { problem: NO_ASSIGNMENT }
+  const isSet = equals !== undefined
+  const [valueStart, first] = [reader.offset, reader.peek()]
+  const value = isSet ? readValue(reader, first, equals.length > 1) : ''
+  if (value === undefined) return { problem: UNCLOSED }
+  const valueEnd = first === "'" || first === '"' ? reader.offset : valueStart + value.length
+  if (reader.read(COMMENT_AND_END) === undefined) return { problem: isSet ? TEXT_AFTER_QUOTE : NO_ASSIGNMENT }
+  const statement = { name, isSet, isExported, start, valueStart, valueEnd, end: reader.offset }
+  return { statement, value, lastLine: reader.line }
 }
 
 function readValue(reader: DotenvScanner, first: string, afterBlank: boolean): string | undefined {
@@ -235,6 +250,10 @@ class DotenvScanner {
 
   get atEnd(): boolean {
     return this.#offset >= this.#text.length
+  }
+
+  get offset(): number {
+    return this.#offset
   }
 
   /** The line of the next character. */

@@ -6,9 +6,8 @@
  *
  * Invariant: every other variable must have the same value after the edit. Otherwise the file is left unchanged.
  */
-import { parseDotenv } from '../../hub/index.ts'
+import { type DotenvStatement, parseDotenv, statementsOf } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { type Statement, statementsOf } from './dotenv-statements.ts'
 import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { splice } from '../../base/text/edit.ts'
@@ -87,7 +86,7 @@ export function mentions(texts: readonly string[]): Set<string> {
   return new Set(names)
 }
 
-function editOf(text: string, statement: Statement, path: string, mode: TextMode): TextEdit {
+function editOf(text: string, statement: DotenvStatement, path: string, mode: TextMode): TextEdit {
   const { name, isExported, start, end } = statement
   const [first = '', ...more] = text.slice(start, end).split(/\r\n|[\r\n]/)
   const indent = /[^\r\n]*$/.exec(text.slice(0, start))?.[0] ?? ''
@@ -125,7 +124,7 @@ export function edited(text: string, edits: readonly TextEdit[]): string {
   return ordered.reduce((rest, { start, end, text: put }) => splice(rest, start, end, put), text)
 }
 
-function repeated(statements: readonly Statement[]): string[] {
+function repeated(statements: readonly DotenvStatement[]): string[] {
   return [...groupBy(statements, ({ name }) => name)].flatMap(([name, { length: count }]) =>
     count === 1
       ? []

@@ -4,8 +4,7 @@
  *
  * Invariant: the result is parsed again and must contain the new value, with all other variables unchanged.
  */
-import { parseDotenv } from '../../hub/index.ts'
-import { statementsOf, valueAt } from './dotenv-statements.ts'
+import { parseDotenv, statementsOf } from '../../hub/index.ts'
 
 /**
  * Returns the content of a `.env` file with `name` set to `value`. A missing variable is appended. Returns undefined if
@@ -38,9 +37,7 @@ function cut(text: string, name: string): { head: string; old: string; tail: str
   // Keep the space before a comment: `KEY= # comment` becomes `KEY=value # comment`.
   if (rest.startsWith('#') && !head.endsWith('='))
     return { head: head.trimEnd(), old: '', tail: text.slice(head.trimEnd().length) }
-  const written = new RegExp(valueAt(rest.charAt(0))).exec(rest)?.[0] ?? ''
-  const old = /^["']/.test(written) ? written : written.replace(/\s+#.*/, '').trimEnd()
-  return { head, old, tail: rest.slice(old.length) }
+  return { head, old: text.slice(last.valueStart, last.valueEnd), tail: text.slice(last.valueEnd) }
 }
 
 /**

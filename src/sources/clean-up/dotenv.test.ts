@@ -1,8 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { parseDotenv } from '../../hub/index.ts'
+import { parseDotenv, statementsOf } from '../../hub/index.ts'
 import { editDotenv, edited } from './dotenv-edit.ts'
-import { statementsOf } from './dotenv-statements.ts'
 import { hunksOf, linesOf, type TextMode, withHunks } from './text-edit.ts'
 
 const ENV = { get: () => undefined }
@@ -47,7 +46,7 @@ const piece = fc.constantFrom(
 const text = fc.array(piece, { maxLength: 24 }).map((pieces) => pieces.join(''))
 
 describe('statements', () => {
-  it('match the assignments that hub/dotenv.ts reads, for any input', () => {
+  it('start on the lines of the parsed values, for any input', () => {
     fc.assert(
       fc.property(text, (one) => {
         const last = new Map<string, boolean>()

@@ -6,7 +6,7 @@
  * it or the lines that surrounded it. The hunk is skipped if neither can be found, or if its variable has been set
  * again.
  */
-import { statementsOf } from './dotenv-statements.ts'
+import { statementsOf } from '../../hub/index.ts'
 import { linesOf, onOneLine } from './text-edit.ts'
 import type { Digests, RecordedFile, RecordedHunk } from './undo-record.ts'
 

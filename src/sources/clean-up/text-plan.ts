@@ -12,7 +12,7 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
 import { redactedDiff } from './diff.ts'
 import { passthroughNames } from './compose-names.ts'
-import { statementsOf } from './dotenv-statements.ts'
+import { statementsOf } from '../../hub/index.ts'
 import { editDotenv, type TextRemovals, mentions } from './dotenv-edit.ts'
 import {
   type ManualStep,

@@ -3,9 +3,8 @@
  * files. Pure.
  */
 import { environmentName } from '../../../airflow/render.ts'
-import { statementsOf } from '../../../sources/clean-up/dotenv-statements.ts'
 import { setVariable } from '../../../sources/clean-up/index.ts'
-import { NotEditable, parseDotenv } from '../../../hub/index.ts'
+import { NotEditable, parseDotenv, statementsOf } from '../../../hub/index.ts'
 import { valueAt } from '../../../hub/value.ts'
 import { environmentOf, setEnvironment, textOf } from './compose.ts'
 import type { Draft } from './draft.ts'
