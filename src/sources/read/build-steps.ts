@@ -27,6 +27,8 @@ export interface Copy {
 
 /** Longer values are cut off, so that variables which refer to each other cannot exhaust the memory. */
 const MAX_VALUE_LENGTH = 4096
+/** Further variables are ignored, because each `ENV` copies them all. */
+const MAX_VARIABLES = 500
 
 /** `argument` returns the value of a build argument. */
 export function buildSteps(dockerfile: string, argument: (name: string) => string | undefined): BuildStep[] {
@@ -54,7 +56,8 @@ export function buildSteps(dockerfile: string, argument: (name: string) => strin
       for (const word of dockerWords(keyword === 'ENV' ? text.replace(/^(\w+)\s+/, '$1=') : text, escape)) {
         const [, name = '', written] = /^([^=]*)(?:=(.*))?/s.exec(word) ?? []
         const value = (keyword === 'ARG' ? argument(name) : undefined) ?? written
-        if (value !== undefined) variables.set(name, unquoted(value).slice(0, MAX_VALUE_LENGTH))
+        if (value !== undefined && variables.size < MAX_VARIABLES)
+          variables.set(name, unquoted(value).slice(0, MAX_VALUE_LENGTH))
       }
       stage.variables = variables
     }

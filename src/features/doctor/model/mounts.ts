@@ -19,7 +19,7 @@ export function findCodeMounts(services: readonly Service[], read: (path: string
     },
   }
   const composeFiles = new Set(services.flatMap(({ at }) => (isSample(at) ? [] : posix.join(ROOT, at.file))))
-  const containers = [...groupBy([...composeFiles], posix.dirname)].flatMap(([folder, paths]) => {
+  const containers = [...groupBy([...composeFiles], (path) => posix.dirname(path))].flatMap(([folder, paths]) => {
     const options = { env: new Map([['PWD', folder]]), files }
     const names = paths.map((path) => posix.basename(path))
     const usual = chosenComposeFiles(folder, names, options)
