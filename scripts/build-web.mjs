@@ -30,7 +30,7 @@ const {
   external: (name, _, isResolved) => !isResolved && !/^(?:\.|preact(?:\/|$))/.test(name) && !name.startsWith(root),
   treeshake: { moduleSideEffects: false },
   write: false,
-  output: { format: 'esm', minify: true },
+  output: { format: 'esm', minify: true, comments: { annotation: false } },
 })
 const foreign = [...script.imports, ...(script.code.match(/\b(?:Buffer|process)\.\w+/g) ?? [])]
 if (foreign.length > 0)
