@@ -34,6 +34,8 @@ export interface LocatedYamlOptions extends LocatedOptions {
    * `b` as a key.
    */
   readonly hasNamesAlone?: boolean
+  /** Whether to allow more than `MAX_ITEMS` items. An export of a large hub has more. */
+  readonly isExport?: boolean
 }
 
 /**
@@ -48,8 +50,10 @@ export function readLocatedYaml({
   text,
   findings,
   hasNamesAlone = false,
+  isExport = false,
 }: LocatedYamlOptions): readonly YamlNode[] {
-  const wrong = encodingErrorOf(shown, text) ?? tooLong(shown, text)
+  const wrong =
+    encodingErrorOf(shown, text) ?? tooLong(shown, text) ?? (isExport ? undefined : tooManyItems(shown, text))
   if (wrong !== undefined) {
     findings.push(wrong)
     return []
@@ -104,6 +108,32 @@ function tooLong(shown: string, text: string): Finding | undefined {
   const message = `the file was skipped, because it has more than ${MAX_LINES} lines of YAML`
   const hint = 'split the file into smaller files'
   return { severity: 'error', code: 'import-yaml-size', where: shown, id: undefined, text: message, hint }
+}
+
+/** The maximum number of keys and list items in a file. Each can need over 1 KB of memory while it is parsed. */
+const MAX_ITEMS = 200_000
+const STARTS_ITEM: ReadonlySet<string> = new Set(['-', '?', ':', ',', '[', '{'])
+
+/** Counts the items with the lexer alone, which needs almost no memory. */
+function tooManyItems(shown: string, text: string): Finding | undefined {
+  if (text.length <= MAX_ITEMS) return undefined
+  let [items, line] = [0, 1]
+  for (const lexeme of new Lexer().lex(text)) {
+    for (let at = lexeme.indexOf('\n'); at !== -1; at = lexeme.indexOf('\n', at + 1)) line += 1
+    if (STARTS_ITEM.has(lexeme)) items += 1
+    if (items <= MAX_ITEMS) continue
+    const message = `the file was skipped, because it has more than ${MAX_ITEMS} keys and list items`
+    const hint = 'split the file into smaller files'
+    return {
+      severity: 'error',
+      code: 'import-yaml-size',
+      where: `${shown}:${line}:1`,
+      id: undefined,
+      text: message,
+      hint,
+    }
+  }
+  return undefined
 }
 
 function compose(tokens: readonly CST.Token[]): Document.Parsed[] {

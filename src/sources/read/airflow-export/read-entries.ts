@@ -65,7 +65,7 @@ function treeOf(shown: string, text: string, format: 'json' | 'yaml', findings: 
     }
   }
   const own: Finding[] = []
-  const documents = readLocatedYaml({ shown, text, findings: own })
+  const documents = readLocatedYaml({ shown, text, findings: own, isExport: true })
   findings.push(...own)
   const [node] = documents
   if (node !== undefined && documents.length === 1) return { format: 'yaml', node: explicit(node) }
