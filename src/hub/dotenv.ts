@@ -16,6 +16,7 @@
  * its content.
  */
 import { CONTROL_ESCAPES } from '../base/text/escapes.ts'
+import { EXPANSION_TOO_LARGE, ExpansionBudget } from '../base/text/expansion-budget.ts'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export interface DotenvValue {
@@ -32,8 +33,10 @@ export interface DotenvValue {
    * The earlier assignments that this value uses through `${NAME}`. An assignment is included even if a later line
    * overrides it. Default: none.
    */
-  readonly expands?: readonly DotenvValue[]
+  readonly expands?: readonly Expansion[]
 }
+
+type Expansion = Pick<DotenvValue, 'references' | 'expands'>
 
 export interface DotenvReference {
   readonly name: string
@@ -57,6 +60,8 @@ export interface Dotenv {
   readonly problems: readonly DotenvProblem[]
   /** The lines that have a name but no `=`. Such a line unsets any earlier value of that name. */
   readonly bare: readonly number[]
+  /** The line at which expansion exceeded its limit. The file then has no values, and this line is its only problem. */
+  readonly tooLargeAt?: number
 }
 
 /** The position of an assignment, or of a name without `=`, in the file's text. */
@@ -89,9 +94,10 @@ const SPACE = /\s*/y
 
 /** Parses a `.env` file. `env` is the process environment, used to expand `${NAME}`. */
 export function parseDotenv(text: string, env: EnvSource): Dotenv {
-  const values = new Map<string, DotenvValue>()
+  const values = new Map<string, DotenvValue & { readonly earlier: number[] }>()
   const problems: DotenvProblem[] = []
   const bare: number[] = []
+  const budget = new ExpansionBudget()
   for (const entry of scan(text)) {
     const { line } = entry
     if ('problem' in entry) problems.push({ line, text: entry.problem })
@@ -101,11 +107,14 @@ export function parseDotenv(text: string, env: EnvSource): Dotenv {
     } else {
       const { statement, value, lastLine } = entry
       const isLiteral = text.charAt(statement.valueStart) === "'"
-      const { text: clear, references } = isLiteral
-        ? { text: value, references: [] }
-        : expandVariables(value, env, values)
+      const expanded = isLiteral ? { text: value, references: [] } : expandVariables(value, env, values, budget)
+      if (expanded === undefined)
+        return { values: new Map(), problems: [{ line, text: EXPANSION_TOO_LARGE }], bare: [], tooLargeAt: line }
+      const { text: clear, references } = expanded
+      // The assignments to a name share one list. A copy for each would need quadratic memory.
       const before = values.get(statement.name)
-      const earlier = before === undefined ? [] : [...before.earlier, before.line]
+      const earlier = before?.earlier ?? []
+      if (before !== undefined) earlier.push(before.line)
       const expands = references.flatMap(({ name, from }) => (from === 'file' ? (values.get(name) ?? []) : []))
       const found = { value: sensitive(clear), line, lastLine, earlier, references }
       values.set(statement.name, expands.length === 0 ? found : { ...found, expands })
@@ -120,7 +129,7 @@ export function statementsOf(text: string): DotenvStatement[] {
 }
 
 /** Returns the names of all variables that are expanded into the value, directly or indirectly. */
-export function expandedNames(value: DotenvValue): string[] {
+export function expandedNames(value: Expansion): string[] {
   const all = new Set([value])
   for (const one of all) for (const above of one.expands ?? []) all.add(above)
   return [...all].flatMap(({ references }) => references.map(({ name }) => name))
@@ -187,7 +196,8 @@ function expandVariables(
   value: string,
   env: EnvSource,
   above: ReadonlyMap<string, DotenvValue>,
-): { readonly text: string; readonly references: readonly DotenvReference[] } {
+  budget: ExpansionBudget,
+): { readonly text: string; readonly references: readonly DotenvReference[] } | undefined {
   const references: DotenvReference[] = []
   let text = ''
   let behind = 0
@@ -198,6 +208,7 @@ function expandVariables(
       ['default', fallback],
     ] as const
     const [from = 'nowhere', replacement = ''] = sources.find(([, found]) => found !== undefined) ?? []
+    if (!budget.spend(replacement)) return undefined
     references.push({ name, from, isEmpty: replacement === '' })
     text += value.slice(behind, start) + replacement
     behind = end

@@ -46,6 +46,8 @@ export type EnvValue =
   | { readonly kind: 'value'; readonly value: Sensitive<string> }
   /** The variable is set, but its value is not valid text. `file` is undefined for the process environment. */
   | { readonly kind: 'not-text'; readonly file: EnvFile | undefined; readonly line: number }
+  /** The variable may be set in a file whose `${NAME}` references exceed the limit at this line. */
+  | { readonly kind: 'too-large'; readonly file: EnvFile; readonly line: number }
 
 export interface EnvLayers {
   readonly files: readonly EnvFile[]
@@ -63,6 +65,8 @@ export function readEnvLayers(paths: readonly string[], env: EnvSource, source: 
       if (own?.includes(REPLACEMENT_CHARACTER) === true) return { kind: 'not-text', file: undefined, line: 1 }
       if (own !== undefined) return { kind: 'value', value: sensitive(own) }
       for (const file of files) {
+        const line = file.content?.tooLargeAt
+        if (line !== undefined) return { kind: 'too-large', file, line }
         const found = file.content?.values.get(name)
         if (found !== undefined) return valueIn(file, found)
       }

@@ -12,6 +12,7 @@ import { isSourceReference, sourceName } from './allow-list.ts'
 import { ReferenceGuard } from './allowed-references.ts'
 import { INVALID_URI, readUri, URI_FIELD } from './connection-uri.ts'
 import { isEmpty } from './entry-data.ts'
+import { EXPANSION_TOO_LARGE } from '../base/text/expansion-budget.ts'
 import { type EnvFile, type EnvLayers, type HubFiles, readEnvLayers } from './env-layers.ts'
 import type { EnvSource } from './dotenv.ts'
 import { splitFieldPath } from './field-path.ts'
@@ -214,6 +215,7 @@ function read(reference: ReadReference, options: ResolveOptions): ReadValue {
     const reason = strayVariable(reference.name, options)
     if (reason !== undefined) return { reason }
     const found = layersOf(options).get(reference.name)
+    if (found?.kind === 'too-large') return { reason: `${found.file.path}:${found.line}: ${EXPANSION_TOO_LARGE}` }
     if (found?.kind !== 'not-text') return found ?? {}
     const where = found.file === undefined ? '' : ` in ${found.file.path}:${found.line}`
     return { reason: `the environment variable ${reference.name}${where} is not valid UTF-8 text` }

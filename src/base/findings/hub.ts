@@ -177,7 +177,7 @@ export const HUB = {
   },
   'hub-too-large': {
     happened:
-      "`plenum.yaml` is larger than 16 MB, or a file that it refers to is larger than 64 MB. A value larger than 1 MB, which is Vault's usual limit, gets a warning",
+      "`plenum.yaml` is larger than 16 MB, a file that it refers to is larger than 64 MB, or the `${…}` references in an env file expand to more than 16 MiB. A value larger than 1 MB, which is Vault's usual limit, gets a warning",
     fix: 'check that the path points to the right file. Store very large values elsewhere, and put only their location in Vault',
   },
   'hub-type': {

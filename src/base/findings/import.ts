@@ -19,8 +19,9 @@ export const IMPORTING = {
     fix: 'pass `--open-teams` to confirm that this is intended, or skip the entries with `--except`',
   },
   'import-too-large': {
-    happened: 'a value is larger than 1,000,000 bytes, which Vault would reject, or a file is larger than 64 MB',
-    fix: 'store the value elsewhere, and skip it with `--except`',
+    happened:
+      'a value is larger than 1,000,000 bytes, which Vault would reject, a file is larger than 64 MB, or `${…}` references exceed their limits',
+    fix: 'store the value elsewhere, and skip it with `--except`. For references, simplify the line that the message names',
   },
   'import-not-text': {
     happened: 'a file, or one of its lines, is not valid UTF-8',
@@ -35,7 +36,8 @@ export const IMPORTING = {
     fix: 'fix the file at the position shown in the message',
   },
   'import-yaml-size': {
-    happened: 'a YAML file is nested too deeply, or becomes too large when its aliases are expanded',
+    happened:
+      'a YAML file is nested too deeply, has too many lines or items, or becomes too large when its aliases are expanded',
     fix: 'check that you specified the right file. Ordinary configuration files do not reach these limits',
   },
   'import-duplicate-key': {
@@ -81,6 +83,11 @@ export const IMPORTING = {
   'import-project-map': {
     happened: 'Plenum cannot read the map file that assigns ids to projects',
     fix: 'use YAML, JSON or CSV, with one id or pattern and its project on each line',
+  },
+  'import-conn-type': {
+    happened:
+      "warning: a connection's type contains whitespace, so Airflow finds no hook for it. Plenum imports the type unchanged",
+    fix: 'remove the whitespace in the source, or after the import with `plenum set`',
   },
   'import-bad-connection': {
     happened: 'a connection was not imported, because Airflow would not be able to parse it',

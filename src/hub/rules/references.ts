@@ -15,6 +15,7 @@ import { MAX_FILE_SIZE } from '../../base/text/index.ts'
 import { isSourceReference } from '../allow-list.ts'
 import { ReferenceGuard } from '../allowed-references.ts'
 import { INVALID_URI, readUri, URI_FIELD, URI_HINT } from '../connection-uri.ts'
+import { EXPANSION_HINT, EXPANSION_TOO_LARGE } from '../../base/text/expansion-budget.ts'
 import { type EnvLayers, readEnvLayers } from '../env-layers.ts'
 import { splitFieldPath } from '../field-path.ts'
 import { describeDecodeFailure, readFileValue, saveAsUtf8 } from '../file-text.ts'
@@ -98,7 +99,10 @@ function checkVariable(
     })
     return false
   }
-  if (found.kind === 'value') {
+  if (found.kind === 'too-large') {
+    const complaint = { code: 'hub-too-large', text: EXPANSION_TOO_LARGE, hint: EXPANSION_HINT } as const
+    findings.errorAt({ file: found.file.path, line: found.line, column: 1 }, field.path, complaint)
+  } else if (found.kind === 'value') {
     checkValue(findings, found.value, one, field, `the environment variable ${name}`)
   } else if (found.file === undefined) {
     const text = `the environment variable ${name} is not valid UTF-8 text`
@@ -224,6 +228,7 @@ function checkEnvFiles({ draft, findings }: Context, layers: EnvLayers, isNeeded
         hint: 'check the path (relative paths start at the folder of plenum.yaml)',
       })
     }
+    if (content?.tooLargeAt !== undefined && findings.errors.some(({ at }) => at.file === path)) continue
     for (const { line, text } of content?.problems ?? []) {
       findings.warningAt({ file: path, line, column: 1 }, { code: 'hub-env-file', text })
     }

@@ -5,6 +5,7 @@
  * Invariants: a value is wrapped in `Sensitive` as soon as it is read. Notes and findings never contain any part of a
  * value. An entry that cannot be read becomes a finding, and the other entries are still read.
  */
+import { EXPANSION_HINT, EXPANSION_TOO_LARGE } from '../../base/text/expansion-budget.ts'
 import type { JsonObject } from '../../airflow/index.ts'
 import type { Finding, FindingCode } from '../../base/findings/index.ts'
 import type { CustomMetadata } from '../../hub/index.ts'
@@ -161,6 +162,11 @@ export interface Reading {
  */
 export class ImportError extends CodedError<FindingCode> {
   override readonly name = 'ImportError'
+}
+
+/** Returns the error for a source whose variable references exceed their limit at `where`. */
+export function expansionError(where: string): ImportError {
+  return new ImportError('import-too-large', `${where}: ${EXPANSION_TOO_LARGE}`, { hint: EXPANSION_HINT })
 }
 
 export interface DetectedVersion {

@@ -25,9 +25,13 @@ export type TraceOf = (name: string) => Trace
 
 export const NO_TRACE: Trace = { fromShell: [], hasEmpty: false }
 
+/** The most variables that a value may depend on. Without a limit, a chain of references needs quadratic memory. */
+const MAX_VARIABLES = 100
+
+/** Keeps one name more than the limit, so that `emptyVariableFinding` can reject the value. */
 export function mergeTraces(traces: readonly Trace[]): Trace {
   return {
-    fromShell: [...new Set(traces.flatMap(({ fromShell }) => fromShell))],
+    fromShell: [...new Set([...new Set(traces)].flatMap(({ fromShell }) => fromShell))].slice(0, MAX_VARIABLES + 1),
     hasEmpty: traces.some(({ hasEmpty }) => hasEmpty),
   }
 }
@@ -52,6 +56,17 @@ export function emptyVariableFinding(
   where: string,
   isSecret: boolean = isSecretName(name),
 ): Finding | undefined {
+  if (fromShell.length > MAX_VARIABLES) {
+    const text = `the value is not imported, because it depends on more than ${MAX_VARIABLES} variables that no file sets`
+    return {
+      severity: 'error',
+      code: 'import-too-large',
+      where,
+      id: name,
+      text,
+      hint: 'write the value without references',
+    }
+  }
   const isEmpty = value.reveal() === ''
   if (!hasEmpty && !(isEmpty && fromShell.length > 0)) return undefined
   if (name.startsWith('AIRFLOW__')) return undefined

@@ -1,6 +1,7 @@
 /** Classifies the values found in files as variable references, placeholders or plaintext secrets. */
 import { hasSpilledPassword, isJsonObject, parseJsonText } from '../../../airflow/index.ts'
 import { findStandIn } from '../../../airflow/detect/index.ts'
+import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { interpolate } from '../../../sources/read/compose/interpolation.ts'
 
 /** Replaces each `${X:-y}` with its default `y`. Other references are left unchanged. */
@@ -8,9 +9,12 @@ export function withDefaults(text: string): string {
   return text.replaceAll(/\$\{\w+:?-([^{}]*)\}/g, '$1')
 }
 
-/** Expands the variables in `text` from `known`. Returns `text` unchanged if any variable is unknown. */
+/** Doctor expands only names, versions, ports and paths, which are all shorter than this. */
+const MAX_INSERTED = 4096
+
+/** Expands the variables in `text` from `known`. Returns `text` unchanged if a variable is unknown or too long. */
 export function expandKnownVariables(text: string, known: ReadonlyMap<string, string>): string {
-  const filled = interpolate(text, (name) => known.get(name))
+  const filled = interpolate(text, (name) => known.get(name), new ExpansionBudget(MAX_INSERTED))
   return filled.kind === 'text' && !filled.hasUnset ? filled.text : text
 }
 

@@ -57,7 +57,7 @@ function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Sco
 }
 
 function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): Layer {
-  const { lookup, traceOf } = scope
+  const { lookup, traceOf, budget } = scope
   const { text, badLines } = decodeText(file)
   const before: Lookup = (name) => {
     const setting = below.settings.get(name)
@@ -65,7 +65,7 @@ function layerOf(file: TextFile, isRaw: boolean, scope: Scope, below: Layer): La
       ? undefined
       : setting.written.value.reveal()
   }
-  const content = isRaw ? parseRawEnvFile(text, lookup, traceOf) : parseEnvFile(text, lookup, before, traceOf)
+  const content = isRaw ? parseRawEnvFile(text, lookup, traceOf) : parseEnvFile(text, lookup, before, traceOf, budget)
   scope.findings.push(...problemsOf(file, content, badLines))
   const settings = [...content.values]
     .filter(([, { line, lastLine }]) => !badLines.some((bad) => bad >= line && bad <= lastLine))

@@ -5,6 +5,7 @@
  * Invariant: a variable that is unknown until build time expands to an empty string. If that leaves a version
  * incomplete, the version is ignored.
  */
+import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { imageVersion, pinnedVersions, requiredVersions } from '../detected-version.ts'
 import type { DetectedVersion } from '../found.ts'
 import { decodeText, type TextFile, type TextFiles } from '../text-files.ts'
@@ -23,16 +24,17 @@ export interface BuildOptions {
 export function dockerfileVersions(file: TextFile, { context, args, files }: BuildOptions): DetectedVersion[] {
   const { escape, instructions } = instructionsOf(decodeText(file).text)
   const variables = new Map<string, string>()
+  const budget = new ExpansionBudget()
   return instructions.flatMap(({ keyword, rest, line }): DetectedVersion[] => {
     const where = `${file.shown}:${line}`
     const words = dockerWords(rest, escape)
-    const filled = (): string[] => words.map((word) => filledIn(word, (name) => variables.get(name)))
+    const filled = (): string[] => words.map((word) => filledIn(word, (name) => variables.get(name), budget))
     switch (keyword) {
       case 'ARG':
       case 'ENV':
         for (const word of words) {
           const [name = ''] = word.split('=', 1)
-          const value = dockerWord(word.slice(name.length + 1), escape, variables)
+          const value = dockerWord(word.slice(name.length + 1), escape, variables, budget)
           const given = keyword === 'ARG' ? args.get(name) : undefined
           if (given !== undefined) variables.set(name, given)
           else if (word.includes('=') && value.kind === 'text') variables.set(name, value.text)
@@ -56,7 +58,7 @@ export function dockerfileVersions(file: TextFile, { context, args, files }: Bui
   })
 }
 
-function filledIn(word: string, lookup: Lookup): string {
-  const filled = interpolate(word, lookup)
+function filledIn(word: string, lookup: Lookup, budget: ExpansionBudget): string {
+  const filled = interpolate(word, lookup, budget)
   return filled.kind === 'text' ? filled.text : word
 }

@@ -2,6 +2,7 @@
  * Parses the arguments of `ENV` and `ARG` as BuildKit does: removes quotes and escapes, and expands `$NAME` and
  * `${NAME:-default}`. Pure.
  */
+import { EXPANSION_TOO_LARGE, type ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 
 export type DockerWord =
   | { readonly kind: 'text'; readonly text: string }
@@ -37,8 +38,8 @@ export function dockerWords(text: string, escape: string): string[] {
   return word === '' ? words : [...words, word]
 }
 
-export function dockerWord(word: string, escape: string, variables: Variables): DockerWord {
-  const expander = new Expander(word, escape, variables)
+export function dockerWord(word: string, escape: string, variables: Variables, budget: ExpansionBudget): DockerWord {
+  const expander = new Expander(word, escape, variables, budget)
   try {
     const text = expander.expand('')
     return expander.unknown.length === 0
@@ -63,10 +64,12 @@ class Expander {
   readonly #word: string
   readonly #escape: string
   readonly #variables: Variables
+  readonly #budget: ExpansionBudget
   #at = 0
   #depth = 0
 
-  constructor(word: string, escape: string, variables: Variables) {
+  constructor(word: string, escape: string, variables: Variables, budget: ExpansionBudget) {
+    this.#budget = budget
     this.#word = word
     this.#escape = escape
     this.#variables = variables
@@ -160,12 +163,13 @@ class Expander {
     const takesOperand = operator.endsWith('+') ? isThere : !isThere
     if (takesOperand) return operand
     this.unknown.splice(known)
-    return operator.endsWith('+') ? '' : (value ?? '')
+    return operator.endsWith('+') ? '' : this.#valueOf(name)
   }
 
   #valueOf(name: string): string {
     const value = this.#variables.get(name)
     if (value === undefined) this.unknown.push(name)
+    else if (!this.#budget.spend(value)) throw new WordProblem(EXPANSION_TOO_LARGE)
     return value ?? ''
   }
 }

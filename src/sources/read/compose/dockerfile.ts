@@ -5,6 +5,7 @@
  * Invariant: if a value is unknown until build time, it is reported as a finding and never guessed. This applies to an
  * `ARG` without a default, a variable of the base image, and an unsupported expression.
  */
+import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import type { Finding } from '../found.ts'
 import { encodingErrorOf } from '../encoding-errors.ts'
 import { decodeText, type TextFile } from '../text-files.ts'
@@ -38,6 +39,7 @@ class DockerReader {
   readonly #file: TextFile
   readonly #escape: string
   readonly #findings: Finding[] = []
+  readonly #budget = new ExpansionBudget()
   readonly #global: Stage = { name: 'before FROM', variables: new Map(), own: new Map() }
   readonly #stages: Stage[] = [this.#global]
   readonly #named = new Map<string, Stage>()
@@ -103,7 +105,7 @@ class DockerReader {
     const { variables, own } = this.#stage
     const assigned = words.map((word) => {
       const equals = word.indexOf('=')
-      const value = dockerWord(word.slice(equals + 1), this.#escape, variables)
+      const value = dockerWord(word.slice(equals + 1), this.#escape, variables, this.#budget)
       return { name: equals === -1 ? '' : word.slice(0, equals), value }
     })
     for (const { name, value } of assigned) {

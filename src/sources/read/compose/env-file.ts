@@ -17,6 +17,7 @@
  * line's text.
  */
 import { CONTROL_ESCAPES } from '../../../base/text/escapes.ts'
+import { EXPANSION_TOO_LARGE, ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
 import { NO_TRACE, passedThrough, type Trace, type TraceOf } from '../variable-trace.ts'
@@ -53,8 +54,10 @@ export function parseEnvFile(
   lookup: Lookup,
   before: Lookup = nothing,
   traceOf: TraceOf = () => NO_TRACE,
+  budget: ExpansionBudget = new ExpansionBudget(),
 ): EnvFileContent {
-  return new EnvFileParser(text, lookup, before, traceOf, interpolate).parse()
+  const fill: Fill = (template, valueOf) => interpolate(template, valueOf, budget)
+  return new EnvFileParser(text, lookup, before, traceOf, fill).parse()
 }
 
 /** Like `parseEnvFile`, but does not expand references such as `${X:-y}`. */
@@ -73,13 +76,15 @@ const DOUBLE = /"(?<inner>[^"\\]*(?:\\[^][^"\\]*)*)"/y
 const LINE = /[^\n]*/y
 const SKIPPED = /(?:\s+|#[^\n]*)*/y
 
+type Fill = (template: string, lookup: Lookup) => Interpolated
+
 class EnvFileParser {
   readonly #text: string
   readonly #lines: readonly string[]
   readonly #lookup: Lookup
   readonly #before: Lookup
   readonly #outerTraceOf: TraceOf
-  readonly #fill: typeof interpolate
+  readonly #fill: Fill
   readonly #values = new Map<string, EnvFileValue>()
   readonly #problems: EnvFileProblem[] = []
   #offset = 0
@@ -87,7 +92,7 @@ class EnvFileParser {
   /** The number of the most recent line that was not a valid assignment. */
   #brokenLine = -1
 
-  constructor(text: string, lookup: Lookup, before: Lookup, traceOf: TraceOf, fill: typeof interpolate) {
+  constructor(text: string, lookup: Lookup, before: Lookup, traceOf: TraceOf, fill: Fill) {
     this.#outerTraceOf = traceOf
     this.#fill = fill
     this.#text = text
@@ -136,6 +141,8 @@ class EnvFileParser {
       this.#values.set(name, { value: sensitive(text), line, lastLine: this.#line, hasUnset, trace })
     } else {
       this.#problem(line, name, refusalText(clear))
+      // Later references would only repeat this problem.
+      if (clear.kind === 'too-large') this.#offset = this.#text.length
     }
   }
 
@@ -184,6 +191,7 @@ function withoutTrailingSpaces(text: string): string {
 }
 
 export function refusalText(refusal: Exclude<Interpolated, { kind: 'text' }>): string {
+  if (refusal.kind === 'too-large') return EXPANSION_TOO_LARGE
   return refusal.kind === 'required'
     ? 'a $ in the value refers to a required variable that is not set'
     : 'the value contains ${…} syntax that compose does not support; use $$ for a literal dollar sign'

@@ -17,7 +17,7 @@
 import { dirname } from 'node:path'
 import type { EnvSource } from '../../../hub/index.ts'
 import { startupSecretFinding } from '../environment-setting.ts'
-import type { Reading } from '../found.ts'
+import { expansionError, type Reading } from '../found.ts'
 import type { TextFile, TextFiles } from '../text-files.ts'
 import { ComposeCollector } from './collected.ts'
 import { commandFindings } from './commands.ts'
@@ -47,6 +47,7 @@ export interface ComposeOptions {
 /**
  * Reads the entries in compose files (in `-f` order), Dockerfiles and devcontainer.json. The type of each file is
  * detected from its name.
+ * @throws {ImportError} if variable references exceed their limit.
  */
 export function readCompose(files: readonly TextFile[], options: ComposeOptions): Reading {
   const collected = new ComposeCollector()
@@ -102,6 +103,8 @@ function addProject(
     if (object.kind === 'found') collected.take(`the ${resource.kind} ${resource.name}`, object.found)
     else if (object.kind === 'finding') collected.report(object.finding)
   }
+  const tooLarge = findings.find(({ code }) => code === 'import-too-large')
+  if (tooLarge !== undefined) throw expansionError(tooLarge.where)
   for (const finding of findings) collected.report(finding)
   return [...services.values()]
 }

@@ -14,6 +14,7 @@
  * Invariant: messages never include the name of an unset variable. A string such as `x$Lantern9` is usually a password,
  * so the "name" would reveal part of it.
  */
+import type { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { mergeTraces, type Trace, type TraceOf } from '../variable-trace.ts'
 
 /** Returns the value of a variable, or undefined if it is not set. */
@@ -40,8 +41,10 @@ export type Interpolated =
   /** The variable in a `${NAME?…}` is not set. */
   | { readonly kind: 'required' }
   | { readonly kind: 'malformed' }
+  | { readonly kind: 'too-large' }
 
 interface Names {
+  readonly budget: ExpansionBudget
   readonly used: string[]
   readonly defaulted: string[]
   readonly tested: string[]
@@ -54,11 +57,12 @@ const MAX_DEPTH = 100
 const NAME = /[_a-zA-Z][_a-zA-Z0-9]*/y
 const OPERATOR = /:?[-?+]/y
 
-export function interpolate(template: string, lookup: Lookup): Interpolated {
-  const names: Names = { used: [], defaulted: [], tested: [], hasUnset: false, hasEmpty: false }
+export function interpolate(template: string, lookup: Lookup, budget: ExpansionBudget): Interpolated {
+  const names: Names = { budget, used: [], defaulted: [], tested: [], hasUnset: false, hasEmpty: false }
   try {
     const text = expand(template, lookup, names, 0)
-    return { kind: 'text', text, ...names, used: [...new Set(names.used)] }
+    const { used, defaulted, tested, hasUnset, hasEmpty } = names
+    return { kind: 'text', text, used: [...new Set(used)], defaulted, tested, hasUnset, hasEmpty }
   } catch (error) {
     if (error instanceof InterpolationError) return error.because
     throw error
@@ -153,6 +157,7 @@ function braced(inner: string, lookup: Lookup, names: Names, depth: number): str
 
 function valueOf(name: string, lookup: Lookup, names: Names): string {
   const value = lookup(name)
+  if (!names.budget.spend(value ?? '')) throw new InterpolationError({ kind: 'too-large' })
   if (value === undefined) names.hasUnset = true
   else names.used.push(name)
   if (value === '') names.hasEmpty = true

@@ -16,12 +16,12 @@ export interface ProjectNames {
 
 export function readProjectNames(files: readonly TextFile[], options: ComposeOptions): ProjectNames {
   const folder = dirname(files[0]?.path ?? '')
-  const { lookup } = projectScope({ folder, findings: [], ...options })
+  const { lookup, budget } = projectScope({ folder, findings: [], ...options })
   const at = (node: YamlNode | undefined, key: string): YamlNode | undefined =>
     node?.kind === 'map' ? node.entries.get(key)?.node : undefined
   const nameIn = (node: YamlNode | undefined): string | undefined => {
     const name = at(node, 'name')
-    const result = name?.kind === 'scalar' ? interpolate(name.text, lookup) : undefined
+    const result = name?.kind === 'scalar' ? interpolate(name.text, lookup, budget) : undefined
     return result?.kind === 'text' ? result.text : undefined
   }
   const roots = files.flatMap((file) => documentsOf(file, []))

@@ -8,7 +8,7 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import type { YamlItem, YamlMap, YamlNode } from '../located-tree.ts'
 import type { TextFile } from '../text-files.ts'
 import { interpolate, type Lookup } from './interpolation.ts'
-import { type Scope, shapeFinding, shapeRefused, textIn, writtenOf } from './scope.ts'
+import { type Scope, shapeFinding, shapeRefused, textIn, tooLargeFinding, writtenOf } from './scope.ts'
 import {
   type Build,
   type Command,
@@ -154,6 +154,8 @@ function setting(
   lookup: Lookup = reader.scope.lookup,
 ): Setting {
   const { scope } = reader
+  if (written.kind === 'refused' && written.code === 'import-too-large')
+    scope.findings.push(tooLargeFinding(whereIs(spotOf(reader, item))))
   const found = written.kind === 'bare' ? lookup(name) : undefined
   return {
     name,
@@ -182,9 +184,10 @@ function readBuild(reader: ServiceContext, item: YamlItem | undefined): Build | 
   return { context: resolve(reader.scope.folder, context), dockerfile: at('dockerfile') ?? 'Dockerfile' }
 }
 
-function filledIn({ scope }: ServiceContext, item: YamlItem | undefined): string | undefined {
+function filledIn({ scope, file }: ServiceContext, item: YamlItem | undefined): string | undefined {
   if (item?.node.kind !== 'scalar') return undefined
-  const filled = interpolate(item.node.text, scope.lookup)
+  const filled = interpolate(item.node.text, scope.lookup, scope.budget)
+  if (filled.kind === 'too-large') scope.findings.push(tooLargeFinding(whereIs({ file, ...item.span })))
   return filled.kind === 'text' ? filled.text : item.node.text
 }
 

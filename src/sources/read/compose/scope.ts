@@ -8,6 +8,7 @@
 import { findStandIn } from '../../../airflow/detect/index.ts'
 import type { EnvSource } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { EXPANSION_HINT, EXPANSION_TOO_LARGE, ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import type { Finding } from '../found.ts'
 import type { YamlNode } from '../located-tree.ts'
 import { notAValue } from '../not-a-value.ts'
@@ -29,6 +30,8 @@ export interface Scope {
   /** Returns where a variable is set, such as `.env:3`, or undefined if it comes from the process environment. */
   readonly whereOf: (variable: string) => string | undefined
   readonly traceOf: TraceOf
+  /** Shared by all compose files and env files of the project. */
+  readonly budget: ExpansionBudget
   readonly files: TextFiles
   readonly findings: Finding[]
 }
@@ -49,7 +52,17 @@ export interface ScopeOptions {
 export function projectScope({ folder, calledIn = folder, env, files, findings }: ScopeOptions): Scope {
   const lookup: Lookup = (name) => env.get(name)
   const traceOf: TraceOf = (name) => (lookup(name) === undefined ? NO_TRACE : { fromShell: [name], hasEmpty: false })
-  const outer: Scope = { folder, lookup, projectLookup: lookup, whereOf: () => undefined, traceOf, files, findings }
+  const budget = new ExpansionBudget()
+  const outer: Scope = {
+    folder,
+    lookup,
+    projectLookup: lookup,
+    whereOf: () => undefined,
+    traceOf,
+    budget,
+    files,
+    findings,
+  }
   const inner = [...new Set([calledIn, folder])].reduce((scope, one) => {
     const file = files.read('.env', one)
     return file === undefined ? scope : withEnvFiles(scope, [file])
@@ -68,7 +81,7 @@ export function withEnvFiles(outer: Scope, envFiles: readonly TextFile[]): Scope
     outer.lookup(name) === undefined ? (values.get(name)?.trace ?? NO_TRACE) : outer.traceOf(name)
   for (const file of envFiles) {
     const { text, badLines } = decodeText(file)
-    const content = parseEnvFile(text, outer.lookup, inFiles, traceOf)
+    const content = parseEnvFile(text, outer.lookup, inFiles, traceOf, outer.budget)
     for (const [name, { value, line, lastLine, trace }] of content.values) {
       if (!badLines.some((bad) => bad >= line && bad <= lastLine))
         values.set(name, { value, where: `${file.shown}:${line}`, trace })
@@ -109,11 +122,18 @@ export function lineFinding(
   text: string,
 ): Finding {
   const where = `${shown}:${line}`
+  if (text === EXPANSION_TOO_LARGE) return tooLargeFinding(where)
   if (text === NOT_TEXT) {
     return { severity, code: 'import-not-text', where, id: name, text, hint: 'save the file as UTF-8' }
   }
   const hint = 'write NAME=value, or start a comment with #; docker compose rejects the whole file because of this line'
   return { severity, code: 'import-bad-line', where, id: name, text, hint }
+}
+
+const TOO_LARGE = { code: 'import-too-large', text: EXPANSION_TOO_LARGE, hint: EXPANSION_HINT } as const
+
+export function tooLargeFinding(where: string): Finding {
+  return { severity: 'error', where, id: undefined, ...TOO_LARGE }
 }
 
 export function shapeFinding(spot: ComposeLocation, id: string | undefined, text: string): Finding {
@@ -160,8 +180,9 @@ export function shapeRefused(text: string): Extract<Written, { kind: 'refused' }
   return { kind: 'refused', code: 'import-compose-shape', text, hint: SHAPE_HINT }
 }
 
-export function interpolated({ lookup, traceOf }: Scope, text: string): Written {
-  const result = interpolate(text, lookup)
+export function interpolated({ lookup, traceOf, budget }: Scope, text: string): Written {
+  const result = interpolate(text, lookup, budget)
+  if (result.kind === 'too-large') return { kind: 'refused', ...TOO_LARGE }
   if (result.kind === 'text') {
     const unset = result.hasUnset ? ESCAPE_DOLLAR_HINT : undefined
     const trace = traceOfText(result, traceOf)

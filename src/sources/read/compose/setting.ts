@@ -42,6 +42,7 @@ export type RefusedCode =
   | 'import-bad-line'
   | 'import-not-text'
   | 'import-not-a-value'
+  | 'import-too-large'
 
 export interface Setting {
   readonly name: string

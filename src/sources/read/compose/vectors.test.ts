@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { parseEnvFile } from './env-file.ts'
 import { interpolate } from './interpolation.ts'
 
@@ -20,7 +21,7 @@ const { interpolation, envFiles } = JSON.parse(
 
 describe('interpolation, as compose-go does it', () => {
   it.each(interpolation.cases)('%j', (template, expected) => {
-    const result = interpolate(template, (name) => interpolation.environment[name])
+    const result = interpolate(template, (name) => interpolation.environment[name], new ExpansionBudget())
     expect(result.kind === 'text' ? result.text : null).toBe(expected)
   })
 })

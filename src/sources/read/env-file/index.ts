@@ -10,7 +10,7 @@
  */
 import { type Dotenv, type DotenvValue, type EnvSource, parseDotenv } from '../../../hub/index.ts'
 import { environmentEntry } from '../environment-object.ts'
-import type { Finding, FoundEntry, Note, Origin, Reading } from '../found.ts'
+import { expansionError, type Finding, type FoundEntry, type Note, type Origin, type Reading } from '../found.ts'
 import { isRestOfValue, REST_OF_VALUE } from '../rest-of-value.ts'
 import { decodeText, type FileContent, placeOfLines, readEach, type TextFile } from '../text-files.ts'
 import { emptyVariableFinding, mergeTraces, NO_TRACE, type Trace, withTrace } from '../variable-trace.ts'
@@ -23,6 +23,7 @@ export interface EnvFileOptions {
   readonly env: EnvSource
 }
 
+/** @throws {ImportError} if variable references exceed their limit. */
 export function readEnvFiles(files: readonly TextFile[], { env }: EnvFileOptions): Reading {
   return readEach('env-file', files, (file) => readFile(file, env))
 }
@@ -30,6 +31,7 @@ export function readEnvFiles(files: readonly TextFile[], { env }: EnvFileOptions
 function readFile(file: TextFile, env: EnvSource): FileContent {
   const { text, badLines } = decodeText(file)
   const parsed = parseDotenv(text, env)
+  if (parsed.tooLargeAt !== undefined) throw expansionError(`${file.shown}:${parsed.tooLargeAt}`)
   const lines = text.split(/\r\n|[\r\n]/)
   const broken = new Set([...parsed.problems.map(({ line }) => line), ...parsed.bare])
   const found: FoundEntry[] = []

@@ -27,7 +27,7 @@ export function readDockerfile(file: string, text: string, into: FileFacts): voi
       for (const pair of keyword === 'ENV' && !first.includes('=') ? [`${first}=${others.join(' ')}`] : words) {
         const [name = ''] = pair.split('=', 1)
         const value = pair.slice(name.length + 1)
-        if (value !== '') known.set(name, expandKnownVariables(value, known).slice(0, MAX_NAME_LENGTH))
+        if (value !== '') known.set(name, expandKnownVariables(value, known))
         if (keyword === 'ARG') into.buildArguments.push({ text: name, at })
         else into.settings.push({ name, value, at, source: 'dockerfile' })
       }
@@ -42,9 +42,3 @@ export function readDockerfile(file: string, text: string, into: FileFacts): voi
   }
   if (stage.user !== undefined) into.users.push(stage.user)
 }
-
-/**
- * The maximum length of an expanded variable. Without a limit, each line such as `ARG A=$A$A` would double the length.
- * Doctor only needs image names, versions and user names, which are all shorter than this.
- */
-const MAX_NAME_LENGTH = 1000
