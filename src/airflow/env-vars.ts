@@ -4,7 +4,7 @@ import { isAtLeast, parseVersion } from './versions.ts'
 export const ENV_VARS_MODULE = 'plenum_env_vars'
 export const ENV_VARS_LIST = 'env_vars.json'
 
-/** The listed variables that one Airflow service does not get, separated by commas. */
+/** The listed variables that one Airflow service does not get, separated by commas, or `*` for all. */
 export const SKIP_VARIABLE = 'PLENUM_SKIP_ENV_VARS'
 
 /** Set once a process has the variables, so that its children do not read Vault again. */

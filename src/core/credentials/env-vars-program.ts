@@ -18,7 +18,7 @@ OWNER = os.getpid()
 with open(os.path.join(os.path.dirname(__file__), "${ENV_VARS_LIST}"), "rb") as file:
     LIST = file.read()
 SKIPPED = os.environ.get("${SKIP_VARIABLE}", "").replace(",", " ").split()
-WANTED = [one for one in json.loads(LIST)["variables"] if one["name"] not in SKIPPED]
+WANTED = [one for one in json.loads(LIST)["variables"] if one["name"] not in SKIPPED and "*" not in SKIPPED]
 
 # plenum verify reads these.
 values, failure = {}, None

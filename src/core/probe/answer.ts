@@ -102,6 +102,10 @@ export interface Answered {
   readonly changedFiles: readonly string[]
   /** Undeclared settings such as `fernet_key_secret` that refer to a missing secret. */
   readonly lostOptions: readonly string[]
+  /** Reported only in a trial. */
+  readonly pythonPath?: string | undefined
+  /** The options among the lookups that this Airflow can read from a secrets backend. */
+  readonly secretOptions?: readonly string[] | undefined
   /** The keys are those of `subjectOf`. */
   readonly results: ReadonlyMap<string, LookupResult>
   /** Every line of the answer, including an extension's. */
@@ -135,6 +139,8 @@ const AIRFLOW = z.object({
   databaseError: text,
   changedFiles: texts,
   lostOptions: texts,
+  pythonPath: text,
+  secretOptions: texts.optional(),
   backend: z.object({
     name: text,
     isVault: z.boolean(),

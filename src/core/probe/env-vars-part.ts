@@ -43,7 +43,7 @@ class EnvVars:
         if value is not None:
             read = next((one for one in self.watch.reads if one["path"].endswith("/data/" + listed["path"])), None)
             return dict(source="vault", digests=digests_of(key, "env", value), read=read, delivery=self.in_running(name, value))
-        is_skipped = name in os.environ.get("${SKIP_VARIABLE}", "").replace(",", " ").split()
+        is_skipped = {name, "*"} & set(os.environ.get("${SKIP_VARIABLE}", "").replace(",", " ").split())
         return dict(
             source="environment" if name in os.environ else "none", digests=digests_of(key, "env", os.environ.get(name)),
             failure=failure_of(module and module.failure),

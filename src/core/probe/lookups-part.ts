@@ -128,6 +128,8 @@ def describe_backend(order, backend, given):
 
 def perform_lookups(order):
     """Reports each lookup. Returns the connections by ID, or None if Airflow does not load."""
+    for name in order.get("trial", {}).get("unset", []):
+        os.environ.pop(name, None)
     component, handed, settings, watch = order["component"], order.get("handed"), Settings(), VaultWatch()
     version = version_of("apache-airflow", "apache-airflow-core")
     if version is None:
@@ -154,7 +156,7 @@ def perform_lookups(order):
     paths = given.get("connections_path") or ""
     folder = (paths if isinstance(paths, str) else paths[0]).strip("/")
     lookups = order.get("lookupsByFolder", {}).get(folder, order["lookups"])
-    rows, database_error = (set(), None) if handed or is_client else database_ids(conf)
+    rows, database_error = (set(), None) if handed or is_client or "trial" in order else database_ids(conf)
     backends = [backend for backend in (custom, None if handed else environment) if backend]
     connections, env_vars = {}, EnvVars(watch)
     for kind, name in lookups:
@@ -185,6 +187,8 @@ def perform_lookups(order):
         kind="airflow", airflow=version, provider=version_of("apache-airflow-providers-hashicorp"), folder=folder,
         databaseError=database_error, changedFiles=[] if handed else changed_files(settings, *kwargs_setting),
         lostOptions=list(lost_options(conf, settings, custom, {name for _, name in lookups})),
+        pythonPath=os.environ.get("PYTHONPATH", "") if "trial" in order else None,
+        secretOptions=[name for _, name in lookups if tuple(name.split(".", 1)) in conf.sensitive_config_values],
         backend=dict(
             describe_backend(order, custom, given), isForWorkers=is_for_workers,
             backendFrom=settings.place(section, option), kwargsFrom=kwargs_setting[1],

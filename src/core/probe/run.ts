@@ -12,6 +12,11 @@ export interface ProbeOrder {
   readonly lookupsByFolder?: ReadonlyMap<string, readonly ProbedId[]> | undefined
   /** Makes this a check from this machine, which asks only the secrets backend. */
   readonly handed?: HandedSettings | undefined
+  /**
+   * Makes this a trial in an idle container: the variables in `unset` are removed before Airflow loads, and the
+   * database is not asked.
+   */
+  readonly trial?: { readonly unset: readonly string[] } | undefined
   /** Python that defines `extend(order, connections)`, which runs after the lookups and gets additional time. */
   readonly extension?: { readonly program: string; readonly order: Json; readonly timeoutMs: number } | undefined
 }
@@ -42,7 +47,7 @@ export async function runProbe(
   order: ProbeOrder,
   { timeoutMs, signal }: ProbeLimits,
 ): Promise<ProbeAnswer & { readonly hasFailedLogin: boolean }> {
-  const { key, lookups, lookupsByFolder, handed, extension } = order
+  const { key, lookups, lookupsByFolder, handed, trial, extension } = order
   const folders = [...(lookupsByFolder ?? [])]
   const count = Math.max(lookups.length, ...folders.map(([, ids]) => ids.length))
   const limit = Math.min((timeoutMs ?? STARTUP_MS + count * LOOKUP_MS) + (extension?.timeoutMs ?? 0), MAX_TIMEOUT_MS)
@@ -53,6 +58,7 @@ export async function runProbe(
     lookups: pairsOf(lookups),
     lookupsByFolder: Object.fromEntries(folders.map(([folder, ids]) => [folder, pairsOf(ids)])),
     handed: handed && encodeHanded(handed, key),
+    trial,
     extension: extension?.order,
   })
   const program = probeProgram(sent, extension?.program)

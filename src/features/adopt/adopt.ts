@@ -5,7 +5,7 @@
  * Invariant: two steps finish before any file changes. First, every entry is read back the way Airflow or its service
  * will read it. Second, the data for `--undo` is stored in Vault.
  *
- * The project's code runs only after confirmation, and never in a dry run.
+ * The project's containers and code run only with the user's consent, and never in a dry run.
  */
 import type { Remark } from './model/draft.ts'
 import type { FileEdit } from '../../sources/clean-up/index.ts'
@@ -29,8 +29,13 @@ import { removeRows, type RemoveRowsOptions } from './remove-rows.ts'
 import type { RowsOutcome } from './model/old-rows.ts'
 import { saveProbeConsent } from './record-location.ts'
 import { type AdoptionVerification, loadBefore, verifyAdoption } from './verify.ts'
-import { surveyProject } from './survey.ts'
-import { type Verdict, verdictOf } from './verdict.ts'
+import { type Survey, surveyProject } from './survey.ts'
+import { rejection, type Verdict, verdictOf } from './verdict.ts'
+import type { Difference } from './model/observed.ts'
+import type { SecretCount } from './model/secret-count.ts'
+import { NotWirable } from './model/step.ts'
+import { observeAfter, observeBefore } from './observe.ts'
+import { secretsLeft } from './secrets-left.ts'
 
 /** The changes shown to the user before the confirmation prompt. Contains no secret values. */
 export interface Proposal {
@@ -60,7 +65,16 @@ export interface AdoptOptions extends PlanOptions, ConfirmationOptions, RemoveRo
 export interface Adoption extends Proposal, Verdict {
   readonly status: 'unchanged' | 'planned' | 'declined' | 'done'
   /** How many connections and variables were compared before and after adoption, and in which Airflow services. */
-  readonly compared: { readonly lookups: number; readonly services: readonly string[] }
+  readonly compared: {
+    readonly lookups: number
+    readonly services: readonly string[]
+    /** The services whose own Airflow confirmed the results. The others were compared from the project's files. */
+    readonly asked: readonly string[]
+    /** Why no service was asked. */
+    readonly unasked?: string | undefined
+  }
+  /** Absent if adopt stopped before it could change anything. */
+  readonly secrets?: SecretCount
   readonly proof: AdoptionVerification | undefined
   /** Present if the user asked to delete the replaced rows of Airflow's database. */
   readonly rows?: RowsOutcome | undefined
@@ -81,13 +95,16 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   // A dry run never executes the project's commands.
   const asking = options.dryRun === true ? { ...options, mayRun: no } : options
   const planned = await surveyProject(path, deployments[0], asking)
-    .then((survey) => planAdoption(survey, options))
+    .then((survey) => planWithAirflow(survey, options))
     .catch((cause: unknown) => {
       throw cause instanceof NotEditable ? new CommandError('adopt-not-editable', cause.message, { cause }) : cause
     })
+  const secrets = secretsLeft(planned, options)
+  const verdict = (proof?: AdoptionVerification, rows?: RowsOutcome): Verdict =>
+    verdictOf(planned, { secrets, proof, rows }, options)
   const { project, opened, connection, after } = planned
   if (planned.unready !== undefined && options.dryRun !== true) {
-    const left = verdictOf(planned, undefined, options).left.slice(0, 1)
+    const left = verdict().left.slice(0, 1)
     return { ...NOTHING, left, setupScript: planned.unready.script }
   }
   const edits = await project.edits()
@@ -121,18 +138,35 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   options.show(proposal)
   if (!isIdle) requireAdoptionAccess(planned, edits, options)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
-  const compared = { lookups: planned.compared, services }
-  const result = { ...proposal, ...verdictOf(planned, undefined, options), compared, proof: undefined, next: [] }
+  const { answers, unasked } = planned.survey.observed
+  const asked = connection === undefined ? [] : [...answers.keys()]
+  const compared = { lookups: planned.compared, services, asked, unasked: isIdle ? undefined : unasked?.why }
+  const result = { ...proposal, ...verdict(), compared, secrets, proof: undefined, next: [] }
   if (options.dryRun === true) return { ...result, status: isIdle ? 'unchanged' : 'planned' }
   if (!isIdle && !(await options.approve())) return { ...result, adopted: false, status: 'declined' }
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })
   if (!isIdle) {
     const isNew = isUnannounced(planned.hub)
-    await writeAdoption(planned, edits, options, async () => {
-      if (oldStore !== undefined) await copyOldStore(planned.hub, oldStore, { ...options, wins: 'old' })
-      else await setServicePort(planned, options)
-      await importValues(planned, vault, options)
-    })
+    const differences: Difference[] = []
+    try {
+      await writeAdoption(planned, edits, options, {
+        async fillVault() {
+          if (oldStore !== undefined) await copyOldStore(planned.hub, oldStore, { ...options, wins: 'old' })
+          else await setServicePort(planned, options)
+          await importValues(planned, vault, options)
+        },
+        check:
+          asked.length === 0
+            ? undefined
+            : async () => {
+                differences.push(...(await observeAfter(planned, options)))
+                if (differences.length > 0) throw new AirflowDiffers()
+              },
+      })
+    } catch (error) {
+      if (!(error instanceof AirflowDiffers)) throw error
+      return { ...NOTHING, findings, left: [rejection(differences, options)] }
+    }
     recordHowItStarts(planned, isNew, options)
   }
   if (oldStore !== undefined) await retireOldStore(planned.hub, oldStore)
@@ -142,12 +176,26 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   if (isIdle || oldStore !== undefined) await setServicePort(planned, options)
   if (consent !== undefined) saveProbeConsent(planned.hub, consent, options.observer)
   const proof = proves ? await verifyAdoption(planned, before, { ...options, airflow }) : undefined
-  const rows = verdictOf(planned, proof, options).adopted ? await removeRows(planned, options) : undefined
+  const rows = verdict(proof).adopted ? await removeRows(planned, options) : undefined
   const next = connection?.next(vault.flatMap((one) => /^(?:connection|variable):(.*)/.exec(one)?.[1] ?? [])) ?? []
   const status = isIdle && !rows?.removed.length ? 'unchanged' : 'done'
   const { hub, target } = planned.hub
   const isStoreInWorkTree = target.kind === 'embedded' && hub.store === undefined && hub.entries.length > 0
-  return { ...result, ...verdictOf(planned, proof, options, rows), proof, rows, status, next, isStoreInWorkTree }
+  return { ...result, ...verdict(proof, rows), proof, rows, status, next, isStoreInWorkTree }
+}
+
+class AirflowDiffers extends Error {}
+
+/** Plans once to see whether anything would change, and again with what Airflow's containers say. */
+async function planWithAirflow(survey: Survey, options: AdoptOptions): Promise<Planned> {
+  const first = await planAdoption(survey, options)
+  const { project, connection, refusal } = first
+  // Airflow may have the provider although its files do not show that.
+  const isOpen = refusal instanceof NotWirable || (connection !== undefined && project.draft.changed().length > 0)
+  if (options.dryRun === true || !project.hasContainers || !isOpen || survey.observed.unasked !== undefined)
+    return first
+  if (options.allowDirty !== true && connection !== undefined) project.requireClean(false)
+  return planAdoption({ ...first.survey, observed: await observeBefore(first, options) }, options)
 }
 
 const NOTHING: Omit<Adoption, 'left'> = {
@@ -159,7 +207,7 @@ const NOTHING: Omit<Adoption, 'left'> = {
   next: [],
   status: 'unchanged',
   adopted: false,
-  compared: { lookups: 0, services: [] },
+  compared: { lookups: 0, services: [], asked: [] },
   proof: undefined,
 }
 

@@ -206,7 +206,7 @@ function onLoopback(source: DatabaseSource, port: number): DatabaseSource {
 export const EXPORTS = ['.plenum/connections-export.json', '.plenum/variables-export.json'] as const
 
 /** Checks whether the entry comes from a file written by `exportCommands`. Any other export may be years old. */
-export function isFreshExport({ origin: { place } }: FoundEntry): boolean {
+export function isFreshExport({ origin: { place } }: Pick<FoundEntry, 'origin'>): boolean {
   return 'file' in place && EXPORTS.some((file) => place.file.endsWith(file))
 }
 

@@ -1,8 +1,8 @@
 /** Chooses the entries to adopt, and edits the DAG code to look them up. */
 import { isAcceptedRead } from './model/accepted.ts'
-import type { Remark } from './model/draft.ts'
+import { namesInCode } from './model/names-in-code.ts'
 import { OldValues, sourcesOf } from './model/needs.ts'
-import { type AirflowProcess, caselessKey, readingCode } from '../../sources/clean-up/index.ts'
+import { type AirflowProcess, readingCode } from '../../sources/clean-up/index.ts'
 import { type CodeEdits, editDagCode, type EditOptions, READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import {
@@ -13,7 +13,6 @@ import {
   type Reading,
   type Selection,
 } from '../../sources/read/index.ts'
-import { groupBy } from '../../base/collections/groups.ts'
 import { selectWith } from '../import/index.ts'
 import type { Survey } from './survey.ts'
 
@@ -101,23 +100,8 @@ export async function chooseEntries(survey: Survey, input: EntryInput): Promise<
   return { selection: { ...rest, entries }, edits, code, moved }
 }
 
-/**
- * If the code looks up both `my_db` and `MY_DB`, one environment variable becomes two entries in Vault. Returns a note
- * for each such variable.
- */
-export function spellingRemarks(entries: readonly ImportedEntry[], { asked }: Survey): Remark[] {
-  const fromVariables = entries.filter((entry) => entry.kind !== 'secret' && namesOf(entry).length > 0)
-  return [...groupBy(fromVariables, caselessKey).values()].flatMap((all) => {
-    if (all.length < 2) return []
-    const spellings = all.map(({ id }) => `${id} (${asked.get(id.toUpperCase())?.get(id) ?? 'already defined'})`)
-    const text =
-      'stored once for each spelling that may be looked up, because IDs are case-sensitive in Vault, unlike in environment variables'
-    return { where: spellings.join(' and '), text }
-  })
-}
-
 /** Returns the names of the environment variables that an entry comes from. */
-function namesOf({ origins }: ImportedEntry): string[] {
+export function namesOf({ origins }: ImportedEntry): string[] {
   return origins.flatMap(({ place }) => (place.kind === 'lines' ? place.name : []))
 }
 
@@ -138,8 +122,8 @@ function unreadNames(
       ),
     ),
   )
-  const words = new Set(readingCode(code).flatMap(({ text }) => text.match(/\w+/g) ?? []))
-  return names.filter((name) => !ofOthers.has(name) && !words.has(name))
+  const inCode = namesInCode(code)
+  return names.filter((name) => !ofOthers.has(name) && !inCode(name))
 }
 
 function takenIds({ readings, early, valueless }: Survey): NonNullable<EditOptions['taken']> {

@@ -47,7 +47,7 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   // A fix may intentionally make a lookup fall back to its default, but must not make a lookup fail.
   const allows = ({ kind, id, change }: LookupChange): boolean =>
     change !== 'lost' || uses.every((use) => use.kind !== kind || use.id !== id || use.hasDefault)
-  draftSafeEdits(project, findings, { airflow, code, uses, allows, whenUnset: '' })
+  draftSafeEdits(project, findings, { airflow, code, uses, allows })
   correctEntries(project, findings, options)
   const reported = new Set(findings.map(({ at }) => `${at?.file}:${at?.line}`))
   const made = await editDagCode(code, {

@@ -4,6 +4,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import type { FileEdit } from '../../sources/clean-up/index.ts'
+import { modeOfDeleted } from './project.ts'
 
 export class Journal {
   readonly #written: { readonly edit: FileEdit; readonly isNew: boolean }[] = []
@@ -13,7 +14,8 @@ export class Journal {
     for (const edit of edits) {
       const isNew = !existsSync(edit.path)
       requireContent(edit.path, edit.before)
-      writePublicFile(edit.path, edit.after.reveal(), edit.path.endsWith('.env') ? 0o600 : 0o666)
+      if (modeOfDeleted(edit.names) !== undefined) rmSync(edit.path)
+      else writePublicFile(edit.path, edit.after.reveal(), edit.path.endsWith('.env') ? 0o600 : 0o666)
       this.#written.push({ edit, isNew })
     }
   }
@@ -27,7 +29,7 @@ export class Journal {
       for (const { edit, isNew } of this.#written.splice(0).reverse()) {
         requireContent(edit.path, edit.after)
         if (isNew) rmSync(edit.path)
-        else writePublicFile(edit.path, edit.before.reveal())
+        else writePublicFile(edit.path, edit.before.reveal(), modeOfDeleted(edit.names))
       }
     } catch (cause) {
       const [first, second] = [failure, cause].map((one) => (one instanceof Error ? one.message : String(one)))

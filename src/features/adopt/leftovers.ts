@@ -16,7 +16,7 @@ import { decodeText } from '../../base/text/index.ts'
 import { declaredEntries, diskFilesWith, type OpenedImport, variablesIn } from '../import/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isFreshExport } from './database.ts'
-import type { ChosenEntries } from './entries.ts'
+import { type ChosenEntries, namesOf } from './entries.ts'
 import type { Project } from './project.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
@@ -50,10 +50,12 @@ export function removeLeftovers(
   const disk = diskFilesWith(new Map())
   const composeFiles = (project.composeFiles() ?? []).flatMap((path) => disk.read(path) ?? [])
   const reading = readingCode(code).map(({ path, text }) => ({ path: project.at(path), text }))
+  const pathOf = ({ kind, id }: ImportedEntry): string =>
+    `${hub.vault.mount}/${declared.get(addressOf(kind, id))?.path ?? ''}`
   const { files, left, byHand } = planFinish({
     entries,
     isProven: () => true,
-    pathOf: ({ kind, id }) => `${hub.vault.mount}/${declared.get(addressOf(kind, id))?.path ?? ''}`,
+    pathOf,
     imported: opened.readings,
     key: fingerprintKey(),
     readers: {
@@ -63,14 +65,16 @@ export function removeLeftovers(
       moved,
     },
     texts: {
-      mode: 'comment',
+      mode: 'remove',
       files: new Map(paths.map((path) => [path, drafted(path)])),
       readers: project.settings.filter((path) => formatOf(path) !== undefined).map((path) => project.draftedFile(path)),
       reread: opened.reread,
     },
   })
   const isEdited = draft.attempt('clean-up', () => {
-    for (const { shown, after, notes } of files) {
+    for (const { shown, after, notes, names } of files) {
+      for (const entry of entries)
+        for (const name of namesOf(entry)) if (names.includes(name)) project.noteMove(shown, name, pathOf(entry))
       draft.write(shown, decodeText({ bytes: after.reveal() }).text)
       draft.remarks.push(...notes.map((text) => ({ where: shown, text })))
     }

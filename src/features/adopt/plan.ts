@@ -16,26 +16,30 @@ import { caselessKey, type LookupChange, readingCode, storeOf } from '../../sour
 import { type NotEditable, setValue } from '../../hub/index.ts'
 import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
-import { type Declared, type OpenedImport } from '../import/index.ts'
+import { type Declared, type OpenedImport, variablesIn } from '../import/index.ts'
 import type { ConsentRequest } from '../../core/runtime/consent.ts'
-import { silent } from '../../core/runtime/observer.ts'
-import { HUB_FILE, type OpenHub, openHubText } from '../../core/runtime/open-hub.ts'
+import { HUB_FILE, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AuthMethodProblem, findAuthMethodProblem } from './chart-release.ts'
 import { serviceRefused } from './choose-vault.ts'
 import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from './connect.ts'
 import { connectChart, withAccounts, withSharing } from './connect-chart.ts'
-import { chooseEntries, type ChosenEntries, spellingRemarks } from './entries.ts'
+import { chooseEntries, type ChosenEntries, namesOf } from './entries.ts'
 import { removeLeftovers } from './leftovers.ts'
 import { type Process, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { draftLocation, type LocationOptions } from './record-location.ts'
 import { draftShapes } from './record-shapes.ts'
-import { draftSafeEdits, WHEN_UNSET } from './safe-edits.ts'
 import { type Survey, type SurveyOptions, UNKNOWN } from './survey.ts'
 import { unappliedIds } from './unapplied.ts'
 import { type UndefinedEntry, undefinedIds } from './undefined-ids.ts'
+import { declareMoves } from './env-edits.ts'
+import type { PlacedMove } from './model/env-entries.ts'
+import type { EnvMove, Reason } from './model/env-moves.ts'
+import { type EnvPlan, NO_ENV_PLAN, planEnv } from './move-env.ts'
+import { updateSamples } from './samples.ts'
+import { draftPlainVariables } from './plain-variables.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
@@ -72,18 +76,23 @@ export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
   /** The IDs of entries that are in Vault but whose values also remain in a file. */
   readonly copies: readonly string[]
   readonly undefinedIds: readonly UndefinedEntry[]
+  /** The secrets that arrive as environment variables or options, and those that stay. */
+  readonly env: Omit<EnvPlan, 'remove'>
 }
 
 /** The changes that earlier planning attempts found to be unsafe. */
 interface Limits {
   readonly kept: readonly LookupChange[]
+  readonly refused: ReadonlyMap<string, Reason>
   readonly refusal: NotEditable | undefined
 }
 
+const NO_LIMITS: Limits = { kept: [], refused: new Map(), refusal: undefined }
+
 export async function planAdoption(survey: Survey, options: PlanOptions): Promise<Planned> {
-  let limits: Limits = { kept: [], refusal: undefined }
+  let limits: Limits = NO_LIMITS
   for (;;) {
-    const { planned, changes } = await attempt(survey, options, limits)
+    const { planned, changes, failed } = await attempt(survey, options, limits)
     const [change] = changes
     const { refusal } = planned
     // Half a move would leave Airflow reading one Vault and Plenum writing to another.
@@ -94,14 +103,18 @@ export async function planAdoption(survey: Survey, options: PlanOptions): Promis
     }
     // Airflow cannot be connected to Vault. Plan again, to discard the edits that assumed it could.
     if (refusal !== limits.refusal) {
-      limits = { kept: [], refusal }
+      limits = { ...NO_LIMITS, refusal }
+      continue
+    }
+    if (failed.size > 0) {
+      limits = { ...limits, refused: new Map([...limits.refused, ...failed]) }
       continue
     }
     if (change === undefined) return planned
     const known = new Set(limits.kept.map(caselessKey))
     const fresh = changes.filter((one) => !known.has(caselessKey(one)))
     if (fresh.length > 0) limits = { ...limits, kept: [...limits.kept, ...fresh] }
-    else if (limits.refusal === undefined) limits = { kept: [], refusal: refusalFor(change, survey) }
+    else if (limits.refusal === undefined) limits = { ...NO_LIMITS, refusal: refusalFor(change, survey) }
     else throw new Error(`a lookup would change even though Airflow is not being connected to Vault: ${change.text}`)
   }
 }
@@ -118,7 +131,7 @@ async function attempt(
   survey: Survey,
   options: PlanOptions,
   limits: Limits,
-): Promise<{ planned: Planned; changes: LookupChange[] }> {
+): Promise<{ planned: Planned; changes: LookupChange[]; failed: ReadonlyMap<string, Reason> }> {
   const { skip = [] } = options
   const { stores } = survey
   const project = survey.open()
@@ -148,10 +161,9 @@ async function attempt(
   // (`limits.refusal`), do not try again.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
-  const wired = draft.snapshot()
   // The wiring may have added the provider to a task's requirements.
   const code = survey.code.map((file) =>
-    file.path.endsWith('.py') && wired.has(file.path) ? { path: file.path, text: draft.read(file.path) } : file,
+    file.path.endsWith('.py') && draft.isChanged(file.path) ? { path: file.path, text: draft.read(file.path) } : file,
   )
   // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
   // another environment.
@@ -172,16 +184,22 @@ async function attempt(
     editsCode: !skip.includes('code') && release === undefined,
   })
   const { edits, moved } = chosen
+  // Only a chart's secrets are copied. Earlier releases also copied those of env files, and declared them.
+  const isDeclared = (id: string): boolean => survey.hub.current?.hub.entries.some((one) => one.id === id) === true
+  const own = chosen.selection.entries.filter(
+    ({ kind, id }) => kind !== 'secret' || (release !== undefined && !wasWired) || isDeclared(id),
+  )
+  const distinct = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
+  const imported = release === undefined ? distinct : withSharing(project, survey, distinct)
+  const objects = imported.filter(({ kind }) => kind !== 'secret')
+  const env = moves
+    ? planEnv(project, survey, { chosen, entries: objects, held, refused: limits.refused }, options)
+    : NO_ENV_PLAN
+  const entries = [...imported.filter(({ id }) => !env.entries.some((one) => one.id === id)), ...env.entries]
+  const wired = draft.snapshot()
   project.takeCode(code, edits)
   for (const { path, line, why } of edits.left)
     draft.remarks.push({ where: `${path}:${line}`, text: why, isDetail: true })
-  // After a project is adopted, declare no new service secrets. Extra variables in one user's `.env` do not belong in
-  // the shared plenum.yaml.
-  const known = wasWired ? survey.hub.current?.hub.entries.map(({ id }) => id) : undefined
-  const own = chosen.selection.entries.filter(({ kind, id }) => kind !== 'secret' || (known?.includes(id) ?? true))
-  const distinct = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
-  const entries = release === undefined ? distinct : withSharing(project, survey, distinct)
-  draft.remarks.push(...spellingRemarks(entries, survey))
   const opened: OpenedImport = {
     ...survey.sources,
     readings: survey.readings,
@@ -196,11 +214,20 @@ async function attempt(
   const vault = new Map([...storeOf(toApply), ...stores.vault, ...storeOf(entries)])
   const storesAfter = { ...stores, vault, isWired: stores.isWired || (isWired && !project.hasContainers) }
   const missing = undefinedIds(survey, processesOf(project, storesAfter))
-  const declared = declare(project, survey, { ...options, connection: first.connection, entries, missing, wires })
+  const declared = declare(project, survey, {
+    ...options,
+    connection: first.connection,
+    entries,
+    missing,
+    wires,
+    moves: env.moves,
+  })
   if (declared.hub.target.kind === 'service') draftShapes(project, declared.hub, vault)
   const copies = moves
     ? removeLeftovers(project, opened, declared.hub, { ...chosen, moved: [...moved, ...recovered.moved] })
     : []
+  const failed = env.remove()
+  updateSamples(project, wired)
   const { connection, refusal } = wiresChart
     ? outcomeOf(await connectChart(project, survey, release, declared.hub, options))
     : first
@@ -210,7 +237,12 @@ async function attempt(
   ignoreInBuilds(draft, projectFiles(project.folder, project.env.all()).paths, isContext)
 
   const after = processesOf(project, storesAfter)
-  const { compared, changes } = compareLookups(survey, { entries, edits, before, after })
+  const { compared, changes } = compareLookups(survey, {
+    entries,
+    edits,
+    before,
+    after: withDelivered(after, env.moves),
+  })
   const planned: Planned = {
     survey,
     project,
@@ -231,19 +263,36 @@ async function attempt(
     edits,
     moved,
     undefinedIds: missing,
+    env,
     hub: declared.hub,
     hubFiles: [project.at(HUB_FILE), ...declared.changed.map(({ file }) => file)],
     // Keep the import from writing plenum.yaml and the project files. Adopt writes them with its other edits, so that
     // `--undo` reverts them too.
     opened: { ...opened, hub: { ...opened.hub, declaring: () => ({ ...declared, changed: [] }) } },
   }
-  return { planned, changes }
+  // An entry whose variable is still read must not have a second value in Vault.
+  const read = variablesIn(readingCode(chosen.code))
+  const direct = objects.flatMap((entry) =>
+    namesOf(entry).flatMap((id): LookupChange | [] =>
+      moves && release === undefined && read.has(id) && !isDeclared(entry.id)
+        ? { kind: 'environment', id, change: 'lost', text: `${read.get(id)} reads ${id}` }
+        : [],
+    ),
+  )
+  return { planned, changes: [...changes, ...direct], failed }
 }
 
-/**
- * Drafts the fixes that do not need Vault, then the edits that connect Airflow to Vault. `known` is the error from an
- * earlier planning attempt, if any.
- */
+function withDelivered(processes: readonly Process[], moves: readonly EnvMove[]): Process[] {
+  return processes.map((one) => {
+    const own = moves.filter(({ readers }) => readers.includes(one.name))
+    return {
+      ...one,
+      environment: new Map([...one.environment, ...own.map(({ name, written }) => [name, written] as const)]),
+    }
+  })
+}
+
+/** Drafts the edits that connect Airflow to Vault. `known` is the error from an earlier planning attempt, if any. */
 async function draftWiring(
   project: Project,
   survey: Survey,
@@ -254,24 +303,6 @@ async function draftWiring(
     project.draft.remarks.push({ where: 'wiring', text: `not edited: ${known.message}` })
     return { connection: undefined, refusal: known }
   }
-  const { examination, facts, code, hub, early } = survey
-  // Do not edit the files of other deployments.
-  const own = new Set([...project.settings, project.requirements, ...facts.dags.files])
-  // Airflow may have a key from a place that Plenum cannot read. A generated key would hide it.
-  const hasKey = survey.database.state === 'read' && Boolean(survey.database.source.fernetKeys?.reveal())
-  draftSafeEdits(
-    project,
-    examination.findings.filter(
-      (one) => one.at !== undefined && own.has(one.at.file) && !(hasKey && one.code === 'fernet-key-empty'),
-    ),
-    {
-      airflow: hub.warnings.length === 0 ? early.hub.airflow.version : undefined,
-      code,
-      uses: facts.dags.uses,
-      allows: () => false,
-      whenUnset: early.target.kind === 'service' ? 'run plenum up' : WHEN_UNSET,
-    },
-  )
   return outcomeOf(await connect(project, survey, options))
 }
 
@@ -290,13 +321,15 @@ interface Declaring extends PlanOptions {
   readonly entries: readonly ImportedEntry[]
   readonly missing: readonly UndefinedEntry[]
   readonly wires: boolean
+  readonly moves: readonly PlacedMove[]
 }
 
 /**
  * Drafts plenum.yaml. If the code looks up an ID that has no value yet, the ID's project is declared too. `plenum add`
  * needs that project to exist when the user supplies the value.
  */
-function declare(project: Project, { hub, teams, release }: Survey, options: Declaring): Declared {
+function declare(project: Project, survey: Survey, options: Declaring): Declared {
+  const { hub, teams, release } = survey
   const { connection, entries, missing, provider } = options
   const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
   const isEmpty = entries.length + projects.length === 0 && hub.current === undefined
@@ -308,13 +341,14 @@ function declare(project: Project, { hub, teams, release }: Survey, options: Dec
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)
   if (release !== undefined) return { ...declared, text, hub: declared.reopen(text) }
-  // Parse the new text, so that an invalid address or version is reported before the file is written.
-  if ((options.listen ?? provider) !== undefined) openHubText(hub.found, text, options, silent, 'unchecked')
-  return declared
+  draftPlainVariables(project, survey, declared.hub.hub, entries)
+  declareMoves(project, declared.hub.hub, options.moves)
+  const changed = project.draft.changed().map((path) => [project.at(path), project.draft.read(path)] as const)
+  return { ...declared, hub: declared.reopen(project.draft.read(HUB_FILE), new Map(changed)) }
 }
 
 function choose(
-  { readings, facts, database, code, early }: Survey,
+  { readings, facts, database, code, early, asked }: Survey,
   processes: readonly Process[],
   containers: readonly Container[],
   { kept }: Limits,
@@ -324,7 +358,13 @@ function choose(
   const isUnchecked = (one: FoundEntry): boolean =>
     database.state === 'unread' && one.origin.source === 'airflow-export'
   const isInShell = (name: string): boolean => Boolean(early.env.get(name))
-  const { movable, held } = movableOf(found, { processes, uses: facts.dags.uses, scripts, isInShell, isUnchecked })
+  const declared = new Set(early.hub.entries.map(caselessKey))
+  const newSpellings = (one: FoundEntry): string[] =>
+    one.environmentName === undefined || declared.has(caselessKey(one))
+      ? []
+      : [...(asked.get(one.id.toUpperCase())?.keys() ?? [])]
+  const today = { processes, uses: facts.dags.uses, scripts, isInShell, isUnchecked, newSpellings }
+  const { movable, held } = movableOf(found, today)
   for (const { kind, id, text } of kept) {
     const own = found.filter((one) =>
       kind === 'environment'

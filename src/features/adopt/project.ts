@@ -1,5 +1,5 @@
 /** A project folder as used by adopt and `doctor --fix`: its files, their draft edits, and their git status. */
-import { existsSync, lstatSync, realpathSync } from 'node:fs'
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { astroBase } from './model/astro.ts'
 import type { Deployment } from './model/deployment.ts'
@@ -22,9 +22,27 @@ import type { EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
 import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
+import { append } from '../../base/collections/groups.ts'
+import { isKeyFile } from './model/file-secrets.ts'
 
 /** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
+
+/** In the same data, the name of the hunk of a key file that Plenum deleted, followed by the file's mode. */
+const DELETED_FILE = 'the deleted file, with mode '
+
+export function modeOfDeleted(names: readonly string[]): number | undefined {
+  const name = names.find((one) => one.startsWith(DELETED_FILE))
+  return name === undefined ? undefined : Number.parseInt(name.slice(DELETED_FILE.length), 8)
+}
+
+/** Reads what `noteMove` added to the names of a hunk. */
+export function notedMoves(names: readonly string[]): { name: string; path: string }[] {
+  return names.flatMap((one) => {
+    const [, name, path] = /^(\S+) \(now at (.+)\)$/.exec(one) ?? []
+    return name === undefined || path === undefined ? [] : { name, path }
+  })
+}
 
 /** Matches Python files and the folders from which Airflow loads Python code. */
 const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
@@ -48,6 +66,8 @@ export class Project {
   /** Maps each file's real path to the path by which it was first requested. */
   readonly #paths = new Map<string, string>()
   readonly #names: string[] = []
+  /** By file. */
+  readonly #moves = new Map<string, string[]>()
 
   /** `airflowVersion` determines which services an Astro CLI project has. */
   constructor(path: string, deployment: Deployment, options: EnvironmentOptions, airflowVersion = '3') {
@@ -177,6 +197,11 @@ export class Project {
     )
   }
 
+  /** Tells `--undo` which entry has the current value of a variable that leaves this file. */
+  noteMove(file: string, name: string, path: string): void {
+    append(this.#moves, file, `${name} (now at ${path})`)
+  }
+
   /** Returns a file's drafted contents in the file's on-disk encoding. */
   drafted(path: string): Buffer {
     return this.#encoded(path, this.draft.isChanged(path) ? this.draft.read(path) : undefined)
@@ -184,6 +209,10 @@ export class Project {
 
   draftedFile(path: string): TextFile {
     return { path: this.at(path), shown: path, bytes: this.drafted(path) }
+  }
+
+  originalFile(path: string): TextFile {
+    return { path: this.at(path), shown: path, bytes: this.#encoded(path, undefined) }
   }
 
   /** Supplies the contents of files that this user cannot open. */
@@ -206,15 +235,20 @@ export class Project {
     return paths.sort().map((path) => {
       const [before, after] = [this.#encoded(path, from.get(path)), this.#encoded(path, to.get(path))]
       const isNew = this.#bytesOf(path) === undefined && !from.has(path)
-      const names = isNew ? [NEW_FILE] : []
       const original = this.#textOf(path) ?? ''
+      const isDeleted = after.length === 0 && isKeyFile(path, original)
+      const mode = isDeleted ? (statSync(this.at(path)).mode & 0o777).toString(8) : undefined
+      const names = isNew ? [NEW_FILE] : isDeleted ? [DELETED_FILE + mode] : []
+      const more = [...names, ...(this.#moves.get(path) ?? [])]
       const hunks = hunksBetween(before.toString('latin1'), after.toString('latin1'))
       return {
         path: this.at(path),
         shown: path,
         before: sensitive(before),
         after: sensitive(after),
-        hunks: sensitive(isNew ? hunks.map((hunk) => ({ ...hunk, names })) : hunks),
+        hunks: sensitive(
+          hunks.map((hunk, index) => (index === 0 ? { ...hunk, names: [...hunk.names, ...more] } : hunk)),
+        ),
         names,
         diff: shownDiff(path, from.get(path) ?? original, to.get(path) ?? original, this.#names, parse, own(path)),
         notes: [],

@@ -6,23 +6,15 @@ import { groupBy } from '../../base/collections/groups.ts'
 import type { Container } from '../../sources/read/index.ts'
 import { composeWords } from './model/deployment.ts'
 import { hasProvider, type Image, provideImage } from './model/image-provider.ts'
+import { imageKey } from './model/observed.ts'
 import { isLocked, PROVIDER, requireProvider } from './model/provider.ts'
 import { provideTasks } from './model/task-provider.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 
-/**
- * `observed` tells for each service whether its Airflow was seen to have the provider. That overrides what the files
- * say about the service's image.
- * @throws {NotEditable}
- */
-export function provide(
-  project: Project,
-  survey: Survey,
-  options: Pick<SurveyOptions, 'provider' | 'skip'>,
-  observed: ReadonlyMap<string, boolean> = new Map(),
-): void {
-  if (options.provider === undefined) provideAirflow(project, survey, observed)
+/** What a service's Airflow was seen to have overrides what the files say about its image. @throws {NotEditable} */
+export function provide(project: Project, survey: Survey, options: Pick<SurveyOptions, 'provider' | 'skip'>): void {
+  if (options.provider === undefined) provideAirflow(project, survey)
   provideForTasks(project, survey, options)
 }
 
@@ -51,7 +43,8 @@ export function knownProvider({ hub, early }: Survey): string | undefined {
   return hub.warnings.length === 0 ? early.hub.airflow.provider : undefined
 }
 
-function provideAirflow(project: Project, survey: Survey, observed: ReadonlyMap<string, boolean>): void {
+function provideAirflow(project: Project, survey: Survey): void {
+  const observed = new Map([...survey.observed.answers].map(([name, { provider }]) => [name, provider !== undefined]))
   const { draft, deployment, requirements } = project
   const version = knownProvider(survey)
   const seenIn = (services: readonly Container[]): boolean | undefined => {
@@ -70,10 +63,7 @@ function provideAirflow(project: Project, survey: Survey, observed: ReadonlyMap<
   }
   const exists = (path: string): boolean => existsSync(project.at(path))
   const compose = composeWords(deployment).map(shellQuote).join(' ')
-  const byImage = groupBy(project.airflow(), ({ image, build, args }) =>
-    JSON.stringify([build ?? image, [...args].map(([name, value]) => [name, value.reveal()])]),
-  )
-  for (const services of byImage.values()) {
+  for (const services of groupBy(project.airflow(), imageKey).values()) {
     for (const service of services) {
       const seen = observed.get(service.name) ?? seenIn(services)
       if (seen === true) continue

@@ -7,12 +7,16 @@ import type { SkippedChange } from '../../sources/clean-up/index.ts'
 import { restoredOrAppended } from '../../sources/clean-up/restore.ts'
 import type { UndoRecord } from '../../sources/clean-up/undo-record.ts'
 import { locateAirflow } from './locate.ts'
-import { NEW_FILE, Project } from './project.ts'
+import { modeOfDeleted, NEW_FILE, Project } from './project.ts'
 
 /** Returns the current location of each absolute path in the records. The folder may have moved. */
 export function relocator(folder: string, records: readonly UndoRecord[]): (path: string) => string {
   const names = new Map(records.flatMap(({ files }) => files.map(({ path, shown }) => [path, shown] as const)))
   return (path) => resolve(folder, names.get(path) ?? path)
+}
+
+function mayBeMissing({ shown, hunks }: UndoRecord['files'][number]): boolean {
+  return shown.endsWith('.env') || modeOfDeleted(hunks.flatMap(({ names }) => names)) !== undefined
 }
 
 /**
@@ -28,7 +32,7 @@ export function restoredProject(
   const blocked: SkippedChange[] = []
   const project = new Project(folder, locateAirflow(folder, options)[0], options, hub.airflow.version)
   for (const { files, digests } of records)
-    for (const file of files.filter(({ shown }) => existsSync(project.at(shown)) || shown.endsWith('.env')))
+    for (const file of files.filter((one) => existsSync(project.at(one.shown)) || mayBeMissing(one)))
       project.draft.attempt(file.shown, () => {
         const { text, left } = restoredOrAppended(project.drafted(file.shown).toString('latin1'), file, digests)
         // A plenum.yaml that adopt created is simply kept if it was edited.

@@ -16,21 +16,17 @@ import type { Project } from './project.ts'
 import { isProviderInImages } from './provide.ts'
 import { isInside } from '../../base/system/programs.ts'
 
-/** Adopt moves some values into `.env`. If one is missing, as in a fresh clone, docker compose prints this message. */
-export const WHEN_UNSET = 'run plenum adopt'
-
 export interface SafeEditOptions {
   readonly airflow: string | undefined
   readonly code: readonly CodeFile[]
   readonly uses: readonly Use[]
   /** Whether the calling command permits this change to a lookup's result. */
   readonly allows: (change: LookupChange) => boolean
-  readonly whenUnset: string
 }
 
 export function draftSafeEdits(project: Project, findings: readonly DoctorFinding[], options: SafeEditOptions): void {
   const { draft, deployment, settings, requirements } = project
-  const { airflow, code, uses, allows, whenUnset } = options
+  const { airflow, code, uses, allows } = options
   const services = project.airflow()
   const texts = [
     ...readingCode(code).map(({ text }) => text),
@@ -59,7 +55,6 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
       .containers()
       .find(({ isAirflow, envFiles }) => !isAirflow && envFiles.includes(project.at(draft.dotenv)))?.name,
     ignoresDotenv: code.find(({ path, text }) => hasOtherEnvFile(withoutComments(path, text)))?.path,
-    whenUnset,
     guarded(edit) {
       const before = processesOf(project, NO_STORES)
       edit()
@@ -69,7 +64,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
   })
 }
 
-function hasOtherEnvFile(script: string): boolean {
+export function hasOtherEnvFile(script: string): boolean {
   const lines = script.replaceAll(/\\\r?\n/g, ' ').split('\n')
   return lines.some((line) => {
     const files = [...line.matchAll(/--env-file[ =]+["']?([^\s"']+)/g)].map(([, file = '']) => basename(file))

@@ -3,6 +3,9 @@ import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { acceptedEntries } from './model/accepted.ts'
 import type { Deployment } from './model/deployment.ts'
+import type { Reason } from './model/env-moves.ts'
+import { type FileSecret, secretsInFiles } from './model/file-secrets.ts'
+import type { Observed } from './model/observed.ts'
 import { requireReachableVault } from './model/managed.ts'
 import { type Teams, teamsOf } from './model/teams.ts'
 import type { JsonObject } from '../../airflow/index.ts'
@@ -12,7 +15,7 @@ import type { CodeFile } from '../../sources/dags/index.ts'
 import { type Examination, examineWithFacts, type Facts } from '../doctor/index.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
 import { type FoundEntry, type Reading, type SpellingRules, versionsAt } from '../../sources/read/index.ts'
-import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { fingerprintKey, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import {
@@ -93,10 +96,15 @@ export interface Survey {
   readonly teams: Teams
   /** Set if Airflow is deployed with Helm. */
   readonly release: ReleaseFacts | undefined
+  /** The secrets that are written in the project's files. */
+  readonly secrets: readonly FileSecret[]
+  readonly observed: Observed
 }
 
 /** A placeholder for a value that exists but that Plenum has not read. It never equals a real value. */
 export const UNKNOWN: Sensitive<JsonObject> = sensitive({ unknown: true })
+
+const SKIPPED: Reason = { why: 'you passed --skip proof', todo: 'run adopt again without it' }
 
 export async function surveyProject(path: string, deployment: Deployment, options: SurveyOptions): Promise<Survey> {
   const { observer, signal, skip = [] } = options
@@ -209,6 +217,18 @@ export async function surveyProject(path: string, deployment: Deployment, option
     asked,
     teams,
     deleted,
+    secrets: secretsInFiles({
+      facts,
+      code,
+      entries: sources.readings.flatMap(({ found: own }) =>
+        own.flatMap((one) => {
+          const { place } = one.origin
+          const isListed = one.kind !== 'name' && one.environmentName === undefined && 'file' in place
+          return isListed && !isFreshExport(one) ? [[project.pathOf(place.file), one] as const] : []
+        }),
+      ),
+    }),
+    observed: { key: fingerprintKey(), answers: new Map(), unasked: skip.includes('proof') ? SKIPPED : undefined },
     importOptions: asGiven,
     valueless: early.hub.entries.filter(({ kind, id, external }) => external && !vault.has(`${kind}:${id}`)),
     stores: {

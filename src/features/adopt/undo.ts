@@ -38,7 +38,7 @@ import { draftCurrentValues } from './current-values.ts'
 import { contentOf } from './journal.ts'
 import { isUnreadable, requireAccess } from './permissions.ts'
 import { hasOldEnvironment } from './old-environment.ts'
-import { NEW_FILE, Project } from './project.ts'
+import { modeOfDeleted, NEW_FILE, Project } from './project.ts'
 import { deletedRows, restoreRows } from './restore-rows.ts'
 import { relocator, restoredProject } from './restored-project.ts'
 import { requireOwnVault } from './survey.ts'
@@ -165,6 +165,10 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       for (const { id } of records.filter((one) => one.rows > 0)) await removeRecord(hub, client, id, options)
       for (const file of files.map((one) => project.at(one)))
         if (file.endsWith('.env') && !existsSync(file)) writePublicFile(file, '', 0o600)
+      for (const { path: file, hunks } of contents.flatMap((one) => one.files)) {
+        const mode = modeOfDeleted(hunks.flatMap(({ names }) => names))
+        if (mode !== undefined && !existsSync(here(file))) writePublicFile(here(file), '', mode)
+      }
       const ofFiles = records.filter((one) => one.rows === 0)
       for (const { id } of ofFiles.filter(({ state }) => state !== 'undone')) {
         const left = await undoRecord(id, hub.run.path, ports, here, observer)

@@ -23,6 +23,11 @@ import type { Planned, PlanOptions } from './plan.ts'
 import type { AdoptionVerification } from './verify.ts'
 import type { UndefinedEntry } from './undefined-ids.ts'
 import { append } from '../../base/collections/groups.ts'
+import { namesOf } from './entries.ts'
+import { CI_FILE } from './model/follow-ups.ts'
+import type { Difference } from './model/observed.ts'
+import type { SecretCount } from './model/secret-count.ts'
+import { secretItems } from './secret-items.ts'
 
 export interface Verdict {
   readonly adopted: boolean
@@ -31,15 +36,17 @@ export interface Verdict {
   readonly notes: readonly Step[]
 }
 
-export function verdictOf(
-  planned: Planned,
-  proof: AdoptionVerification | undefined,
-  options: PlanOptions,
-  rows?: RowsOutcome,
-): Verdict {
+interface Outcome {
+  readonly secrets: SecretCount
+  readonly proof: AdoptionVerification | undefined
+  readonly rows: RowsOutcome | undefined
+}
+
+export function verdictOf(planned: Planned, { secrets, proof, rows }: Outcome, options: PlanOptions): Verdict {
   const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects]
     .flatMap((part) => [...part(planned, options)])
     .concat([...remainingRows(planned, options, rows), ...verificationItems(proof, planned)])
+    .concat([...secretItems(planned, secrets)])
   const items = withManagedSteps(own, planned, options)
   const again = repeated(items, options)
   const steps = (wanted: Item[0]): Step[] =>
@@ -47,6 +54,18 @@ export function verdictOf(
       list === wanted ? { kind, text, commands: commands.map(again) } : [],
     )
   return { adopted: steps('left').length === 0, left: steps('left'), notes: steps('notes') }
+}
+
+/** The only step of an adoption that was reverted, because Airflow's containers did not get the same values. */
+export function rejection(differences: readonly Difference[], options: PlanOptions): Step {
+  const ids = [...new Set(differences.flatMap(({ id }) => id ?? []))]
+  const command = [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')
+  const advice = ids.length === 0 ? 'Fix this, then run' : 'To leave these values in their files, run'
+  return {
+    kind: 'proof',
+    text: `The edits were reverted after a trial in Airflow's containers: ${someOf(differences.map(({ text }) => text))}. ${advice}`,
+    commands: [repeated([], options)(command)],
+  }
 }
 
 /**
@@ -360,7 +379,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
 }
 
 /** Reports how the adoption affects the project's tests and other deployments of the same code. */
-function* sideEffects({ survey, edits, after, moved, opened, project }: Planned): Generator<Item> {
+function* sideEffects({ survey, edits, after, moved, opened, project, env }: Planned): Generator<Item> {
   if (!after.every(({ readsHub }) => readsHub)) return
   const tests = survey.code.filter(isTest)
   const mocking = tests.filter(({ text }) => /AIRFLOW_(?:CONN|VAR)_/.test(text)).map(({ path }) => path)
@@ -386,13 +405,15 @@ function* sideEffects({ survey, edits, after, moved, opened, project }: Planned)
       'deployment',
       `The code now looks up ${ids} through Airflow. Every other deployment of this code also needs these entries`,
     ]
-  const names = opened.selection.entries.flatMap(({ kind, origins }) =>
-    origins.flatMap(({ place }) => (kind !== 'secret' && place.kind === 'lines' ? place.name : [])),
-  )
+  const names = [
+    ...opened.selection.entries.flatMap((entry) => (entry.kind === 'secret' ? [] : namesOf(entry))),
+    ...env.moves.map(({ name }) => name),
+  ]
   const reading = new Set(readingCode(survey.code).map(({ path }) => path))
   const others = survey.code.filter(
     (file) =>
-      /\.ya?ml$/.test(file.path) &&
+      /\.(?:ya?ml|tf)$/.test(file.path) &&
+      !CI_FILE.test(file.path) &&
       !reading.has(file.path) &&
       !isTest(file) &&
       names.some((name) => file.text.includes(name)),

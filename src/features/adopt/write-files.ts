@@ -7,7 +7,6 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { CommandError } from '../../base/findings/failure.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -15,15 +14,15 @@ import { accessOf } from '../../hub/index.ts'
 import { type FileEdit, newUndoId, recordEdits } from '../../sources/clean-up/index.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
 import { saveKeys } from './dotenv-keys.ts'
-import { Journal, requireContent } from './journal.ts'
+import { contentOf, Journal, requireContent } from './journal.ts'
 import { inRemovalOrder, inWiringOrder } from './model/write-order.ts'
 import { requireAccess } from './permissions.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { recordLabel } from './undo.ts'
+import { serviceFileName } from '../../core/runtime/service/names.ts'
+import { stopService } from '../../core/runtime/service/start.ts'
 
 const isIgnoreFile = ({ path }: FileEdit): boolean => path.endsWith('.dockerignore')
-
-const isHalfDone = (error: unknown): boolean => error instanceof CommandError && error.code === 'adopt-unfinished'
 
 /** Writes the edits in order, without an undo record. @throws {CommandError} */
 export function writeFiles(edits: readonly FileEdit[]): void {
@@ -54,32 +53,39 @@ export function requireAdoptionAccess(
   })
 }
 
-/** Calls `fillVault`, then writes the edits. @throws {CommandError | FinishError | VaultError} */
+export interface WriteSteps {
+  fillVault(): Promise<void>
+  /** Runs when Airflow is connected to Vault and the values are still in the files. An error reverts all edits. */
+  readonly check: (() => Promise<void>) | undefined
+}
+
+/** Fills Vault, then writes the edits. @throws {CommandError | FinishError | VaultError} */
 export async function writeAdoption(
   planned: Planned,
   edits: readonly FileEdit[],
   options: OperationOptions,
-  fillVault: () => Promise<void>,
+  { fillVault, check }: WriteSteps,
 ): Promise<void> {
   const { path: runFolder } = planned.hub.run
   for (const { path, before } of edits) requireContent(path, before)
   const stages = await stagesOf(planned, edits)
   const isRunFolderNew = !existsSync(runFolder)
-  const ignored = new Journal()
-  let isWritten = false
+  const [hubFiles = [], wiring = [], removals = []] = stages.map((stage) => stage.filter((edit) => !isIgnoreFile(edit)))
+  const [ignored, journal] = [new Journal(), new Journal()]
+  const ids: string[] = []
   try {
     // `.plenum` must never exist without being excluded from images.
     ignored.write(edits.filter(isIgnoreFile))
     await fillVault()
-    await withUndoRecords(planned, stages, options, () => {
-      planned.connection?.write()
-      // Synchronous, so Ctrl-C takes effect only after the last file.
-      writeFiles(stages.flat().filter((edit) => !isIgnoreFile(edit)))
-      isWritten = true
-    })
+    await saveUndoRecords(planned, stages, ids, options)
+    planned.connection?.write()
+    journal.write([...hubFiles, ...wiring])
+    // Without a check, the writes are synchronous, so Ctrl-C takes effect only after the last file.
+    if (check !== undefined) await check()
+    journal.write(removals)
   } catch (error) {
-    // Once the values have left their files, `.plenum` may hold the only copy.
-    if (isWritten || isHalfDone(error)) throw error
+    journal.rollBack(error)
+    await removeUndoRecords(planned, ids, options)
     if (isRunFolderNew && edits.some(isIgnoreFile)) rmSync(runFolder, { recursive: true, force: true })
     ignored.rollBack(error)
     throw error
@@ -95,16 +101,16 @@ async function stagesOf({ project, hubFiles, wired }: Planned, edits: readonly F
     edits.filter(({ path }) => hubFiles.includes(path)),
     [...edits.filter(isIgnoreFile), ...inWiringOrder(wiring, project.deployment.files)],
     inRemovalOrder(removals, project.settings),
-  ].filter((stage) => stage.length > 0)
+  ]
 }
 
-async function withUndoRecords(
+/** Adds each record's ID to `ids` as soon as it exists. */
+async function saveUndoRecords(
   { hub, project }: Planned,
   stages: readonly (readonly FileEdit[])[],
-  options: OperationOptions,
-  write: () => void,
+  ids: string[],
+  { observer, signal }: OperationOptions,
 ): Promise<void> {
-  const { observer, signal } = options
   await withVault({
     hub,
     port: 0,
@@ -114,18 +120,33 @@ async function withUndoRecords(
       await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
       const { store } = portsOf(hub, client, undefined, signal)
       const [now, source] = [Date.now(), recordLabel(project.folder)]
-      const ids: string[] = []
-      try {
-        for (const [index, edits] of stages.entries()) {
-          const id = newUndoId(now, randomBytes(4))
-          await recordEdits(store, edits, { id, createdAt: now + index, source, contextKey: randomBytes(32) })
-          ids.push(id)
-        }
-        write()
-      } catch (error) {
-        if (!isHalfDone(error)) for (const id of ids) await removeRecord(hub, client, id, options)
-        throw error
+      for (const [index, edits] of stages.filter((stage) => stage.length > 0).entries()) {
+        const id = newUndoId(now, randomBytes(4))
+        await recordEdits(store, edits, { id, createdAt: now + index, source, contextKey: randomBytes(32) })
+        ids.push(id)
       }
     },
   })
+}
+
+/** Also runs after Ctrl-C. */
+async function removeUndoRecords(
+  { hub, project }: Planned,
+  ids: readonly string[],
+  { observer }: OperationOptions,
+): Promise<void> {
+  if (ids.length === 0) return
+  const options = { observer, signal: new AbortController().signal }
+  await withVault({
+    hub,
+    port: 0,
+    observer,
+    async work(_, client) {
+      for (const id of ids) await removeRecord(hub, client, id, options)
+    },
+  })
+  const isUsed = project.deployment.files.some((file) =>
+    contentOf(project.at(file)).includes(serviceFileName(hub.environment)),
+  )
+  if (hub.target.kind === 'service' && !isUsed) await stopService(hub)
 }

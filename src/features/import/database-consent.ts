@@ -33,8 +33,12 @@ export async function requireDatabaseConsent(
  * Requires consent to run a compose project's images, whose files decide what the containers can reach on this machine.
  * @throws {ImportError} 'address-untrusted'
  */
-export async function requireContainerConsent(folder: string, { consent }: ConsentOptions): Promise<void> {
-  const target = "the compose project's containers to reach Airflow's database"
+export async function requireContainerConsent(
+  folder: string,
+  { consent }: ConsentOptions,
+  purpose = "reach Airflow's database",
+): Promise<void> {
+  const target = `the compose project's containers to ${purpose}`
   if (consent === undefined || (await consent.obtain({ folder, kind: 'command', target, sends: [] }))) return
   throw new ImportError('address-untrusted', "you have not approved the use of this folder's containers", {
     hint: TRUST_HINT,

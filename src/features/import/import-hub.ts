@@ -42,8 +42,8 @@ export interface Declared {
   readonly text: string
   readonly changed: readonly ChangedFile[]
   readonly hub: OpenHub
-  /** Opens the hub with different contents for plenum.yaml. @throws {ProblemsError} */
-  reopen(text: string): OpenHub
+  /** Opens the hub with different contents for plenum.yaml, and for project files by path. @throws {ProblemsError} */
+  reopen(text: string, files?: ReadonlyMap<string, string>): OpenHub
 }
 
 /** A change to plenum.yaml or to a project's own file. */
@@ -111,8 +111,12 @@ export function openImportHub(
       }
       // Warnings about an existing plenum.yaml were already reported when it was opened above.
       const quiet = text === undefined && how !== 'trial' ? observer : silent
-      const reopen = (other: string): OpenHub =>
-        openHubText(found, { ...declared, parsed: parseText(other) }, options, silent, 'unchecked')
+      const reopen: Declared['reopen'] = (other, files) => {
+        const projectTexts = new Map(declared.projectTexts)
+        for (const { file } of projectFiles.values())
+          if (files?.has(file)) projectTexts.set(file, parseText(files.get(file) ?? ''))
+        return openHubText(found, { projectTexts, parsed: parseText(other) }, options, silent, 'unchecked')
+      }
       return { text: declared.text, changed, reopen, hub: openHubText(found, declared, options, quiet, 'unchecked') }
     },
   }

@@ -5,7 +5,7 @@ import { undoAdoption } from '../undo.ts'
 import type { Observer } from '../../../core/runtime/observer.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ask, showProposal } from './prompts.ts'
-import { showSummary, showVerdict } from './output.ts'
+import { showSecrets, showSummary, showVerdict } from './output.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
@@ -54,6 +54,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
   if (adoption.setupScript !== undefined) screen.print(adoption.setupScript)
   screen.say(`\n${results(adoption).join('\n')}`)
   showVerdict(adoption, screen, all)
+  showSecrets(adoption, screen)
   return status === 'planned' ? 3 : adopted ? 0 : 1
 }
 
@@ -61,7 +62,8 @@ function withoutPlans(screen: Screen): Observer {
   return { person: screen.person, tell: (event) => (event.kind === 'planned' ? undefined : screen.tell(event)) }
 }
 
-function results({ status, adopted, files, compared: { lookups, services }, proof }: Adoption): string[] {
+function results({ status, adopted, files, compared, proof }: Adoption): string[] {
+  const { lookups, services, asked, unasked } = compared
   const lines = [
     status === 'done'
       ? files.length === 0
@@ -71,12 +73,20 @@ function results({ status, adopted, files, compared: { lookups, services }, proo
         ? 'Nothing was changed.'
         : 'Nothing to change.',
   ]
-  if (services.length > 0 && lookups > 0)
+  if (asked.length > 0)
+    lines.push(
+      visible(
+        `Asked Airflow in ${someOf(asked)} before and after adoption: it gets the same values for everything that left the files.`,
+      ),
+    )
+  else if (services.length > 0 && lookups > 0)
     lines.push(
       visible(
         `Compared ${plural(lookups, 'lookup', 'lookups')} in ${someOf(services)} before and after adoption: all results are the same (from the project's files, not checked in Airflow).`,
       ),
     )
+  if (unasked !== undefined)
+    lines.push(visible(`Airflow was not asked whether it can log in and gets its values: ${unasked}.`))
   if (proof === undefined) return lines
   const { dags, findings } = proof
   lines.push(

@@ -5,12 +5,10 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
-import { append } from '../../../base/collections/groups.ts'
+import { append, groupBy } from '../../../base/collections/groups.ts'
 
 /** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
-
-const COPIES = ' (copied from ordinary environment variables, which stay in the files because programs still read them)'
 
 const IN_WORK_TREE =
   'The imported values exist only in .plenum, which `git clean -fdx` deletes. To store them elsewhere, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
@@ -25,9 +23,7 @@ export function showSummary({ files, vault, remarks }: Proposal, screen: Screen)
     const ids = [...new Set(vault)].flatMap((address) =>
       address.startsWith(`${kind}:`) ? address.slice(kind.length + 1) : [],
     )
-    return ids.length === 0
-      ? []
-      : `  + ${plural(ids.length, kind, `${kind}s`)}: ${someOf(ids)}${kind === 'secret' ? COPIES : ''}`
+    return ids.length === 0 ? [] : `  + ${plural(ids.length, kind, `${kind}s`)}: ${someOf(ids)}`
   })
   if (vault.some((address) => /^(?:role|policy):/.test(address))) lines.push('  + roles and policies')
   if (lines.length > 0) screen.print(visibleLines(['Vault:', ...lines]))
@@ -80,6 +76,22 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
   if (adopted) return
   const title = status === 'planned' ? 'Without --dry-run, these steps would remain:' : bad('Not adopted:')
   screen.sayAlways(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
+}
+
+/** The last lines of an adoption. Every secret that stays is named. */
+export function showSecrets({ secrets, status }: Adoption, screen: Screen): void {
+  if (secrets === undefined || secrets.total === 0) return
+  const { total, moved, stayed, rotate } = secrets
+  const verb = status === 'planned' ? 'would leave' : 'left'
+  const count = `${moved.length} of ${plural(total, 'secret', 'secrets')} ${verb} your files`
+  const groups = [...groupBy(stayed, ({ why, todo }) => `${why}: ${todo}`)].flatMap(([text, all]) => [
+    `  - ${all.map(({ name, where }) => `${name} (${someOf(where)})`).join(', ')}`,
+    `    ${screen.calls(text.charAt(0).toUpperCase() + text.slice(1))}.`,
+  ])
+  const headline = screen.stderrPaint.bold(`${count}.${stayed.length > 0 ? ' Still in a file:' : ''}`)
+  const exposed =
+    rotate.length === 0 ? [] : [`Rotate these secrets, because git history has them: ${rotate.join(', ')}.`]
+  screen.say(['', headline, ...[...groups, ...exposed].map((line) => visible(line))].join('\n'))
 }
 
 function visibleLines(lines: readonly string[]): string {

@@ -27,7 +27,8 @@ export function astroBase(airflow: string): string {
     env_file: [{ path: './.env', required: false }],
     volumes: ['dags', 'plugins', 'include'].map((folder) => `./${folder}:/usr/local/airflow/${folder}`),
   })
-  return JSON.stringify({ services: Object.fromEntries(astroServices(airflow).map((name) => [name, service(name)])) })
+  const services = Object.fromEntries(astroServices(airflow).map((name) => [name, service(name)]))
+  return JSON.stringify({ services, networks: { airflow: {} } })
 }
 
 /**

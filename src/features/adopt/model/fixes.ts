@@ -38,8 +38,6 @@ export interface FixOptions {
   readonly ignoresDotenv?: string | undefined
   /** The Fernet key to use if the project has none. */
   readonly newFernetKey: string
-  /** The error message that compose prints if a key is missing from `.env`. */
-  readonly whenUnset: string
   /** Applies an edit. @throws {NotEditable} if the edit changes the result of an Airflow lookup. */
   readonly guarded: (edit: () => void) => void
 }
@@ -118,7 +116,7 @@ function moveKey(draft: Draft, { file, id }: FixableFinding, options: FixOptions
     throw new NotEditable(`${draft.dotenv} already sets a different ${variable}`)
   requireOneKey(draft, id, [value, key], options)
   storeKeyInDotenv(draft, variable, key, options)
-  setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?${options.whenUnset}}`)
+  setSetting(draft, file, id, isCfg ? undefined : `\${${variable}:?}`)
   draft.remarks.push({
     where: file,
     text: `${id} moves to ${draft.dotenv}, so every Airflow deployment that needs this key must now load ${draft.dotenv}. Rotate the key, because it remains in git history`,
@@ -145,7 +143,7 @@ function generateFernetKey(
       )
   }
   storeKeyInDotenv(draft, FERNET, draft.variable(FERNET) || options.newFernetKey, options)
-  if (file !== draft.dotenv) setSetting(draft, file, FERNET, `\${${FERNET}:?${options.whenUnset}}`)
+  if (file !== draft.dotenv) setSetting(draft, file, FERNET, `\${${FERNET}:?}`)
   draft.remarks.push({
     where: draft.dotenv,
     text: 'back up the Fernet key; existing database rows remain in plaintext until they are saved again',
@@ -156,8 +154,8 @@ function generateFernetKey(
  * Fails if any project file sets a different value for this encryption key. `.env` takes precedence over the other
  * files, so writing the key to `.env` could change which key Airflow uses.
  */
-function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings, whenUnset }: FixOptions): void {
-  const same = ['', `\${${name}:?}`, `\${${name}:?${whenUnset}}`, ...own]
+function requireOneKey(draft: Draft, name: string, own: readonly string[], { settings }: FixOptions): void {
+  const same = ['', `\${${name}:?}`, ...own]
   const isOther = ([one, value]: readonly [string, string]): boolean => one.startsWith(name) && !same.includes(value)
   const other = settings.find((file) =>
     formatOf(file) === undefined ? draft.read(file).includes(name) : settingsIn(draft, file).some(isOther),

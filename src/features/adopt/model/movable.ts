@@ -22,7 +22,7 @@ export interface UnmovedEntry {
    * Why the value is not moved. For `differs`, the user must choose a value. For `unchecked`, Plenum must first read
    * Airflow's database. The other reasons need no action.
    */
-  readonly reason: 'differs' | 'unused' | 'unchecked' | 'environment' | 'shell' | 'written' | 'in-vault'
+  readonly reason: 'differs' | 'unused' | 'unchecked' | 'environment' | 'shell' | 'written' | 'in-vault' | 'spelling'
   readonly text: string
 }
 
@@ -38,6 +38,8 @@ export interface CurrentState {
    * was made.
    */
   readonly isUnchecked: (found: FoundEntry) => boolean
+  /** Returns the IDs under which code may look up an entry from a variable, and that plenum.yaml does not declare. */
+  readonly newSpellings: (found: FoundEntry) => readonly string[]
 }
 
 /**
@@ -75,7 +77,7 @@ function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
 
 function whyHeld(
   found: FoundEntry,
-  { processes, uses, isInShell, isUnchecked }: CurrentState,
+  { processes, uses, isInShell, isUnchecked, newSpellings }: CurrentState,
   setter: string | undefined,
 ): Pick<UnmovedEntry, 'reason' | 'text'> | undefined {
   const { kind, id, data, fromShell = [] } = found
@@ -105,6 +107,12 @@ function whyHeld(
         }
       : { reason: 'unused', text: 'Airflow gets a different value from a source with higher precedence' }
   }
+  const spellings = newSpellings(found)
+  if (spellings.length > 1)
+    return {
+      reason: 'spelling',
+      text: `code may look it up as ${spellings.join(' or ')}, which would be separate entries in Vault. Use one spelling`,
+    }
   if (isUnchecked(found) && results.some(({ from }) => from === 'the database'))
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
   const writer = uses.find((use) => use.kind === kind && use.how === 'written' && matchesText(use.id, id))

@@ -25,6 +25,8 @@ export interface Stack {
   readonly env: NodeJS.ProcessEnv
   readonly signal: AbortSignal
   readonly files: readonly string[]
+  /** The base of relative paths. Default: the folder of the first file. */
+  readonly directory?: string
   readonly services: readonly Service[]
   /** See `ProjectNames`. */
   readonly volumes: readonly string[]
@@ -91,11 +93,12 @@ export function isStopped({ status }: Container): boolean {
   return ['created', 'exited', 'dead'].includes(status)
 }
 
-export function composeArgs({ name, files, containers }: Stack, ...args: string[]): string[] {
+export function composeArgs({ name, files, directory, containers }: Stack, ...args: string[]): string[] {
   const envFiles = containers.find((one) => one.envFiles.length > 0)?.envFiles ?? []
   return [
     'compose',
     `--project-name=${name}`,
+    ...(directory === undefined ? [] : [`--project-directory=${directory}`]),
     ...files.map((file) => `--file=${file}`),
     ...envFiles.map((file) => `--env-file=${file}`),
     ...args,

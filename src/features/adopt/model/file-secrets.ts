@@ -1,0 +1,111 @@
+/** Finds the secrets that are written in a project's files. Pure. */
+import { classifyName, findSecrets, jsonOf } from '../../../airflow/detect/index.ts'
+import { indirectOption, SENSITIVE_OPTIONS } from '../../../airflow/index.ts'
+import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { isSampleFile } from '../../../hub/index.ts'
+import { valueAt } from '../../../hub/value.ts'
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import type { FoundEntry } from '../../../sources/read/index.ts'
+import { readConnectionText } from '../../../sources/read/written-connection.ts'
+import { type Facts, isLiteral, isSample, withDefaults } from '../../doctor/index.ts'
+import { textOf } from './compose.ts'
+
+export interface FileSecret {
+  /** The name of a variable, the ID of an entry, or the path of a key file. */
+  readonly name: string
+  readonly file: string
+  readonly line: number
+  /** The parts of the value that are secret, such as the password in a URL. */
+  readonly parts: Sensitive<readonly string[]>
+}
+
+export interface WrittenValues {
+  readonly facts: Facts
+  /** The entries of exports, airflow_settings.yaml and chart values, each with its file. */
+  readonly entries: readonly (readonly [file: string, found: FoundEntry])[]
+  readonly code: readonly CodeFile[]
+}
+
+const SOURCES = ['env', 'compose', 'cfg', 'dockerfile']
+const REFERENCE = /(?<!\$)\$(?:\{[^{}]*\}|[A-Za-z_]\w*)/g
+const URL_PASSWORD = /:\/\/[^\s/?#@:]*:([^\s@]+)@/
+const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)id_\w+$/
+
+export function secretsInFiles({ facts, entries, code }: WrittenValues): FileSecret[] {
+  const settings = [...facts.settings, ...facts.unused.settings].flatMap(({ name, value, at, source, isFilledIn }) => {
+    if (!SOURCES.includes(source) || isSampleFile(at.file) || (isSample(at) && facts.isShared(at.file))) return []
+    const text = isFilledIn === true ? withDefaults(value) : value
+    const own = isFilledIn === true ? text.replaceAll(REFERENCE, '').replaceAll('$$', '$') : text
+    // Beside a reference, a secret-like name says nothing about the rest of the value.
+    const parts = own.length < text.replaceAll('$$', '$').length ? secretParts('value', own) : secretParts(name, own)
+    return { name, file: at.file, line: at.line, parts }
+  })
+  const listed = entries.map(([file, { id, data, origin }]) => ({
+    name: id,
+    file,
+    line: Number(/:(\d+)(?::\d+)?$/.exec(origin.where)?.[1] ?? 1),
+    parts: partsOfJson(id, data.reveal()),
+  }))
+  const keys = code
+    .filter(({ path, text }) => isKeyFile(path, text) && !listed.some(({ file }) => file === path))
+    .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: secretParts('key', text) }))
+  const written = facts.passwords.flatMap(({ id, text, at }) =>
+    isSample(at) || listed.some(({ file }) => file === at.file) || /^\W*\$[A-Z_]+$/.test(text) || text === id
+      ? []
+      : { name: id, file: at.file, line: at.line, parts: [text].filter(isValue) },
+  )
+  const all = [...written, ...settings, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
+  return [...new Map(all.map((one) => [`${one.file}:${one.line}:${one.name}`, one])).values()].map((one) => ({
+    ...one,
+    parts: sensitive(one.parts),
+  }))
+}
+
+export function isKeyFile(path: string, text: string): boolean {
+  return KEY_FILE.test(path) && !isSampleFile(path) && /PRIVATE KEY-----|"(?:client_secret|private_key)"\s*:/.test(text)
+}
+
+/** Returns the option that a variable such as AIRFLOW__CORE__FERNET_KEY sets. */
+export function optionOf(name: string): string | undefined {
+  const [, section, key] = /^AIRFLOW__(.+?)__(.+)$/.exec(name) ?? []
+  return section && `${section}.${key}`.toLowerCase()
+}
+
+/** Matches the options whose whole value is a secret. */
+export const SECRET_OPTION: RegExp = /[._](?:secret_key|jwt_secret|fernet_key|password|basic_auth|sentry_dsn)$/
+
+/** Returns an empty list unless a variable with this name and value holds a secret. */
+export function secretParts(name: string, text: string): string[] {
+  const option = optionOf(name)
+  if (option !== undefined && !SECRET_OPTION.test(option))
+    return SENSITIVE_OPTIONS.has(option) && indirectOption(option) === undefined ? secretParts('value', text) : []
+  const connection = name.startsWith('AIRFLOW_CONN_') ? readConnectionText('id', sensitive(text)) : undefined
+  const tree = connection !== undefined && connection.kind !== 'refused' ? connection.data.reveal() : jsonOf(text)
+  const key = name.replace(/^AIRFLOW_(?:VAR|CONN)_/, '')
+  if (tree !== undefined) return partsOfJson(key, tree)
+  const password = URL_PASSWORD.exec(text)?.[1]
+  const isSecret = option !== undefined || classifyName(key, sensitive(text)).kind === 'secret'
+  return [password ?? (isSecret ? text.trim() : '')].filter(isValue)
+}
+
+function partsOfJson(name: string, tree: Json): string[] {
+  return findSecrets(name, tree)
+    .map(({ path }) => textOf(valueAt(tree, path)))
+    .map((text) => URL_PASSWORD.exec(text)?.[1] ?? text)
+    .filter(isValue)
+}
+
+function isValue(text: string): boolean {
+  return text !== '' && isLiteral(text)
+}
+
+/** Whether a text that contains this secret is a copy of it. A word such as `postgres` also appears by chance. */
+export function isDistinctive(part: string): boolean {
+  return part.length >= 8 && !/^[a-z_-]{0,19}$/i.test(part)
+}
+
+/** Checks whether `value`, the value of the variable `name`, has one of the parts. */
+export function holds(name: string, value: string, parts: readonly string[]): boolean {
+  const own = [value, ...secretParts(name, value)]
+  return parts.some((part) => own.includes(part) || (isDistinctive(part) && value.includes(part)))
+}

@@ -1,0 +1,92 @@
+/** Counts the secrets that leave a project's files, and explains each one that stays. Pure. */
+import { groupBy } from '../../../base/collections/groups.ts'
+import { linesOf } from '../../../sources/clean-up/text-edit.ts'
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import type { Reason } from './env-moves.ts'
+import { type FileSecret, isDistinctive } from './file-secrets.ts'
+
+export interface StayedSecret extends Reason {
+  readonly name: string
+  /** `file:line` */
+  readonly where: readonly string[]
+}
+
+export interface SecretCount {
+  readonly total: number
+  /** The names of the secrets that are in no file afterwards. */
+  readonly moved: readonly string[]
+  readonly stayed: readonly StayedSecret[]
+  /** The names of the secrets that are in git's history. */
+  readonly rotate: readonly string[]
+}
+
+export interface Files {
+  readonly before: (path: string) => string
+  readonly after: (path: string) => string
+  /** Every file of the project, as it will be. */
+  readonly all: Iterable<CodeFile>
+  readonly isCommitted: (secret: FileSecret) => boolean
+}
+
+const WELL_KNOWN = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
+
+export function countSecrets(
+  secrets: readonly FileSecret[],
+  { before, after, all, isCommitted }: Files,
+  reasonFor: (secret: FileSecret) => Reason,
+): SecretCount {
+  const lines = new Map(
+    [...new Set(secrets.map(({ file }) => file))].map((file) => {
+      const [old, now] = [linesOf(before(file)), linesOf(after(file))]
+      return [file, { old, now, kept: new Set(now) }]
+    }),
+  )
+  const isStillSet = ({ name, file, line, parts }: FileSecret): boolean => {
+    const { old = [], now = [], kept } = lines.get(file) ?? {}
+    if (kept?.has(old[line - 1] ?? '')) return true
+    return now.some((one) => one.includes(name) && parts.reveal().some((part) => one.includes(part)))
+  }
+  const groups = [...groupBy(secrets, ({ name, parts }) => JSON.stringify([name, parts.reveal()])).values()]
+  const set = new Set(secrets.filter(isStillSet))
+  const copies = copiesOf(
+    groups.flatMap((group) => (group.some((one) => set.has(one)) ? [] : [group[0]])),
+    all,
+  )
+  const stayed = new Map<FileSecret, StayedSecret>()
+  for (const group of groups) {
+    const [own, places] = [group.filter((one) => set.has(one)), copies.get(group[0])]
+    const { name } = group[0]
+    if (own[0] !== undefined)
+      stayed.set(group[0], { name, where: own.map(({ file, line }) => `${file}:${line}`), ...reasonFor(own[0]) })
+    else if (places !== undefined)
+      stayed.set(group[0], {
+        name,
+        where: places,
+        why: 'it moved to Vault, but a copy remains',
+        todo: 'delete the copy',
+      })
+  }
+  const exposed = secrets.filter((one) => one.parts.reveal().some((part) => !WELL_KNOWN.test(part)) && isCommitted(one))
+  return {
+    total: groups.length,
+    moved: groups.flatMap(([first]) => (stayed.has(first) ? [] : first.name)),
+    stayed: [...stayed.values()],
+    rotate: [...new Set(exposed.map(({ name }) => name))],
+  }
+}
+
+function copiesOf(secrets: readonly FileSecret[], files: Iterable<CodeFile>): Map<FileSecret, string[]> {
+  const wanted = secrets.flatMap((secret) =>
+    secret.parts.reveal().flatMap((part) => (isDistinctive(part) ? { secret, part } : [])),
+  )
+  const copies = new Map<FileSecret, string[]>()
+  for (const { path, text } of wanted.length === 0 ? [] : files)
+    for (const { secret, part } of wanted) {
+      const at = [part, encodeURIComponent(part.toWellFormed())]
+        .map((one) => text.indexOf(one))
+        .find((one) => one !== -1)
+      if (at !== undefined)
+        copies.set(secret, [...(copies.get(secret) ?? []), `${path}:${text.slice(0, at).split('\n').length}`])
+    }
+  return copies
+}

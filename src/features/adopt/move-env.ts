@@ -1,0 +1,141 @@
+/** Plans how the secrets in Airflow's environment move to Vault, and drafts the edits in the order of an adoption. */
+import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
+import { parseEnvTemplates } from '../../sources/read/compose/env-file.ts'
+import { decodeText, type ImportedEntry, projectAssigner } from '../../sources/read/index.ts'
+import { mentions } from '../../sources/clean-up/dotenv-edit.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { type ChosenEntries, namesOf } from './entries.ts'
+import { hasModule, referencedNames, removeMoves, removeSources, wireMoves } from './env-edits.ts'
+import { usesOutsideAirflow } from './env-limits.ts'
+import { findEnvReaders } from './env-readers.ts'
+import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
+import { listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
+import { type EnvMove, type HeldValue, KEEP, planEnvMoves, type Reason } from './model/env-moves.ts'
+import { holds } from './model/file-secrets.ts'
+import type { UnmovedEntry } from './model/movable.ts'
+import { namesInCode } from './model/names-in-code.ts'
+import { pythonPathOf } from './model/observed.ts'
+import type { Project } from './project.ts'
+import type { Survey } from './survey.ts'
+
+export interface EnvPlan {
+  readonly moves: readonly PlacedMove[]
+  /** The service secrets for `moves`. */
+  readonly entries: readonly ImportedEntry[]
+  /** The values that stay in the files, each with a reason. */
+  readonly held: readonly HeldValue[]
+  /** Call after the connections and variables have left the files. Returns the variables that need a new plan. */
+  remove(): ReadonlyMap<string, Reason>
+}
+
+export const NO_ENV_PLAN: EnvPlan = { moves: [], entries: [], held: [], remove: () => new Map() }
+
+export interface EnvInput {
+  readonly chosen: ChosenEntries
+  /** The connections and variables that this run writes to Vault. */
+  readonly entries: readonly ImportedEntry[]
+  readonly held: readonly UnmovedEntry[]
+  /** The variables that an earlier plan could not edit. */
+  readonly refused: ReadonlyMap<string, Reason>
+}
+
+/** Libraries read such variables without the project's code naming them. */
+const FOR_LIBRARIES = /_(?:API_KEY|TOKEN)$/
+
+/** Drafts the wiring at once, and leaves the values in place. */
+export function planEnv(project: Project, survey: Survey, input: EnvInput, options: EnvOptions): EnvPlan {
+  const { chosen, refused } = input
+  const { draft } = project
+  const { early, stores, teams, observed } = survey
+  const found = findEnvReaders(project, survey)
+  const { envFiles } = found
+  const services = project.airflow()
+  const outside = usesOutsideAirflow(project, survey, found)
+  const { sourcesOf, inFiles } = originsOf(project, envFiles)
+  const general = whyNoDelivery(project, survey, options)
+  const own = ownReasons(project, survey, { held: input.held, sourcesOf, inFiles }, options)
+  const reasonToStay = (move: EnvMove): Reason | undefined => {
+    const { name, option } = move
+    const isServed = listedField(early.hub, move) !== undefined && (option !== undefined || services.every(hasModule))
+    const reason = refused.get(name) ?? own(move) ?? outside(name)
+    return reason ?? (isServed ? undefined : general)
+  }
+  const leaving = new Set([...input.entries.flatMap(namesOf), ...chosen.moved])
+  const names = new Set(found.readers.flatMap(({ environment }) => [...environment.keys()]))
+  const inCode = namesInCode(chosen.code)
+  const needed = [...inFiles].flatMap(([name, value]): HeldValue | [] => {
+    const isForOthers = !names.has(name) && inCode(name) && !leaving.has(name)
+    const reason = outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP } : undefined)
+    return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
+  })
+  needed.unshift(...found.needed)
+  const { moves: all, held } = planEnvMoves({ readers: found.readers, needed, leaving, reasonToStay })
+  // A variable that only builds another one, and that no code reads, need not arrive.
+  const built = new Set(
+    [...leaving, ...all.map(({ name }) => name)].flatMap((name) => sourcesOf(name).filter((one) => one !== name)),
+  )
+  const isSource = ({ name, option }: EnvMove): boolean =>
+    option === undefined && built.has(name) && !inCode(name) && !READ_BY_OTHERS.test(name) && !FOR_LIBRARIES.test(name)
+  const assign = projectAssigner(teams.rules)
+  const { placed, entries } = placeMoves(
+    all.filter((one) => !isSource(one)),
+    {
+      hub: early.hub,
+      vault: stores.vault,
+      entries: input.entries,
+      projectOf: (name) => assign(name, 'name').project,
+      holding: teams.rules.holding,
+      areLinked: (a, b) => [a, ...sourcesOf(a)].some((one) => one === b || sourcesOf(b).includes(one)),
+    },
+  )
+  const failed = new Map<string, Reason>()
+  const attempt = (moves: readonly EnvMove[], edit: () => void): boolean => {
+    const refusal = moves.length === 0 ? undefined : draft.refusalOf('environment', edit)
+    if (refusal !== undefined) for (const { name } of moves) failed.set(name, { why: refusal.message, todo: KEEP })
+    return refusal === undefined
+  }
+  if (project.hasContainers)
+    attempt(placed, () => wireMoves(project, early.hub, placed, (one) => pythonPathOf(observed, one, services)))
+  const referenced = referencedNames(project, envFiles)
+  return {
+    moves: placed,
+    entries,
+    held: [...held, ...needed],
+    remove() {
+      if (failed.size === 0 && !attempt(all, () => removeMoves(project, found, all))) {
+        // Find out which variable is in the way.
+        const together = new Map(failed)
+        failed.clear()
+        for (const move of all.toSorted((a, b) => sourcesOf(b.name).length - sourcesOf(a.name).length))
+          attempt([move], () => removeMoves(project, found, [move]))
+        if (failed.size === 0) return together
+      }
+      removeSources(project, envFiles, referenced, (name) => {
+        const value = inFiles.get(name) ?? ''
+        const isSecret = survey.secrets.some(({ parts }) => holds(name, value, parts.reveal()))
+        return isSecret && !names.has(name) && !needed.some((one) => one.name === name && one.value.reveal() === value)
+      })
+      return failed
+    },
+  }
+}
+
+/** Traces each variable to those that `${NAME}` puts into it, in compose files and env files. */
+function originsOf(project: Project, envFiles: readonly string[]) {
+  const takes = new Map<string, string[]>()
+  const add = (name: string, used: Iterable<string>): unknown => takes.set(name, [...(takes.get(name) ?? []), ...used])
+  const inFiles = new Map<string, string>()
+  for (const path of envFiles) {
+    for (const [name, { value }] of parseEnvTemplates(decodeText(project.draftedFile(path)).text).values)
+      inFiles.set(name, value.reveal())
+  }
+  const isSet = (name: string): boolean => inFiles.has(name) || project.env.get(name) !== undefined
+  for (const [name, value] of inFiles) add(name, [...mentions([value])].filter(isSet))
+  for (const [name, used] of project.airflow().flatMap((one) => [...one.takes])) add(name, used)
+  const sourcesOf = (name: string): string[] => {
+    const all = new Set(takes.get(name))
+    for (const one of all) for (const next of takes.get(one) ?? []) all.add(next)
+    return [...all]
+  }
+  return { sourcesOf, inFiles }
+}

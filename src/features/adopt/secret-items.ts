@@ -1,0 +1,45 @@
+/** The steps and notes about the secrets that adopt takes out of Airflow's environment. */
+import { namesOf } from './entries.ts'
+import { filesIn } from './env-readers.ts'
+import { isEnvCopy } from './clone-files.ts'
+import { followUps } from './model/follow-ups.ts'
+import type { SecretCount } from './model/secret-count.ts'
+import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
+import type { Planned } from './plan.ts'
+
+export function* secretItems(planned: Planned, { moved, stayed }: SecretCount): Generator<Item> {
+  const { survey, project, env, hub, opened, after } = planned
+  const blocked = stayed.find(({ couldMove }) => couldMove)
+  // In an adopted project, the secrets left the files in an earlier run.
+  if (blocked !== undefined && moved.length === 0 && !survey.early.hub.entries.some(({ external }) => external))
+    yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
+  if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
+  const delivered = env.moves.map(({ name }) => name)
+  if (delivered.length > 0)
+    yield [
+      'notes',
+      'value',
+      `Airflow gets ${someOf(delivered)} from Vault when it starts, so restart it after you change a value`,
+    ]
+  const copies = survey.early.hub.entries.filter(isEnvCopy).map(({ id }) => id)
+  if (delivered.length > 0 && copies.length > 0)
+    yield ['notes', 'value', `${someOf(copies)} may hold old copies of these secrets. Airflow does not read them`]
+  const unnamed = opened.selection.entries.filter(
+    (entry) =>
+      entry.kind !== 'secret' &&
+      namesOf(entry).length > 0 &&
+      !survey.asked.has(entry.id.toUpperCase()) &&
+      !entry.id.endsWith('_default'),
+  )
+  if (unnamed.length > 0)
+    yield ['notes', 'value', `No code names ${someOf(unnamed.map(({ id }) => id))}. In Vault, IDs are case-sensitive`]
+  const inAirflow = project.airflow().map((service) => filesIn(project, service))
+  const owner = hub.hub.projects.length > 1 ? ` --project ${env.moves[0]?.at.project}` : ''
+  yield* followUps({
+    code: survey.code,
+    delivered: env.moves.flatMap(({ name, option }) => (option === undefined ? name : [])),
+    isInAirflow: (path) => inAirflow.some((has) => has(path)),
+    hasContainers: project.hasContainers,
+    exec: `${inEnvironment(`plenum exec${owner}`, hub)} -- COMMAND`,
+  })
+}

@@ -1,0 +1,56 @@
+/** Reports which secrets a plan takes out of the project's files. */
+import { git } from '../../base/system/git.ts'
+import { decodeLossy } from '../../base/text/index.ts'
+import { caselessKey } from '../../sources/clean-up/index.ts'
+import { type CodeFile, objectOfName } from '../../sources/dags/index.ts'
+import { projectFiles } from '../doctor/index.ts'
+import { KEEP, type Reason } from './model/env-moves.ts'
+import { type FileSecret, holds } from './model/file-secrets.ts'
+import { countSecrets, type SecretCount } from './model/secret-count.ts'
+import { formatOf } from './model/settings.ts'
+import type { Planned, PlanOptions } from './plan.ts'
+
+/** Call before the files are written. */
+export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
+  const { project, survey } = planned
+  const files = projectFiles(project.folder, project.env.all())
+  const after = (path: string): string => decodeLossy(project.draftedFile(path))
+  function* all(): Generator<CodeFile> {
+    for (const path of new Set([...files.paths, ...project.draft.changed()]))
+      yield { path, text: project.draft.isChanged(path) ? after(path) : (files.read(path) ?? '') }
+  }
+  const committed = new Map<string, string>()
+  const isCommitted = ({ file, name, parts }: FileSecret): boolean => {
+    const read = () => git('cat-file', ['blob', `HEAD:./${file}`], { cwd: project.folder, env: project.env.all() })
+    const text = committed.get(file) ?? decodeLossy({ bytes: read().stdout ?? Buffer.alloc(0) })
+    committed.set(file, text)
+    return text === before(file) || (text.includes(name) && parts.reveal().some((part) => text.includes(part)))
+  }
+  const before = (path: string): string => decodeLossy(project.originalFile(path))
+  return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, (one) =>
+    reasonFor(one, planned, options),
+  )
+}
+
+function reasonFor({ name, file, line, parts }: FileSecret, planned: Planned, { skip = [] }: PlanOptions): Reason {
+  const { project, survey, env, held, after } = planned
+  if (skip.includes('secrets')) return { why: 'you passed --skip secrets', todo: 'run adopt again without it' }
+  if (after.some(({ readsHub }) => !readsHub) || survey.unseen.length > 0)
+    return { why: 'Airflow does not get its values from Vault yet', todo: 'see the steps above' }
+  const same = env.held.filter((one) => holds(one.name, one.value.reveal(), parts.reveal()))
+  const own =
+    env.held.find((one) => one.name === name && same.includes(one)) ?? env.held.find((one) => one.name === name)
+  const entry = held.find((one) =>
+    [name, objectOfName(name)?.id].some((id) => id && caselessKey({ ...one, id }) === caselessKey(one)),
+  )
+  const remark = project.draft.remarks.find(({ where }) => `${where}:`.startsWith(`${file}:${line}:`))
+  const detail = entry?.text ?? remark?.text.replace(/^\S+ was not removed:? /, '')
+  const known: Reason | undefined = own ?? (detail === undefined ? same[0] : { why: detail, todo: KEEP })
+  if (known !== undefined) return { why: known.why, todo: known.todo, ...(known.couldMove && { couldMove: true }) }
+  if (project.deployment.kind === 'helm') return { why: 'the chart needs it', todo: 'use a Kubernetes Secret' }
+  if (formatOf(file) === undefined && survey.facts.passwords.some(({ at }) => at.file === file))
+    return { why: 'it is written in code', todo: 'store it with `plenum add`, and look it up through Airflow' }
+  if (name === file)
+    return { why: "none of Airflow's variables names this file", todo: 'pass its path in one, then run adopt again' }
+  return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }
+}
