@@ -26,6 +26,13 @@ const withFiles = (text: string, files: string): string => text.replace('project
 const login = (reference: string): string => project(`connections:\n  a: { conn_type: x, login: ${reference} }`)
 
 describe('an `env` reference', () => {
+  it('does not fall back to a later file if the references in an earlier file expand too far', () => {
+    const text = withFiles(login('{ env: A }'), '[one.env, two.env]')
+    const files = { '/hub/one.env': `B=kanary\n${'B=${B}${B}\n'.repeat(40)}A=one`, '/hub/two.env': 'A=two' }
+    expect(failure(text, { files }).message).toContain('/hub/one.env:22:')
+    expect(resolved(text, { files, env: { A: 'process' } })['login']).toBe('process')
+  })
+
   it('looks in the process environment first, then in the env files in order', () => {
     const text = withFiles(login('{ env: A }'), '[one.env, two.env]')
     const files = { '/hub/one.env': 'B=1', '/hub/two.env': 'A=two\n', '/hub/three.env': 'A=three' }

@@ -3,19 +3,20 @@
  * and `.devcontainer/` subfolders. Similar files with nonstandard names may be unused, so they are reported but not
  * imported.
  */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { shellQuote } from '../../airflow/index.ts'
-import { chosenComposeFiles } from '../../sources/read/index.ts'
+import { decodeLossy, readBytes } from '../../base/text/index.ts'
+import { chosenComposeFiles, type FileKind, fileKindOf } from '../../sources/read/index.ts'
 import { otherEnvironmentFiles } from './environment-files.ts'
 import { diskFilesWith } from './files.ts'
 import { reading } from './reading.ts'
-import { sourceByContent, type TextSource } from './source-by-content.ts'
 import { SAMPLE } from '../../hub/index.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
 import { type EnvironmentOptions } from '../../core/runtime/open-hub.ts'
 
-export type { TextSource }
+/** The source types that are read from files. */
+export type TextSource = 'env-file' | 'compose' | 'airflow-export' | 'airflow-settings' | 'helm'
 
 export interface FolderFiles {
   /**
@@ -51,14 +52,17 @@ const SETTINGS = /^airflow_settings\.ya?ml$/
 const BASE_VALUES = /^values\.ya?ml$/
 const VALUES = /^values(?:[-_.][\w-]+)?\.ya?ml$/
 const REQUIREMENTS = /^(?:requirements|constraints)(?:[-_.][\w.-]*)?\.txt$/
-/** Less common names for source files. The first matching pattern determines the source type. */
-const NONSTANDARD_NAMES: readonly (readonly [TextSource, RegExp])[] = [
-  ['compose', /compose.*\.ya?ml$|dockerfile|containerfile/i],
-  ['helm', /values.*\.ya?ml$/i],
-  ['airflow-settings', /airflow[-_]settings.*\.ya?ml$/i],
-  ['airflow-export', /(?:connection|variable)s?(?:[-_.].*)?\.(?:json|ya?ml|env)$/i],
-  ['env-file', /^\.?env(?:rc|[-_.].*)?$|\.env$/i],
-]
+const SOURCES: Partial<Record<FileKind, TextSource>> = {
+  compose: 'compose',
+  dockerfile: 'compose',
+  helm: 'helm',
+  'airflow-settings': 'airflow-settings',
+  export: 'airflow-export',
+  'env-export': 'airflow-export',
+  env: 'env-file',
+}
+/** A folder may contain large data files, which should not be read in full. */
+const DETECTION_BYTES = 64 * 1024
 
 /** Finds the sources in a folder. `composeFiles` overrides the files that docker compose would use by default. */
 export function filesOfFolder(
@@ -78,14 +82,15 @@ export function filesOfFolder(
   const calledIn = resolve(folder)
   const compose =
     composeFiles ?? chosenComposeFiles(calledIn, names, { env: envSourceOf(options), files: diskFilesWith(new Map()) })
-  const env = pick(ENV, SAMPLE)
+  const env = pick(ENV, SAMPLE).filter((name) => fileKindOf(name) === 'env')
   // Put the base values file first, because in Helm later files override earlier ones.
   const values = [...pick(BASE_VALUES), ...pick(VALUES, BASE_VALUES)]
   const ofOthers = new Map(
     otherEnvironmentFiles([...env, ...values], environment).map((one) => [one.name, one.environment]),
   )
   const isOurs = (name: string): boolean => !ofOthers.has(name)
-  const containers = [...compose, ...pick(DOCKERFILE), ...devcontainers(folder, names)]
+  const dockerfiles = pick(DOCKERFILE).filter((name) => fileKindOf(name) === 'dockerfile')
+  const containers = [...compose, ...dockerfiles, ...devcontainers(folder, names)]
   const found: FolderFiles['texts'] = [
     { source: 'env-file', files: env.filter(isOurs) },
     { source: 'compose', files: containers },
@@ -103,7 +108,8 @@ export function filesOfFolder(
     texts: texts.filter(({ files }) => files.length > 0),
     requirements: pick(REQUIREMENTS).map(at),
     passedOver: others.flatMap((name) => {
-      const source = NONSTANDARD_NAMES.find(([, pattern]) => pattern.test(name))?.[0] ?? sourceByContent(at(name))
+      const kind = name === '.envrc' ? 'env' : fileKindOf(name, () => beginningOf(at(name)))
+      const source = kind && SOURCES[kind]
       const other = ofOthers.get(name)
       if (source === undefined) return []
       if (other === undefined) return [skippedSourceFile(source, at(name), compose.map(at))]
@@ -128,4 +134,14 @@ function devcontainers(folder: string, names: readonly string[]): string[] {
     ...(existsSync(join(folder, below)) ? [below] : []),
     ...names.filter((name) => name === '.devcontainer.json' || name === 'devcontainer.json'),
   ]
+}
+
+/** Returns the start of a file, or an empty string if the file is unreadable or is a pipe, which would block. */
+function beginningOf(path: string): string {
+  try {
+    return statSync(path).isFile() ? decodeLossy({ bytes: readBytes(path, DETECTION_BYTES) }) : ''
+  } catch (error) {
+    if (error instanceof Error && 'syscall' in error) return ''
+    throw error
+  }
 }

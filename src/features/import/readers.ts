@@ -5,7 +5,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
 import { podFilesIn, type ValueConsumers, readingCode } from '../../sources/clean-up/index.ts'
-import { kindOf } from '../../sources/read/compose/file-kind.ts'
+import { composeKindOf, isTree } from '../../sources/read/file-kind.ts'
 import {
   type Container,
   type DagFile,
@@ -87,10 +87,8 @@ export function containersAround(
       const all = diskFilesWith(instead)
       const own = isAside === true ? [] : paths.flatMap((path) => (isTree(path) ? (all.read(path) ?? []) : []))
       // Skip services without an image or build, which only extend a service in another file.
-      return readContainers(
-        own.filter(({ path }) => kindOf(path) === 'compose'),
-        { env: envSourceOf(options), files: all, calledIn },
-      ).filter(({ image, build }) => (image ?? build) !== undefined)
+      const containers = readContainers(own, { env: envSourceOf(options), files: all, calledIn })
+      return containers.filter(({ image, build }) => (image ?? build) !== undefined)
     })
 }
 
@@ -110,8 +108,6 @@ function projectsAround(
   const projects = [{ files, calledIn: undefined }, ...sameFolder.flatMap(projectsOf), ...nearby.filter(getsFile)]
   return { projects, sameFolder }
 }
-
-const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
 
 function projectsOf({ texts, calledIn, passedOver }: FolderFiles): ComposeProject[] {
   return [
@@ -173,7 +169,7 @@ function orNone<T>(read: () => readonly T[]): readonly T[] {
 export function variablesIn(files: readonly DagFile[]): Map<string, string> {
   const names = new Map<string, string>()
   for (const { path, text } of files) {
-    for (const [name] of (kindOf(path) === 'dockerfile' ? withoutSetNames(text) : text).matchAll(
+    for (const [name] of (composeKindOf(path) === 'dockerfile' ? withoutSetNames(text) : text).matchAll(
       /\bAIRFLOW_(?:CONN|VAR)_\w+/g,
     ))
       if (!names.has(name)) names.set(name, shown(path))

@@ -100,10 +100,8 @@ function editOf(text: string, statement: DotenvStatement, path: string, mode: Te
   return { name, start: start - indent.length, end: end + lineEnd, text: '', minus, plus: [] }
 }
 
-const NO_ENVIRONMENT = { get: () => undefined }
-
 function valuesOf(text: string): Map<string, Sensitive<string>> {
-  return new Map([...parseDotenv(text, NO_ENVIRONMENT).values].map(([name, { value }]) => [name, value]))
+  return new Map([...parseDotenv(text, new Map()).values].map(([name, { value }]) => [name, value]))
 }
 
 function isSafe(

@@ -2,7 +2,7 @@
  * Decides whether Plenum can remove an imported value from its source file automatically. If not, provides instructions
  * for removing the value manually. Pure.
  */
-import { kindOf } from '../read/compose/file-kind.ts'
+import { composeKindOf } from '../read/file-kind.ts'
 import type { Origin, SourceKind } from '../read/found.ts'
 
 export type Editor = 'dotenv' | 'compose' | 'values'
@@ -15,13 +15,13 @@ export function editorOf({ source, place }: Origin): Editor | undefined {
   if (place.kind !== 'lines') return undefined
   if (source === 'env-file') return 'dotenv'
   if (source === 'helm') return 'values'
-  if (source !== 'compose' || kindOf(place.file) !== 'compose') return undefined
+  if (source !== 'compose' || composeKindOf(place.file) !== 'compose') return undefined
   return /\.(?:ya?ml|json)$/i.test(place.file) ? 'compose' : 'dotenv'
 }
 
 /** Returns the instructions for manually removing a value from the source that it was imported from. */
 export function instruction({ source, place }: Origin): string {
-  if (place.kind === 'lines' && source === 'compose' && kindOf(place.file) === 'dockerfile') {
+  if (place.kind === 'lines' && source === 'compose' && composeKindOf(place.file) === 'dockerfile') {
     return 'remove the line, rebuild the image and rotate the secret: ENV and ARG values remain in every image that was already built'
   }
   return (place.kind === 'file' ? place.instruction : undefined) ?? INSTRUCTIONS[source]

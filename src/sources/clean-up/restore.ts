@@ -7,6 +7,7 @@
  * again.
  */
 import { statementsOf } from '../../hub/index.ts'
+import { isTree } from '../read/file-kind.ts'
 import { linesOf, onOneLine } from './text-edit.ts'
 import type { Digests, RecordedFile, RecordedHunk } from './undo-record.ts'
 
@@ -45,7 +46,7 @@ function restoredAsIs(current: string, file: RecordedFile, digests: Digests, may
   if (whole === file.after) return { text: restoreHunks(lines, file.hunks), names: namesOf(file.hunks), left: [] }
   const found: RecordedHunk[] = []
   const left: Restored['left'][number][] = []
-  const setNow = isDotenv(file) ? namesSetIn(current) : new Set<string>()
+  const setNow = !isTree(file.path) ? namesSetIn(current) : new Set<string>()
   const appended: RecordedHunk[] = []
   let drift = 0
   let from = 0
@@ -137,10 +138,6 @@ function linesMatchAt(wanted: readonly string[], lines: readonly string[], at: n
 
 function namesOf(hunks: readonly RecordedHunk[]): string[] {
   return [...new Set(hunks.flatMap(({ names }) => names))]
-}
-
-function isDotenv({ path }: RecordedFile): boolean {
-  return !/\.(?:ya?ml|json)$/i.test(path)
 }
 
 function isSetBy(latin1: string, name: string): boolean {

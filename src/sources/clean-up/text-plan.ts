@@ -13,6 +13,7 @@ import { editCompose, lineCounter, type PlacedTarget } from './compose-edit.ts'
 import { redactedDiff } from './diff.ts'
 import { passthroughNames } from './compose-names.ts'
 import { statementsOf } from '../../hub/index.ts'
+import { isTree } from '../read/file-kind.ts'
 import { editDotenv, type TextRemovals, mentions } from './dotenv-edit.ts'
 import {
   type ManualStep,
@@ -206,7 +207,8 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
   const inValues = goals.filter(({ editor }) => editor === 'values')
   if (inValues.length > 0) {
     const all = [...files.values(), ...readers.filter(({ path }) => !files.has(path))]
-    for (const [file, result] of editValues(all.filter(isTree), inValues, mode)) plan(file, result)
+    const trees = all.filter(({ path }) => isTree(path))
+    for (const [file, result] of editValues(trees, inValues, mode)) plan(file, result)
   }
   // A compose file may use variables from a `.env` even if the compose file itself is not edited.
   const composed = [...files.values()].flatMap((file) => {
@@ -230,12 +232,7 @@ function editFiles(goals: readonly Goal[], { files, mode, readers = [] }: Finish
 }
 
 function takenBy(file: TextFile): readonly string[] {
-  return isTree(file) ? passthroughNames(decodeText(file).text) : []
-}
-
-/** Checks whether the file is YAML or JSON rather than a list of assignments. */
-function isTree({ path }: TextFile): boolean {
-  return /\.(?:ya?ml|json)$/i.test(path)
+  return isTree(file.path) ? passthroughNames(decodeText(file).text) : []
 }
 
 /**
@@ -274,7 +271,7 @@ function fileEdit(file: TextFile, { result, hunks, after }: Planned, setters: Re
     hunks: sensitive(hunks),
     names: [...new Set(edits.map(({ name }) => name))],
     diff: redactedDiff(file.shown, decodeText(file).text, edits),
-    notes: isTree(file) ? [...notes, ...sourcesLeft(values, setters)] : notes,
+    notes: isTree(file.path) ? [...notes, ...sourcesLeft(values, setters)] : notes,
   }
 }
 
@@ -284,7 +281,7 @@ function settersOf(planned: PlannedFiles, { files, readers = [] }: FinishTexts):
   const now = [...files.values(), ...others].map((file) => planned.get(file)?.after ?? file)
   return new Map(
     now
-      .filter((file) => !isTree(file))
+      .filter((file) => !isTree(file.path))
       .flatMap((file) =>
         statementsOf(decodeText(file).text).flatMap(({ name, isSet }): [string, TextFile][] =>
           isSet ? [[name, file]] : [],

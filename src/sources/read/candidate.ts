@@ -186,9 +186,7 @@ const CLASS_LABELS = {
 function place(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOptions): EntryEvaluation {
   switch (found.kind) {
     case 'connection':
-      return withTypeWarning(
-        checked(found, checkConnectionId(spellings[0].id), entryOf(found, found.kind, spellings, options)),
-      )
+      return checked(found, checkConnectionId(spellings[0].id), entryOf(found, found.kind, spellings, options))
     case 'variable':
       return checked(found, checkVariableKey(spellings[0].id), entryOf(found, found.kind, spellings, options))
     case 'secret':
@@ -196,19 +194,6 @@ function place(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOp
     case 'name':
       return placeName(found, spellings, options)
   }
-}
-
-/** Airflow does not trim a connection's type, so neither does the import. */
-function withTypeWarning(evaluation: EntryEvaluation): EntryEvaluation {
-  if (evaluation.kind === 'left-out') return evaluation
-  const { found } = evaluation.candidate
-  const { conn_type: type } = found.data.reveal()
-  if (typeof type !== 'string' || !/\s/.test(type)) return evaluation
-  const text =
-    'conn_type contains whitespace, so Airflow fails with "Unknown hook type"; the type is imported unchanged'
-  const hint = 'remove the whitespace in the source, or after the import with `plenum set`'
-  const warning = findingOf(found, 'warning', 'import-conn-type', text, hint)
-  return { ...evaluation, findings: [...evaluation.findings, warning] }
 }
 
 /**
@@ -329,7 +314,7 @@ function skipEntry(
 function findingOf(
   { id, origin }: FoundEntry,
   severity: Finding['severity'],
-  code: Finding['code'],
+  code: RefusalCode,
   text: string,
   hint: string,
 ): Finding {

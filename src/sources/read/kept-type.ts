@@ -7,10 +7,20 @@
  * reads from Vault.
  */
 import { normalizeConnType, normalizedTypeText } from '../../airflow/index.ts'
-import type { Note } from './found.ts'
+import type { Finding, FoundEntry, Note } from './found.ts'
 
 export function keptTypeNotes(type: string): readonly Note[] {
   if (normalizeConnType(type) === type) return []
   const text = `the connection type is stored unchanged, but the HashiCorp provider (4.7.2 or later) reads it as ${normalizedTypeText(type)}`
   return [{ kind: 'normalised', text }]
+}
+
+/** Airflow never trims a connection's type, so the import does not either. */
+export function typeWarnings({ kind, id, data, origin }: FoundEntry): readonly Finding[] {
+  const { conn_type: type } = data.reveal()
+  if (kind !== 'connection' || typeof type !== 'string' || !/\s/.test(type)) return []
+  const text =
+    'conn_type contains whitespace, so Airflow fails with "Unknown hook type"; Plenum does not change the type'
+  const hint = 'remove the whitespace in the source, or after the import with `plenum set`'
+  return [{ severity: 'warning', code: 'import-conn-type', where: origin.where, id, text, hint }]
 }

@@ -11,6 +11,17 @@ function read(text: string): { readonly nodes: readonly YamlNode[]; readonly fin
   return { nodes: readLocatedYaml({ shown: 'a.yml', text, findings }), findings }
 }
 
+it.each([
+  ['a block list', `a: b\nhosts:\n${'- a\n'.repeat(200_001)}`, 'a.yml:200001:1'],
+  ['a flow list', `a: b\nhosts: [${'a,'.repeat(200_001)}]\n`, 'a.yml:2:1'],
+])('skips %s with too many items', (_, text, where) => {
+  expect(read(text)).toMatchObject({ nodes: [], findings: [{ code: 'import-yaml-size', where }] })
+})
+
+it('does not count the characters of a long value as items', () => {
+  expect(read(`a: |\n  ${'- a: [b, c] '.repeat(100_000)}\n`)).toMatchObject({ nodes: [{ kind: 'map' }], findings: [] })
+})
+
 function json(text: string): string[] {
   const { nodes, findings } = read(text)
   expect(findings).toEqual([])

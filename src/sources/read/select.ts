@@ -27,6 +27,7 @@ import {
 import { addressOf, type IdConflict, idConflictsOf, type CollisionResult, resolveCollision } from './collisions.ts'
 import { duplicatesOf, type Named } from './duplicates.ts'
 import type { Finding, FoundEntry, Reading } from './found.ts'
+import { typeWarnings } from './kept-type.ts'
 import type { Collision, EntryKind, LeftOut, LeftOutReason, SelectOptions, Selection } from './selection.ts'
 import { createSpeller } from './spelling.ts'
 import { dedupe } from './dedupe.ts'
@@ -77,7 +78,9 @@ class Selector {
     const kept = this.#makeWay(whole)
     if (this.#options.openTeams !== true)
       this.#findings.push(...openedTeams(kept, this.#options.areTeamsApart === true))
-    const findings = dedupe(readings.flatMap((reading) => reading.findings))
+    const findings = dedupe(
+      readings.flatMap((reading) => [...reading.findings, ...reading.found.flatMap(typeWarnings)]),
+    )
     const isOurs = (finding: Finding): boolean => isAbout(finding, this.#options)
     return {
       entries: inOrder(kept).flatMap(entriesOf),

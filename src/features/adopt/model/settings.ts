@@ -4,6 +4,7 @@
  */
 import { environmentName } from '../../../airflow/render.ts'
 import { setVariable } from '../../../sources/clean-up/index.ts'
+import { fileKindOf } from '../../../sources/read/file-kind.ts'
 import { NotEditable, parseDotenv, statementsOf } from '../../../hub/index.ts'
 import { valueAt } from '../../../hub/value.ts'
 import { environmentOf, setEnvironment, textOf } from './compose.ts'
@@ -19,9 +20,11 @@ interface Format {
 }
 
 export function formatOf(path: string): 'cfg' | 'helm' | 'compose' | 'env' | undefined {
-  if (path.endsWith('.cfg')) return 'cfg'
-  if (/\.ya?ml$/.test(path)) return /values[^/]*$/.test(path) ? 'helm' : 'compose'
-  return /\.env(?:\.[\w-]+)?$/.test(path) ? 'env' : undefined
+  const kind = fileKindOf(path)
+  if (kind === 'cfg' || kind === 'helm') return kind
+  if (kind === 'env' || kind === 'env-export') return 'env'
+  // A compose file may have any name.
+  return /\.ya?ml$/.test(path) ? 'compose' : undefined
 }
 
 /** @throws {NotEditable} */

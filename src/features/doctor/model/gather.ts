@@ -10,6 +10,7 @@ import { isSample, NOT_IN_USE } from './places.ts'
 import { readDagLiterals } from './read/dag-literals.ts'
 import { kindOfFile, readFile } from './read/file.ts'
 import { readManaged } from './read/managed.ts'
+import { markAirflow } from './read/merged-services.ts'
 import { readWrites } from './read/python-writes.ts'
 import { readPythonSetUp, VAULT_SETUP_CODE } from './read/vault-files.ts'
 
@@ -22,6 +23,7 @@ export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOpti
     if (kind !== undefined) readFile(path, kind, read, NOT_IN_USE.test(path) ? unused : used)
   for (const path of new Set(used.services.flatMap(({ envFiles }) => envFiles)))
     if (kinds.get(path) === undefined) readFile(path, 'env', read, used)
+  const services = markAirflow(used, { paths: files.paths, read })
 
   const setUps = new Set<string>()
   const codeFile = (path: string): CodeFile => ({
@@ -57,6 +59,7 @@ export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOpti
     /^(?:\.$|\.\.|\/)/.test(path) || files.paths.some((one) => `${one}/`.startsWith(`${path}/`))
   return {
     ...used,
+    services,
     definitions: [
       ...used.definitions,
       ...settings.flatMap(definitionOf),
@@ -72,7 +75,7 @@ export async function gatherFacts(files: ProjectFiles, onProgress?: ReadCodeOpti
       managed.environments.find(({ airflow }) => airflow !== undefined)?.airflow,
     provider: pinned('provider'),
     hasAirflowImage:
-      used.services.some(({ isAirflow, at }) => isAirflow && !isSample(at)) ||
+      services.some(({ isAirflow, at }) => isAirflow && !isSample(at)) ||
       images.some(({ text, at }) => !isSample(at) && namesAirflow(text, at.file)),
     hasHub: hubFile !== undefined,
     hubFile,

@@ -6,6 +6,7 @@
  *   chosen-files.ts finds the files that docker compose uses in a folder
  *   project.ts      merges the files into one project, as docker compose does
  *   service.ts      merges the definitions of one service
+ *   services.ts     the merged services; runs-airflow.ts decides which of them run Airflow
  *   setting.ts      one definition of a variable, and the definitions that it overrides
  *   scope.ts        the variables for interpolation, and the base folder for relative paths
  *   collected.ts    turns all settings into entries, one for each definition
@@ -24,7 +25,7 @@ import { commandFindings } from './commands.ts'
 import { containerEnvironment } from './container-environment.ts'
 import { devcontainerSettings } from './devcontainer.ts'
 import { dockerSettings } from './dockerfile.ts'
-import { type FileKind, kindOf } from './file-kind.ts'
+import { composeKindOf, type ContainerKind } from '../file-kind.ts'
 import { readProject } from './project.ts'
 import { resourceEntry } from './resource.ts'
 import { projectScope } from './scope.ts'
@@ -51,11 +52,11 @@ export interface ComposeOptions {
  */
 export function readCompose(files: readonly TextFile[], options: ComposeOptions): Reading {
   const collected = new ComposeCollector()
-  const of = (kind: FileKind): readonly TextFile[] => files.filter(({ path }) => kindOf(path) === kind)
+  const of = (kind: ContainerKind): readonly TextFile[] => files.filter(({ path }) => composeKindOf(path) === kind)
   const services = addProject(of('compose'), options, collected)
   for (const file of [...of('dockerfile'), ...of('devcontainer')]) {
     const { groups, findings } =
-      kindOf(file.path) === 'dockerfile' ? dockerSettings(file) : devcontainerSettings(file, options.env)
+      composeKindOf(file.path) === 'dockerfile' ? dockerSettings(file) : devcontainerSettings(file, options.env)
     for (const finding of findings) collected.report(finding)
     for (const { name, settings } of groups) {
       for (const setting of settings) collected.add(`${file.shown} (${name})`, setting)

@@ -1,17 +1,75 @@
-/**
- * Lists the services in compose files. For each service, records whether it may run Airflow and where its environment
- * variables are set. Before Plenum removes an imported variable from a file, it checks this list for other programs
- * that may need the variable.
- */
-import { dirname } from 'node:path'
-import type { TextFile } from '../text-files.ts'
-import type { ComposeOptions } from './index.ts'
+/** Merges the services of a compose project, and marks those that run Airflow. */
+import { basename, dirname } from 'node:path'
+import { composeKindOf } from '../file-kind.ts'
+import type { Finding } from '../found.ts'
+import { decodeText, type TextFile, type TextFiles } from '../text-files.ts'
 import { containerEnvironment } from './container-environment.ts'
-import { kindOf } from './file-kind.ts'
+import { instructionsOf } from './dockerfile-lines.ts'
+import type { ComposeOptions } from './index.ts'
 import { readProject } from './project.ts'
+import { type ImageContent, type RunsAirflow, runsAirflow, type ServiceEvidence } from './runs-airflow.ts'
 import { projectScope } from './scope.ts'
-import type { Command, Service } from './service.ts'
+import type { Build, Service } from './service.ts'
 import type { Setting } from './setting.ts'
+
+export interface MergedService extends Pick<ServiceEvidence, 'name' | 'service' | 'settings'> {
+  readonly build: Build | undefined
+  readonly dockerfile: TextFile | undefined
+  /** The service's own entrypoint and command, joined with a space. */
+  readonly command: string
+  readonly airflow: RunsAirflow
+}
+
+/** Accepts the same files as `readCompose`. Problems in them are added to `findings`, and the rest is still read. */
+export function mergedServices(
+  given: readonly TextFile[],
+  options: ComposeOptions,
+  findings: Finding[] = [],
+): readonly MergedService[] {
+  const files = given.filter(({ path }) => composeKindOf(path) === 'compose')
+  const [first] = files
+  if (first === undefined) return []
+  const scope = projectScope({ folder: dirname(first.path), findings, ...options })
+  const { services } = readProject(files, scope)
+  const builders = [...services.values()].filter(({ image, build }) => image !== undefined && build !== undefined)
+  return [...services].map(([name, service]) => {
+    const build = service.build ?? builders.find((other) => other.image?.text === service.image?.text)?.build
+    // Docker also accepts a lower-case `dockerfile` as the default name.
+    const names = build === undefined ? [] : [build.dockerfile, build.dockerfile.replace(/^Dockerfile$/, 'dockerfile')]
+    const [dockerfile] = names.flatMap((one) => options.files.read(one, build?.context) ?? [])
+    const text = dockerfile && decodeText(dockerfile).text
+    const settings = containerEnvironment(service, scope)
+    const command = commandOf(service)
+    const content = text === undefined ? undefined : contentOf(text, build, options.files)
+    const airflow = runsAirflow({ name, service, settings, content, command: command.trim() || commandIn(text ?? '') })
+    return { name, service, settings, build, dockerfile, command, airflow }
+  })
+}
+
+function commandOf({ commands }: Service): string {
+  const nodes = ['entrypoint', 'command'].flatMap((key) => commands.get(key)?.node ?? [])
+  const words = nodes.flatMap((node) => (node.kind === 'list' ? node.items.map((item) => item.node) : node))
+  return words.map((one) => (one.kind === 'scalar' ? one.text : '')).join(' ')
+}
+
+/** Returns the words of a Dockerfile's last `ENTRYPOINT` and `CMD`. */
+function commandIn(dockerfile: string): string {
+  const { instructions } = instructionsOf(dockerfile)
+  const last = (wanted: string): string => instructions.findLast(({ keyword }) => keyword === wanted)?.rest ?? ''
+  return `${last('ENTRYPOINT')} ${last('CMD')}`.replaceAll(/[\s[\]",]+/g, ' ').trim()
+}
+
+function contentOf(dockerfile: string, build: Build | undefined, files: TextFiles): ImageContent | undefined {
+  if (/^\s*FROM\s.*(?:airflow|astro-runtime|astrocrpublic)/im.test(dockerfile)) return 'airflow'
+  const named = dockerfile.match(/[\w./-]*(?:requirements[\w./-]*\.txt|pyproject\.toml|Pipfile)/g) ?? []
+  const lists = [...named, ...named.map((path) => basename(path))].flatMap(
+    (path) => files.read(path.replace(/^\/+/, ''), build?.context) ?? [],
+  )
+  const texts = [dockerfile, ...lists.map((file) => decodeText(file).text)]
+  if (texts.some((one) => /apache[-/]airflow(?!-client)/.test(one))) return 'installed'
+  // Docker's official images, such as `python`, do not contain Airflow. Any other base image might.
+  return /^\s*FROM\s+(?:--\S+\s+)*(?!--)\S*[/$]/im.test(dockerfile) ? undefined : 'other'
+}
 
 export interface ServiceVariable {
   readonly name: string
@@ -28,41 +86,16 @@ export interface ServiceReader {
   readonly variables: readonly ServiceVariable[]
 }
 
-/**
- * Lists the services. Accepts the same files as `readCompose`, and leaves it to `readCompose` to report problems in
- * them.
- */
-export function readServices(given: readonly TextFile[], options: ComposeOptions): readonly ServiceReader[] {
-  const files = given.filter(({ path }) => kindOf(path) === 'compose')
-  const [first] = files
-  if (first === undefined) return []
-  const scope = projectScope({ folder: dirname(first.path), findings: [], ...options })
-  return [...readProject(files, scope).services].map(([name, service]) => {
-    const settings = containerEnvironment(service, scope)
-    return { name, mayRunAirflow: mayRunAirflow(service, settings), variables: settings.map(variableOf) }
-  })
+/** Lists where each service's variables are set, so that the clean-up keeps those that other programs need. */
+export function readServices(files: readonly TextFile[], options: ComposeOptions): readonly ServiceReader[] {
+  return mergedServices(files, options).map(({ name, airflow, settings }) => ({
+    name,
+    mayRunAirflow: airflow !== 'no',
+    variables: settings.map(variableOf),
+  }))
 }
 
 function variableOf({ name, written, spot, hides }: Setting): ServiceVariable {
   const places = [spot, ...hides].map(({ file, line }) => ({ file: file.path, line }))
   return { name, places, takes: written.kind === 'text' ? written.used : written.kind === 'bare' ? [name] : [] }
-}
-
-/** Matches an Airflow command. The Airflow image also accepts subcommands without the leading `airflow`. */
-export const AIRFLOW_COMMAND: RegExp =
-  /\bairflow\b|^\W*(?:api-server|celery|dag-processor|db|scheduler|standalone|triggerer|webserver|worker)\b/
-
-/**
- * Checks whether a service could be running Airflow. This includes any service that has a locally built image or an
- * `AIRFLOW__` setting.
- */
-function mayRunAirflow({ image, commands }: Service, settings: readonly Setting[]): boolean {
-  if (image === undefined || /airflow|astro/i.test(image.text)) return true
-  if (settings.some(({ name }) => name.startsWith('AIRFLOW__'))) return true
-  return [...commands.values()].some((command) => AIRFLOW_COMMAND.test(commandText(command)))
-}
-
-export function commandText({ node }: Command): string {
-  const words = node.kind === 'list' ? node.items.map((item) => item.node) : [node]
-  return words.map((one) => (one.kind === 'scalar' ? one.text : '')).join(' ')
 }

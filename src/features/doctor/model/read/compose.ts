@@ -30,10 +30,7 @@ export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into
       at: service.at,
       image,
       isBuilt,
-      isAirflow:
-        /(?:airflow|astro-runtime)(?:[:@]|$)/.test(image?.text ?? '') ||
-        environment.some((setting) => setting.name.startsWith('AIRFLOW__')) ||
-        (isBuilt && /^\s*(?:airflow |celery worker|triggerer|dag-processor)/.test(command)),
+      isAirflow: false, // Set by `markAirflow`, when all files are read.
       command,
       healthCheck: wordsOf(service.get('healthcheck').get('test')),
       environment,

@@ -1,9 +1,7 @@
-/**
- * Determines a file's kind from its name, and calls the parser for that kind. Files of unknown kinds are never opened.
- */
+/** Calls the parser for a file's kind. Files whose names show no kind are never opened. */
 import { posix } from 'node:path'
-import { kindOf } from '../../../../sources/read/compose/file-kind.ts'
 import { withoutComments } from '../../../../sources/read/compose/json-comments.ts'
+import { type FileKind, fileKindOf } from '../../../../sources/read/file-kind.ts'
 import type { FileFacts } from '../facts.ts'
 import { NOT_IN_USE } from '../places.ts'
 import { readCommands } from './commands.ts'
@@ -16,63 +14,37 @@ import { readKubernetes } from './kubernetes.ts'
 import { documentsOf, Tree, treesOf } from './tree.ts'
 import { readListeners, readTerraform } from './vault-files.ts'
 
-/** File name patterns for each kind. The first match wins. */
-const KINDS: readonly (readonly [Kind, RegExp])[] = [
-  ['hub', /(?:^|\/)plenum\.yaml$/],
-  ['export', /(?:connections|variables|airflow_settings)[^/]*\.(?:json|ya?ml)$/i],
-  ['yaml', /\.ya?ml$|devcontainer\.json$/],
-  ['script', /\.(?:sh|bash|envrc|mk)$|(?:^|\/)(?:Makefile|[Jj]ustfile|Jenkinsfile|entrypoint)$/],
-  ['env', /(?:^|\/)\.env(?:[._-][^/]*)?$|[./]env$|^env$/],
-  ['cfg', /(?:airflow|unit_?tests)[^/]*\.cfg$/],
-  [
-    'packages',
-    /(?:requirements|constraints)(?:[^/]*|\/[^/]*)\.(?:txt|in)$|(?:^|\/)(?:pyproject\.toml|Pipfile|setup\.cfg|(?:uv|poetry)\.lock)$/,
-  ],
-  ['terraform', /\.tf$/],
-  ['listeners', /\.hcl$|(?:vault|bao)(?:[^/]*|\/(?:config\/)?[^/]*)\.json$/],
-  // Most of the remaining JSON files are data. Read only those whose path suggests a secret or a Kubernetes manifest.
-  ['secrets', /secret[^/]*\.json$|(?:^|\/)(?:k8s|kubernetes|manifests|deploy)\/.*\.json$/i],
-]
-
-type Kind =
-  | 'hub'
-  | 'export'
-  | 'yaml'
-  | 'script'
-  | 'env'
-  | 'cfg'
-  | 'packages'
-  | 'terraform'
-  | 'listeners'
-  | 'secrets'
-  | 'dockerfile'
 type Read = (path: string) => string | undefined
 
-export function kindOfFile(path: string): Kind | undefined {
+/** Returns a file's kind. A backup or a sample has the kind of its original. */
+export function kindOfFile(path: string, text = ''): FileKind | undefined {
   const plain = path.replace(NOT_IN_USE, '').replace(/\.(?:example|sample|template|dist)$/, '')
-  if (/\.(?:py|md|dockerignore)$/.test(plain)) return undefined
-  return KINDS.find(([, name]) => name.test(plain))?.[0] ?? (kindOf(plain) === 'dockerfile' ? 'dockerfile' : undefined)
+  const kind = fileKindOf(plain, () => text)
+  // Other programs have .cfg files too.
+  return kind === 'cfg' && !/(?:airflow|unit_?tests)[^/]*$/.test(plain) ? undefined : kind
 }
 
-export function readFile(file: string, kind: Kind, read: Read, into: FileFacts): void {
+export function readFile(file: string, named: FileKind, read: Read, into: FileFacts): void {
   const text = read(file)?.replaceAll('\r\n', '\n')
   if (text === undefined) return
+  // A script may set variables like an env file, but its commands matter too.
+  const kind = named === 'script' ? named : (kindOfFile(file, text) ?? named)
   if (kind === 'hub') {
     const open = (path: string) => treesOf(path, read(path) ?? '', into.unread)[0]
     for (const tree of treesOf(file, text, into.unread)) readHub(tree, open, into)
-  } else if (
-    kind === 'export' &&
-    !/^(?:kind|services|jobs|extraSecrets|extraEnv|env|secret):/m.test(text) &&
-    !SECRET_MANIFEST.test(text)
-  ) {
+  } else if (kind === 'export' || kind === 'airflow-settings') {
     for (const tree of treesOf(file, text, into.unread)) readExport(tree, into)
-  } else READERS[kind === 'export' ? 'yaml' : kind](file, text, into)
+  } else READERS[kind](file, text, into)
 }
 
 const READERS = {
+  compose: readYaml,
+  helm: readYaml,
   yaml: readYaml,
+  devcontainer: readYaml,
   script: readCommands,
   env: readEnvFile,
+  'env-export': readEnvFile,
   cfg: readCfg,
   packages: readPackages,
   terraform: readTerraform,
@@ -121,7 +93,7 @@ function readSecretManifests(file: string, text: string, into: FileFacts, kinds 
 }
 
 /** Replaces lines such as `{{- if … }}` with comments, so that both branches are read. */
-function withoutControlLines(text: string): string {
+export function withoutControlLines(text: string): string {
   return text.replaceAll(/^( *)\{\{-? *(?:if|else|end|range|with)\b[^{}]*\}\} *$/gm, '$1#')
 }
 

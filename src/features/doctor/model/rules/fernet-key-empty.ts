@@ -26,8 +26,8 @@ export const fernetKeyEmpty: Rule = {
         level: isSet ? 'note' : noteInSample(at),
       }
     }
-    const [first, second] = services.filter(({ isAirflow, envFiles }) => isAirflow && envFiles.length === 0)
-    if (keys.length === 0 && first !== undefined && second !== undefined)
+    const [first, ...others] = services.filter(({ isAirflow, envFiles }) => isAirflow && envFiles.length === 0)
+    if (keys.length === 0 && first !== undefined && others.some(({ name }) => name !== first.name))
       yield {
         at: first.at,
         id,
