@@ -115,7 +115,7 @@ const MAX_ITEMS = 200_000
 const STARTS_ITEM: ReadonlySet<string> = new Set(['-', '?', ':', ',', '[', '{'])
 
 /** Counts the items with the lexer alone, which needs almost no memory. */
-function tooManyItems(shown: string, text: string): Finding | undefined {
+export function tooManyItems(shown: string, text: string): Finding | undefined {
   if (text.length <= MAX_ITEMS) return undefined
   let [items, line] = [0, 1]
   for (const lexeme of new Lexer().lex(text)) {

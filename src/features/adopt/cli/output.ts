@@ -18,7 +18,9 @@ function capped(lines: readonly string[], all: boolean, most = MAX_LINES): strin
   return [...lines.slice(0, most), `… and ${lines.length - most} more (use --all to show them)`]
 }
 
-export function showSummary({ files, vault, remarks }: Proposal, screen: Screen): void {
+export function showSummary({ files, vault, remarks, findings }: Proposal, screen: Screen): void {
+  for (const { code, where, id, text, hint } of findings)
+    if (code === 'import-conn-type') screen.warn(visible(`${where}: ${id}: ${text}`), hint, code)
   const lines = (['connection', 'variable', 'secret'] as const).flatMap((kind) => {
     const ids = [...new Set(vault)].flatMap((address) =>
       address.startsWith(`${kind}:`) ? address.slice(kind.length + 1) : [],

@@ -10,6 +10,7 @@ import { kubernetesYaml } from '../../../core/kubernetes/render.ts'
 import { isMapping, type Mapping } from '../../../hub/value.ts'
 import { endOf, lineEndAfter } from '../../../hub/yaml-edit.ts'
 import { NotEditable, startOf } from '../../../hub/yaml-insert.ts'
+import { tooManyItems } from '../../../sources/read/located-yaml.ts'
 
 const UNREADABLE = 'is not a single YAML mapping. If it is a template, adopt the rendered file instead'
 const LAYOUT = 'has a layout that Plenum cannot edit'
@@ -38,6 +39,7 @@ export function rewriteValues(name: string, original: string, wanted: Mapping): 
 
 /** Parses the YAML. The parser's error messages are not shown, because they quote the file's contents. */
 function parsed(name: string, text: string, why = UNREADABLE): { document: Document; plain: Mapping } {
+  if (tooManyItems(name, text) !== undefined) throw new NotEditable(`${name} has too many keys and list items to edit`)
   const document = parseDocument(text, {
     version: '1.1',
     uniqueKeys: false,
