@@ -102,7 +102,7 @@ const TABLE = parseTable({
   'features/adopt':
     'features/cluster features/doctor features/export features/import features/lifecycle features/promote features/uses',
   'features/adopt/model':
-    'airflow airflow/db airflow/detect core/kubernetes core/runtime features/doctor hub sources/clean-up sources/dags sources/read node:path diff smol-toml yaml',
+    'airflow airflow/db airflow/detect core/kubernetes core/probe core/runtime features/doctor hub sources/clean-up sources/dags sources/read node:path diff smol-toml yaml',
   'features/agent/model': 'core/audit-log core/credentials vault node:crypto',
   'features/backup': 'features/adopt features/cluster features/people features/revoke features/rotate',
   'features/backup/cli': 'features/cluster/cli',

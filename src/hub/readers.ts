@@ -3,7 +3,6 @@
  * that Airflow searches and the entries that Airflow should find. Pure.
  */
 import { supportsPathLists } from '../airflow/index.ts'
-import type { HubAccess } from './access.ts'
 import type { HubRole, RolePurpose } from './role.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 import { type Layout, objectFolder, type ObjectKind, SHARED, vaultNameOf } from './layout.ts'
@@ -12,7 +11,7 @@ export function isReader({ kind }: RolePurpose): boolean {
   return kind === 'airflow' || kind === 'shared' || kind === 'team'
 }
 
-export function readersOf({ roles }: HubAccess): HubRole[] {
+export function readersOf({ roles }: { readonly roles: readonly HubRole[] }): HubRole[] {
   return roles.filter(({ purpose }) => isReader(purpose))
 }
 

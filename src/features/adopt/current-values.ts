@@ -157,6 +157,8 @@ function outdatedVariables(
       if (typeof fields === 'string') throw new NotEditable(fields)
       return [[name, withCurrentLogin(id, old ?? '', current) ?? connectionJson(fields.reveal())] as const]
     }
+    // Compose only put this variable into the entry's own.
+    if (old === undefined && name !== own && names.includes(own)) return []
     const now = fieldsOf(current)
     // The restored code reads one field of the connection from this variable. The old value shows which.
     const keys = [...fieldsOf(adopted)].flatMap(([key, text]) => (text === old ? key : []))

@@ -18,6 +18,7 @@ import {
   type DatabaseSource,
   findDatabase,
   findStack,
+  KEY_IN_VAULT,
   mayHaveData,
   type Stack,
   readDatabase,
@@ -146,6 +147,7 @@ async function locateDatabase(
   const service = project.containers().find(({ name }) => name === host)
   if (service === undefined) return host === 'host.docker.internal' ? onLoopback(source, port) : source
   if (cannotBeBuilt(service)) return undefined
+  if (env.get(KEY_IN_VAULT) !== undefined) return throughContainers(project, options, 'its Fernet key is in Vault')
   const published = service.ports.find(
     ({ target, address }) => target === port && /^(?:|0\.0\.0\.0|127\.0\.0\.1)$/.test(address),
   )

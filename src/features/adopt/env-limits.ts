@@ -12,6 +12,7 @@ import { KEEP, type Reason } from './model/env-moves.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
+import { withImports } from './model/imported-files.ts'
 
 /** Base images whose entry point reads only `_AIRFLOW_*`. */
 const KNOWN_START = /apache\/airflow\b|astro|(?:^|\/)(?:python|uv|debian|ubuntu)\b/
@@ -77,11 +78,11 @@ export function usesOutsideAirflow(
 function mayPassOn(script: string, name: string, code: readonly CodeFile[]): boolean {
   const isReadIn = (files: RegExp): boolean => code.some(({ path, text }) => files.test(path) && hasWord(text, name))
   if (/(?:^|[\s;&|])dbt +(?!deps|--version)[a-z]/m.test(script) && isReadIn(/\.ya?ml$/)) return true
-  if (
-    /\b(?:python[\d.]* +(?:-m +(?!pip|airflow|venv)|\S+\.py)|jupyter|streamlit|uvicorn)/.test(script) &&
-    isReadIn(/\.py$/)
-  )
+  if (/\b(?:python[\d.]* +-m +(?!pip|airflow|venv)|jupyter|streamlit|uvicorn)/.test(script) && isReadIn(/\.py$/))
     return true
+  const scripts = [...script.matchAll(/([\w-]+\.py)\b/g), ...(/\balembic +\S/.test(script) ? [['', 'env.py']] : [])]
+  const run = code.filter(({ path }) => scripts.some(([, file]) => posix.basename(path) === file))
+  if (isReadIn(/\.py$/) && withImports(run, code).some(({ text }) => hasWord(text, name))) return true
   return (
     /(?:^|[\s;&|])(?:aws|psql|az|mlflow) +[a-z-]/m.test(script) && READ_BY_OTHERS.test(name) && !/^_?AIRFLOW/.test(name)
   )

@@ -7,7 +7,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { type ChosenEntries, namesOf } from './entries.ts'
 import { hasModule, referencedNames, removeMoves, removeSources, wireMoves } from './env-edits.ts'
 import { usesOutsideAirflow } from './env-limits.ts'
-import { findEnvReaders } from './env-readers.ts'
+import { filesIn, findEnvReaders } from './env-readers.ts'
 import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
 import { listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
 import { type EnvMove, type HeldValue, KEEP, planEnvMoves, type Reason } from './model/env-moves.ts'
@@ -17,6 +17,7 @@ import { namesInCode } from './model/names-in-code.ts'
 import { pythonPathOf } from './model/observed.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -24,11 +25,19 @@ export interface EnvPlan {
   readonly entries: readonly ImportedEntry[]
   /** The values that stay in the files, each with a reason. */
   readonly held: readonly HeldValue[]
+  /** Returns what needs a variable outside Airflow, or before it starts. */
+  readonly outside: (name: string) => Reason | undefined
   /** Call after the connections and variables have left the files. Returns the variables that need a new plan. */
   remove(): ReadonlyMap<string, Reason>
 }
 
-export const NO_ENV_PLAN: EnvPlan = { moves: [], entries: [], held: [], remove: () => new Map() }
+export const NO_ENV_PLAN: EnvPlan = {
+  moves: [],
+  entries: [],
+  held: [],
+  outside: () => undefined,
+  remove: () => new Map(),
+}
 
 export interface EnvInput {
   readonly chosen: ChosenEntries
@@ -60,11 +69,13 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     const reason = refused.get(name) ?? own(move) ?? outside(name)
     return reason ?? (isServed ? undefined : general)
   }
-  const leaving = new Set([...input.entries.flatMap(namesOf), ...chosen.moved])
+  const leaving = new Set([...input.entries.flatMap(namesOf).filter(objectOfName), ...chosen.moved])
   const names = new Set(found.readers.flatMap(({ environment }) => [...environment.keys()]))
   const inCode = namesInCode(chosen.code)
+  const inAirflow = services.map((service) => filesIn(project, service))
+  const inOtherCode = namesInCode(chosen.code.filter(({ path }) => !inAirflow.some((has) => has(path))))
   const needed = [...inFiles].flatMap(([name, value]): HeldValue | [] => {
-    const isForOthers = !names.has(name) && inCode(name) && !leaving.has(name)
+    const isForOthers = !names.has(name) && inOtherCode(name) && !leaving.has(name)
     const reason = outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP } : undefined)
     return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
   })
@@ -101,6 +112,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     moves: placed,
     entries,
     held: [...held, ...needed],
+    outside,
     remove() {
       if (failed.size === 0 && !attempt(all, () => removeMoves(project, found, all))) {
         // Find out which variable is in the way.

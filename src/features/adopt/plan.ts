@@ -224,7 +224,10 @@ async function attempt(
   })
   if (declared.hub.target.kind === 'service') draftShapes(project, declared.hub, vault)
   const copies = moves
-    ? removeLeftovers(project, opened, declared.hub, { ...chosen, moved: [...moved, ...recovered.moved] })
+    ? removeLeftovers(project, opened, declared.hub, {
+        ...chosen,
+        moved: [...moved, ...recovered.moved, ...env.moves.map(({ name }) => name)],
+      })
     : []
   const failed = env.remove()
   updateSamples(project, wired)
@@ -241,7 +244,7 @@ async function attempt(
     entries,
     edits,
     before,
-    after: withDelivered(after, env.moves),
+    after: withDelivered(before, after, env.moves),
   })
   const planned: Planned = {
     survey,
@@ -282,13 +285,12 @@ async function attempt(
   return { planned, changes: [...changes, ...direct], failed }
 }
 
-function withDelivered(processes: readonly Process[], moves: readonly EnvMove[]): Process[] {
-  return processes.map((one) => {
-    const own = moves.filter(({ readers }) => readers.includes(one.name))
-    return {
-      ...one,
-      environment: new Map([...one.environment, ...own.map(({ name, written }) => [name, written] as const)]),
-    }
+/** A delivered variable has the value that it had before. */
+function withDelivered(before: readonly Process[], after: readonly Process[], moves: readonly EnvMove[]): Process[] {
+  const names = new Set(moves.map(({ name }) => name))
+  return after.map((one) => {
+    const old = [...(before.find(({ name }) => name === one.name)?.environment ?? [])]
+    return { ...one, environment: new Map([...one.environment, ...old.filter(([name]) => names.has(name))]) }
   })
 }
 

@@ -32,8 +32,14 @@ export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount
   )
 }
 
-function reasonFor({ name, file, line, parts }: FileSecret, planned: Planned, { skip = [] }: PlanOptions): Reason {
+function reasonFor(
+  { name, file, line, parts, isInCode }: FileSecret,
+  planned: Planned,
+  { skip = [] }: PlanOptions,
+): Reason {
   const { project, survey, env, held, after } = planned
+  if (isInCode === true && project.deployment.kind !== 'helm')
+    return { why: 'it is written in code or a command', todo: 'move it to a variable in .env, then run adopt again' }
   if (skip.includes('secrets')) return { why: 'you passed --skip secrets', todo: 'run adopt again without it' }
   if (after.some(({ readsHub }) => !readsHub) || survey.unseen.length > 0)
     return { why: 'Airflow does not get its values from Vault yet', todo: 'see the steps above' }
@@ -45,11 +51,13 @@ function reasonFor({ name, file, line, parts }: FileSecret, planned: Planned, { 
   )
   const remark = project.draft.remarks.find(({ where }) => `${where}:`.startsWith(`${file}:${line}:`))
   const detail = entry?.text ?? remark?.text.replace(/^\S+ was not removed:? /, '')
-  const known: Reason | undefined = own ?? (detail === undefined ? same[0] : { why: detail, todo: KEEP })
+  const known: Reason | undefined =
+    own ??
+    (detail === undefined
+      ? (same[0] ?? (formatOf(file) === 'env' ? env.outside(name) : undefined))
+      : { why: detail, todo: KEEP })
   if (known !== undefined) return { why: known.why, todo: known.todo, ...(known.couldMove && { couldMove: true }) }
   if (project.deployment.kind === 'helm') return { why: 'the chart needs it', todo: 'use a Kubernetes Secret' }
-  if (formatOf(file) === undefined && survey.facts.passwords.some(({ at }) => at.file === file))
-    return { why: 'it is written in code', todo: 'store it with `plenum add`, and look it up through Airflow' }
   if (name === file)
     return { why: "none of Airflow's variables names this file", todo: 'pass its path in one, then run adopt again' }
   return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }

@@ -44,6 +44,7 @@ import { readClosedConfigs } from './closed-config.ts'
 import { requireAccess } from './permissions.ts'
 import { NO_STORES, processesOf, type Stores } from './processes.ts'
 import { Project } from './project.ts'
+import { decodeLossy } from '../../base/text/index.ts'
 
 export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
@@ -220,6 +221,9 @@ export async function surveyProject(path: string, deployment: Deployment, option
     secrets: secretsInFiles({
       facts,
       code,
+      starters: (project.composeFiles() ?? [])
+        .map((file) => project.pathOf(file))
+        .map((one) => ({ path: one, text: decodeLossy(project.originalFile(one)) })),
       entries: sources.readings.flatMap(({ found: own }) =>
         own.flatMap((one) => {
           const { place } = one.origin

@@ -1,6 +1,6 @@
 /** The parts of `import` that other features use. */
 export { portsOf } from './clean-up-ports.ts'
-export { databaseOfStack, openInStack } from './compose/database.ts'
+export { databaseOfStack, KEY_IN_VAULT, openInStack } from './compose/database.ts'
 export { recreateAirflow } from './compose/recreate.ts'
 export { requireServed, rowsNeeded } from './compose/served.ts'
 export { componentOf, enterTemporary } from './compose/enter.ts'

@@ -41,6 +41,7 @@ export function readsVariable({ image, text }: OtherProgram): (name: string) => 
     // A library reads names such as GROQ_API_KEY, and code may compute the first part of a name.
     const words = name.toLowerCase().split('_')
     const clues = [words[0] ?? '', words.slice(-2).join('_')]
+    if (/^_?AIRFLOW/.test(name)) return text.includes(name)
     return READ_BY_OTHERS.test(name) || clues.some((clue) => lower.includes(clue))
   }
 }

@@ -34,8 +34,6 @@ export interface EnvMove {
   readonly name: string
   /** For a key file, its content. */
   readonly value: Sensitive<string>
-  /** The variable's value today. For a key file, its path. */
-  readonly written: Sensitive<string>
   readonly keyFile: string | undefined
   /** Set for Airflow's own keys, which `airflow.options` serves. */
   readonly option: string | undefined
@@ -81,8 +79,7 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
     if (first === undefined || leaving.has(name)) return []
     const option = optionOf(name)
     const keyFile = having[0]?.keyFiles.get(name)?.path
-    const [value, written] = [sensitive(first), having[0]?.environment.get(name) ?? sensitive(first)]
-    const move = { name, value, written, keyFile, option, readers: having.map((one) => one.name) }
+    const move = { name, value: sensitive(first), keyFile, option, readers: having.map((one) => one.name) }
     const reason = new Set(values).size > 1 ? DIFFERS : (reasonInName(move) ?? reasonToStay(move))
     if (reason === undefined) return move
     held.push(...secrets.map((text) => ({ name, value: sensitive(text), ...reason })))
@@ -92,7 +89,8 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
   for (let known = [...needed, ...held]; known.length > 0; ) {
     const found = moves.flatMap(({ name, value }) => {
       const parts = secretParts(name, value.reveal())
-      const keeper = known.find((one) => holds(one.name, one.value.reveal(), parts))
+      const keepers = known.filter((one) => holds(one.name, one.value.reveal(), parts))
+      const keeper = keepers.find((one) => one.name === name) ?? keepers[0]
       if (keeper === undefined) return []
       const why = keeper.name === name ? keeper.why : `${keeper.name} has the same secret, and ${keeper.why}`
       return { ...keeper, name, value, why }

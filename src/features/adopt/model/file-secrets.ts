@@ -9,6 +9,7 @@ import type { FoundEntry } from '../../../sources/read/index.ts'
 import { readConnectionText } from '../../../sources/read/written-connection.ts'
 import { type Facts, isLiteral, isSample, withDefaults } from '../../doctor/index.ts'
 import { textOf } from './compose.ts'
+import { assignmentsIn } from './written-secrets.ts'
 
 export interface FileSecret {
   /** The name of a variable, the ID of an entry, or the path of a key file. */
@@ -17,6 +18,7 @@ export interface FileSecret {
   readonly line: number
   /** The parts of the value that are secret, such as the password in a URL. */
   readonly parts: Sensitive<readonly string[]>
+  readonly isInCode?: true
 }
 
 export interface WrittenValues {
@@ -24,14 +26,18 @@ export interface WrittenValues {
   /** The entries of exports, airflow_settings.yaml and chart values, each with its file. */
   readonly entries: readonly (readonly [file: string, found: FoundEntry])[]
   readonly code: readonly CodeFile[]
+  /** The compose files. */
+  readonly starters: readonly CodeFile[]
 }
 
 const SOURCES = ['env', 'compose', 'cfg', 'dockerfile']
 const REFERENCE = /(?<!\$)\$(?:\{[^{}]*\}|[A-Za-z_]\w*)/g
 const URL_PASSWORD = /:\/\/[^\s/?#@:]*:([^\s@]+)@/
+/** The default passwords of common images. */
+export const WELL_KNOWN: RegExp = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
 const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)id_\w+$/
 
-export function secretsInFiles({ facts, entries, code }: WrittenValues): FileSecret[] {
+export function secretsInFiles({ facts, entries, code, starters }: WrittenValues): FileSecret[] {
   const settings = [...facts.settings, ...facts.unused.settings].flatMap(({ name, value, at, source, isFilledIn }) => {
     if (!SOURCES.includes(source) || isSampleFile(at.file) || (isSample(at) && facts.isShared(at.file))) return []
     const text = isFilledIn === true ? withDefaults(value) : value
@@ -49,16 +55,25 @@ export function secretsInFiles({ facts, entries, code }: WrittenValues): FileSec
   const keys = code
     .filter(({ path, text }) => isKeyFile(path, text) && !listed.some(({ file }) => file === path))
     .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: secretParts('key', text) }))
-  const written = facts.passwords.flatMap(({ id, text, at }) =>
-    isSample(at) || listed.some(({ file }) => file === at.file) || /^\W*\$[A-Z_]+$/.test(text) || text === id
-      ? []
-      : { name: id, file: at.file, line: at.line, parts: [text].filter(isValue) },
-  )
-  const all = [...written, ...settings, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
-  return [...new Map(all.map((one) => [`${one.file}:${one.line}:${one.name}`, one])).values()].map((one) => ({
-    ...one,
-    parts: sensitive(one.parts),
-  }))
+  const parsed = [...settings, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
+  const whole = new Set([...listed, ...keys].map(({ file }) => file))
+  const taken = new Set(parsed.map(({ file, line }) => `${file}:${line}`))
+  const written = [
+    ...assignmentsIn(code, starters).map(({ value, ...place }) => ({
+      ...place,
+      parts: secretParts(place.name, value),
+    })),
+    ...facts.passwords.flatMap(({ id, text, at }) =>
+      isSample(at) || /^\W*\$[A-Z_]+$/.test(text) || text === id
+        ? []
+        : { name: id, file: at.file, line: at.line, parts: [text].filter(isValue) },
+    ),
+  ].filter(({ file, line, parts }) => parts.length > 0 && !whole.has(file) && !taken.has(`${file}:${line}`))
+  const distinct = new Map([
+    ...parsed.map((one) => [`${one.file}:${one.line}:${one.name}`, one] as const),
+    ...written.map((one) => [`${one.file}:${one.line}`, { ...one, isInCode: true as const }] as const),
+  ])
+  return [...distinct.values()].map((one) => ({ ...one, parts: sensitive(one.parts) }))
 }
 
 export function isKeyFile(path: string, text: string): boolean {
@@ -96,7 +111,7 @@ function partsOfJson(name: string, tree: Json): string[] {
 }
 
 function isValue(text: string): boolean {
-  return text !== '' && isLiteral(text)
+  return text !== '' && (isLiteral(text) || WELL_KNOWN.test(text))
 }
 
 /** Whether a text that contains this secret is a copy of it. A word such as `postgres` also appears by chance. */

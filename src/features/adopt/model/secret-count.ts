@@ -3,7 +3,7 @@ import { groupBy } from '../../../base/collections/groups.ts'
 import { linesOf } from '../../../sources/clean-up/text-edit.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import type { Reason } from './env-moves.ts'
-import { type FileSecret, isDistinctive } from './file-secrets.ts'
+import { type FileSecret, isDistinctive, WELL_KNOWN } from './file-secrets.ts'
 
 export interface StayedSecret extends Reason {
   readonly name: string
@@ -27,8 +27,6 @@ export interface Files {
   readonly all: Iterable<CodeFile>
   readonly isCommitted: (secret: FileSecret) => boolean
 }
-
-const WELL_KNOWN = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
 
 export function countSecrets(
   secrets: readonly FileSecret[],

@@ -21,6 +21,7 @@ import { requireContainerConsent, requireDatabaseConsent } from '../database-con
 import { enterAirflow, type Entered } from './enter.ts'
 import { CREATE_TABLES, PRINT_SETTINGS, RELAY, SETTINGS_MARK } from './programs.ts'
 import { composeArgs, containersError, isStopped, refreshed, runDocker, type Stack } from './stack.ts'
+import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 
 export interface StackDatabase {
   readonly target: DatabaseTarget
@@ -29,12 +30,17 @@ export interface StackDatabase {
   readonly stack: Stack
 }
 
+export const KEY_IN_VAULT = 'AIRFLOW__CORE__FERNET_KEY_SECRET'
+
 const PYTHON_MS = 600_000
 const CONNECT_MS = 60_000
 
 /** @throws {ImportError | AirflowDatabaseError} */
 export async function databaseOfStack(stack: Stack, { consent }: ConsentOptions): Promise<StackDatabase> {
   await requireContainerConsent(stack.cwd, { consent })
+  const needsVault = stack.services.some(({ environment }) => environment.has(KEY_IN_VAULT))
+  if (needsVault && stack.services.some(({ name }) => name === VAULT_SERVICE))
+    await runDocker(stack, composeArgs(stack, 'up', '--detach', '--wait', '--no-recreate', '--', VAULT_SERVICE))
   const source = await askForDatabase(stack)
   const dsn = readDsn(source.target.dsn)
   if (dsn.kind === 'sqlite' || dsn.endpoints.some(({ kind }) => kind === 'socket'))
