@@ -14,6 +14,7 @@ import { hideFromCompose } from './model/astro.ts'
 import { airflowName, type Variables, type Wanted } from './model/given-values.ts'
 import type { Project } from './project.ts'
 import { writeFiles } from './write-files.ts'
+import { variablesOf } from './model/env-entries.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -117,7 +118,18 @@ export function warnOfFallbacks(
   const names = new Set(
     served.map(airflowName).filter((name) => containers.some(({ environment }) => environment.has(name))),
   )
+  const listed = hub.hub.entries
+    .filter(({ kind, id }) => !missing.has(`${kind}:${id}`))
+    .flatMap((entry) => variablesOf(hub.hub, entry).map(({ name }) => name))
   for (const { where, get } of envFilesOf(project)) {
+    const copies = listed.filter((name) => get(name) !== undefined)
+    if (copies.length > 0)
+      warn(
+        observer,
+        `${where} still sets ${copies.join(', ')}, which Vault now provides`,
+        `delete the lines from ${where}`,
+        'clone-stale-env',
+      )
     const stale = [...names].filter((name) => get(name) !== undefined)
     if (stale.length > 0)
       observer.tell({

@@ -22,6 +22,8 @@ import { readSavedKeys, restoreKeys } from './dotenv-keys.ts'
 import { hadOtherStore } from './old-store.ts'
 import type { Survey } from './survey.ts'
 import { git, type GitCommand } from '../../base/system/git.ts'
+import { envFilesOf } from './clone-files.ts'
+import { earlierVariables, listedSecret } from './clone-listed.ts'
 
 export interface Recovered {
   readonly entries: readonly ImportedEntry[]
@@ -48,13 +50,18 @@ export async function recoverInClone(
   restoreKeys(project, { saved, old, isFresh: survey.stores.vault.size === 0 })
   const wanted = survey.valueless.filter(({ kind, id }) => !deleted.has(`${kind}:${id}`))
   if (wanted.length === 0 || old.size === 0 || (isService && hadOtherStore(early, project))) return NOTHING_RECOVERED
+  const sources = [...envFilesOf(project), ...earlierVariables(project, old)]
+  const listed = wanted.flatMap(
+    (one) => (one.kind === 'secret' && listedSecret(project, early.hub, one, sources)) || [],
+  )
+  for (const { entry, from } of listed) project.draft.remarks.push({ where: entry.id, text: `taken from ${from}` })
   const rebuilt = await rebuildEntries(survey, project, { wanted, old, processes, env: project.env })
   if (rebuilt.fromGit.length > 0)
     project.draft.remarks.push({
       where: someOf(rebuilt.fromGit),
       text: 'recovered from the last git commit before `plenum adopt` ran. If a colleague has changed a value since then, ask them for the current value',
     })
-  return rebuilt
+  return { ...rebuilt, entries: [...rebuilt.entries, ...listed.map(({ entry }) => entry)] }
 }
 
 interface Rebuilding {

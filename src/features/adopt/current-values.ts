@@ -2,13 +2,7 @@
  * Keeps `plenum adopt --undo` from bringing back a value that was replaced after the adoption. Drafts the current value
  * on top of the restored files, and warns about each entry for which it cannot.
  */
-import {
-  connectionEnvName,
-  environmentName,
-  type JsonObject,
-  providerOf,
-  variableEnvName,
-} from '../../airflow/index.ts'
+import { connectionEnvName, type JsonObject, providerOf, variableEnvName } from '../../airflow/index.ts'
 import { exportedConnection } from '../../airflow/exported.ts'
 import { append } from '../../base/collections/groups.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -17,7 +11,7 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readChangeRecord } from '../../hub/change-records.ts'
-import { flattenData, type Hub, NotEditable, RENAMED_FROM, SOURCE } from '../../hub/index.ts'
+import { flattenData, NotEditable, RENAMED_FROM, SOURCE } from '../../hub/index.ts'
 import { isMapping } from '../../hub/value.ts'
 import { isSameData, resultOf } from '../../sources/clean-up/index.ts'
 import { movedIn } from '../../sources/clean-up/text-edit.ts'
@@ -30,7 +24,7 @@ import { someOf } from './model/step.ts'
 import { passVariable } from './pass-variable.ts'
 import { NO_STORES, type Process, processesOf } from './processes.ts'
 import { notedMoves, type Project } from './project.ts'
-import type { EnvVar } from '../../hub/hub.ts'
+import { variablesOf } from './model/env-entries.ts'
 import type { Draft } from './model/draft.ts'
 
 interface Undo extends OperationOptions {
@@ -60,20 +54,22 @@ export async function draftCurrentValues(
     const names = moved.flatMap(({ name, path }) => (path === `${hub.hub.vault.mount}/${entry.path}` ? name : []))
     const change = changeOf(entry, since)
     const note = (fate: keyof typeof WARNINGS): void => append(fates, fate, titleOf(entry))
-    const listed = listedIn(hub.hub, entry)
+    const listed = variablesOf(hub.hub, entry)
     if (mayWrite && listed.length > 0 && isLive(entry.stored)) {
       const { current, adopted } = await readVersions(entry, since, undo)
       const isDrafted = draft.attempt(entry.id, () => {
         for (const { name, field, isFile } of listed) {
           const [was, is] = [adopted, current].map((data) => data && flattenData(entry.kind, data).get(field)?.reveal())
-          if (is === undefined || (textOf(is) === textOf(was) && hunks.some(({ before }) => before.includes(name))))
+          const text = textOf(is)
+          if (is === undefined || text === textOf(was) || [...restored.values()].some((one) => one.includes(text)))
             continue
-          if (!isFile) passVariable(project, name, textOf(is))
-          else draft.write(restoredFileWith(draft, textOf(was)), textOf(is))
-          if (textOf(is) !== textOf(was)) note('kept')
+          if (!isFile) passVariable(project, name, text)
+          else draft.write(restoredFileWith(draft, textOf(was)), text)
+          note('kept')
         }
       })
-      if (!isDrafted) note(change ?? 'added')
+      if (!isDrafted) note('replaced')
+      else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
       if (entry.kind === 'secret' || names.length === 0) continue
     }
     // A deleted row is restored with the current value.
@@ -95,16 +91,6 @@ export async function draftCurrentValues(
   const paths = [...new Set([...restored.keys(), ...draft.changed()])]
   const updated = paths.filter((path) => draft.read(path) !== restored.get(path))
   return { updated, hasNewer: fates.has('kept') || fates.has('replaced') }
-}
-
-/** Returns the environment variables that the entry replaces. */
-function listedIn({ entries, airflow }: Hub, { kind, id }: Entry): EnvVar[] {
-  const options = [...airflow.options].flatMap(([option, secret]) => {
-    const [section = '', key = ''] = option.split('.')
-    const name = environmentName({ section, key, value: '' })
-    return kind === 'secret' && secret === id ? { name, field: 'value', isFile: false } : []
-  })
-  return [...(entries.find((one) => one.kind === kind && one.id === id)?.envVars ?? []), ...options]
 }
 
 /** @throws {NotEditable} */

@@ -23,7 +23,7 @@ import { SharedYaml } from './model/shared-yaml.ts'
 import { KWARGS } from './model/wiring.ts'
 import type { Project } from './project.ts'
 
-const composeFilesOf = ({ deployment, hasContainers }: Project): string[] =>
+export const composeFilesOf = ({ deployment, hasContainers }: Project): string[] =>
   hasContainers ? [...deployment.files, ...(deployment.included ?? [])] : []
 
 export function hasModule({ environment }: Container): boolean {

@@ -43,6 +43,8 @@ import { findUnmoved, hadOtherStore, projectOf, readOldStore } from './old-store
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { readEntryOrNothing, surveyProject } from './survey.ts'
+import { earlierVariables, listedSecret } from './clone-listed.ts'
+import { variablesOf } from './model/env-entries.ts'
 
 export interface FillOptions extends OperationOptions {
   /** Another environment, or an env file. */
@@ -100,7 +102,11 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     ...(await readExternal(session)),
   }))
   const supplied = [source.file ?? [], processVariables(hub.env), envFilesOf(project)].flat()
-  for (const text of unusedValues(held, hub.hub.entries, supplied))
+  for (const text of unusedValues(
+    held.filter(({ entry }) => !entry.envVars?.some(({ isFile }) => isFile)),
+    hub.hub.entries,
+    supplied,
+  ))
     observer.tell({
       kind: 'warning',
       code: undefined,
@@ -245,7 +251,15 @@ async function findValues(
   const sources = [file ?? [], processVariables(hub.env), isLost ? [] : envFilesOf(project)].flat()
   const found: Found[] = []
   const rest: DeclaredEntry[] = []
+  let earlier: Variables[] | undefined = isLost ? [] : undefined
   for (const entry of wanted) {
+    if (entry.kind === 'secret' && variablesOf(hub.hub, entry).length > 0) {
+      earlier ??= earlierVariables(project, filesBeforeAdoption(project))
+      const listed = listedSecret(project, hub.hub, entry, [...sources, ...earlier])
+      if (listed === undefined) rest.push(entry)
+      else found.push(listed)
+      continue
+    }
     const given = givenValue(
       entry,
       hub.hub.entries,
@@ -319,7 +333,8 @@ function describeMissing(
   entry: DeclaredEntry,
   known: readonly Variables[],
 ): FilledClone['missing'][number] {
-  const variables = namesToSet(entry, hub.hub.entries).filter((name) =>
+  const listed = entry.kind === 'secret' ? variablesOf(hub.hub, entry).map(({ name }) => name) : []
+  const variables = (listed.length > 0 ? listed : namesToSet(entry, hub.hub.entries)).filter((name) =>
     known.every(({ get }) => get(name) === undefined),
   )
   const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``

@@ -5,19 +5,20 @@ import { decodeText, type ImportedEntry, projectAssigner } from '../../sources/r
 import { mentions } from '../../sources/clean-up/dotenv-edit.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type ChosenEntries, namesOf } from './entries.ts'
-import { hasModule, referencedNames, removeMoves, removeSources, wireMoves } from './env-edits.ts'
+import { composeFilesOf, hasModule, referencedNames, removeMoves, removeSources, wireMoves } from './env-edits.ts'
 import { usesOutsideAirflow } from './env-limits.ts'
 import { filesIn, findEnvReaders } from './env-readers.ts'
 import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
 import { listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
 import { type EnvMove, type HeldValue, KEEP, planEnvMoves, type Reason } from './model/env-moves.ts'
-import { holds } from './model/file-secrets.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { namesInCode } from './model/names-in-code.ts'
 import { pythonPathOf } from './model/observed.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
+import { environmentOf } from './model/compose.ts'
+import { SharedYaml } from './model/shared-yaml.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -124,7 +125,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
       }
       removeSources(project, envFiles, referenced, (name) => {
         const value = inFiles.get(name) ?? ''
-        const isSecret = survey.secrets.some(({ parts }) => holds(name, value, parts.reveal()))
+        const isSecret = survey.secrets.some((one) => one.name === name || sourcesOf(name).includes(one.name))
         return isSecret && !names.has(name) && !needed.some((one) => one.name === name && one.value.reveal() === value)
       })
       return failed
@@ -144,6 +145,14 @@ function originsOf(project: Project, envFiles: readonly string[]) {
   const isSet = (name: string): boolean => inFiles.has(name) || project.env.get(name) !== undefined
   for (const [name, value] of inFiles) add(name, [...mentions([value])].filter(isSet))
   for (const [name, used] of project.airflow().flatMap((one) => [...one.takes])) add(name, used)
+  // `takes` omits a variable that is unset here and has a default.
+  const services = project.airflow().map(({ name }) => name)
+  for (const path of composeFilesOf(project))
+    project.draft.attempt(path, () => {
+      const yaml = new SharedYaml(project.draft.read(path))
+      for (const [name, text] of services.flatMap((service) => [...environmentOf(yaml, service)]))
+        add(name, mentions([text.replaceAll('$$', '')]))
+    })
   const sourcesOf = (name: string): string[] => {
     const all = new Set(takes.get(name))
     for (const one of all) for (const next of takes.get(one) ?? []) all.add(next)

@@ -8,6 +8,7 @@ import type { ImportedEntry, Origin } from '../../sources/read/index.ts'
 import { isFreshExport } from './database.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
+import { isDistinctive } from './model/file-secrets.ts'
 
 /** Each edit parses the file. */
 const MAX_VARIABLES = 200
@@ -29,11 +30,12 @@ export function draftPlainVariables(
     if (typeof value !== 'string' || findSecrets(id, jsonOf(value) ?? value).length > 0) continue
     const isInGit = ({ place, source }: Origin): boolean => {
       const path = 'file' in place ? project.pathOf(place.file) : undefined
-      if (path === undefined || !survey.facts.isShared(path)) return false
+      // Plenum does not recognise every secret, so a value that could be one stays out of git.
+      if (path === undefined || isDistinctive(value) || !survey.facts.isShared(path)) return false
       return source.startsWith('airflow-') || decodeLossy(project.originalFile(path)).includes(value)
     }
     const isSetting = ({ place }: Origin): boolean =>
-      place.kind === 'lines' && classifyName(id, sensitive(value)).kind === 'configuration'
+      'file' in place && classifyName(id, sensitive(value)).kind === 'configuration'
     if (!origins.some((origin) => !isFreshExport({ origin }) && (isInGit(origin) || isSetting(origin)))) continue
     const { file, keys } = declarationPath(hub, entry)
     const path = project.pathOf(file)

@@ -195,7 +195,7 @@ async function attempt(
   const env = moves
     ? planEnv(project, survey, { chosen, entries: objects, held, refused: limits.refused }, options)
     : NO_ENV_PLAN
-  const entries = [...imported.filter(({ id }) => !env.entries.some((one) => one.id === id)), ...env.entries]
+  const entries = withSecrets(imported, env.entries)
   const wired = draft.snapshot()
   project.takeCode(code, edits)
   for (const { path, line, why } of edits.left)
@@ -283,6 +283,15 @@ async function attempt(
     ),
   )
   return { planned, changes: [...changes, ...direct], failed }
+}
+
+/** A clone may get some fields of a secret from git history, and others from its own files. */
+function withSecrets(entries: readonly ImportedEntry[], secrets: readonly ImportedEntry[]): ImportedEntry[] {
+  const merged = secrets.map((secret) => {
+    const old = entries.find(({ kind, id }) => kind === 'secret' && id === secret.id)?.data.reveal()
+    return { ...secret, data: secret.data.map((fields) => ({ ...old, ...fields })) }
+  })
+  return [...entries.filter(({ kind, id }) => kind !== 'secret' || !secrets.some((one) => one.id === id)), ...merged]
 }
 
 /** A delivered variable has the value that it had before. */

@@ -6,12 +6,15 @@ import { followUps } from './model/follow-ups.ts'
 import type { SecretCount } from './model/secret-count.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
 import type { Planned } from './plan.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 
 export function* secretItems(planned: Planned, { moved, stayed }: SecretCount): Generator<Item> {
   const { survey, project, env, hub, opened, after } = planned
   const blocked = stayed.find(({ couldMove }) => couldMove)
   // In an adopted project, the secrets left the files in an earlier run.
-  if (blocked !== undefined && moved.length === 0 && !survey.early.hub.entries.some(({ external }) => external))
+  const isAdopted = survey.early.hub.entries.some(({ external }) => external)
+  const hasRows = opened.selection.entries.some(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
+  if (blocked !== undefined && moved.length === 0 && !isAdopted && !hasRows)
     yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
   const delivered = env.moves.map(({ name }) => name)
@@ -27,12 +30,16 @@ export function* secretItems(planned: Planned, { moved, stayed }: SecretCount): 
   const unnamed = opened.selection.entries.filter(
     (entry) =>
       entry.kind !== 'secret' &&
-      namesOf(entry).length > 0 &&
+      namesOf(entry).some((name) => objectOfName(name)) &&
       !survey.asked.has(entry.id.toUpperCase()) &&
       !entry.id.endsWith('_default'),
   )
   if (unnamed.length > 0)
-    yield ['notes', 'value', `No code names ${someOf(unnamed.map(({ id }) => id))}. In Vault, IDs are case-sensitive`]
+    yield [
+      'notes',
+      'value',
+      `No code names ${someOf(unnamed.map(({ id }) => id))}. Vault is case-sensitive, so look it up with this spelling`,
+    ]
   const inAirflow = project.airflow().map((service) => filesIn(project, service))
   const owner = hub.hub.projects.length > 1 ? ` --project ${env.moves[0]?.at.project}` : ''
   yield* followUps({

@@ -24,7 +24,7 @@ export async function withTrialStack<T>(
   { airflow, signal }: { readonly airflow: string; readonly signal: AbortSignal },
   work: (stack: Stack) => Promise<T>,
 ): Promise<T> {
-  if (project.deployment.kind === 'compose') return work(await stackOf(project, signal))
+  if (project.deployment.kind === 'compose') return withoutNewVolumes(await stackOf(project, signal), work)
   const cwd = project.at(project.deployment.home)
   const env = { ...project.env.all(), PWD: cwd }
   const docker = findDocker(cwd, env)
@@ -41,6 +41,26 @@ export async function withTrialStack<T>(
     await runDocker({ ...stack, signal: undefined }, composeArgs(stack, 'down', '--volumes', '--rmi=local')).finally(
       () => rmSync(dirname(base), { recursive: true }),
     )
+  }
+}
+
+/** Compose creates all of the project's volumes for any service. Adopt would later take an empty one for a database. */
+async function withoutNewVolumes<T>(stack: Stack, work: (stack: Stack) => Promise<T>): Promise<T> {
+  const docker = { ...stack, signal: undefined }
+  const list = (...filters: string[]): Promise<string[]> =>
+    runDocker(docker, [
+      'volume',
+      'ls',
+      '--quiet',
+      `--filter=label=com.docker.compose.project=${stack.name}`,
+      ...filters,
+    ])
+  const before = await list()
+  try {
+    return await work(stack)
+  } finally {
+    const created = (await list('--filter=dangling=true')).filter((name) => !before.includes(name))
+    if (created.length > 0) await runDocker(docker, ['volume', 'rm', '--', ...created])
   }
 }
 

@@ -218,7 +218,7 @@ function* database({ survey, undefinedIds, held }: Planned, { skip = [] }: PlanO
 }
 
 function* values(
-  { held, copies, survey, opened, connection, project }: Planned,
+  { held, copies, survey, opened, connection, project, env }: Planned,
   options: PlanOptions,
 ): Generator<Item> {
   const { except = [], skip = [] } = options
@@ -226,6 +226,9 @@ function* values(
   if (except.length > 0) yield ['notes', 'skipped', `Excluded by --except: ${someOf(except)}`]
   const wanted = held.filter(
     ({ kind, id }) => kind === 'environment' || isSelected([id, id.toUpperCase()], kind, { only: [], except }),
+  )
+  const delivered = new Set(
+    env.moves.flatMap(({ name }) => [`environment:${name}`, ...[objectOfName(name) ?? []].flat().map(caselessKey)]),
   )
   const differing = wanted.filter(({ reason }) => reason === 'differs')
   const [first] = differing
@@ -250,7 +253,8 @@ function* values(
     ]
   const byText = new Map<string, UnmovedEntry[]>()
   for (const one of wanted)
-    if (!['differs', 'unchecked'].includes(one.reason) && !hidden.includes(one)) append(byText, one.text, one)
+    if (!['differs', 'unchecked'].includes(one.reason) && !hidden.includes(one) && !delivered.has(caselessKey(one)))
+      append(byText, one.text, one)
   for (const [text, all] of byText)
     yield ['notes', 'value', `Not imported: ${someOf(all.map(({ id, where }) => `${id} (${where})`))}: ${text}`]
   if (copies.length > 0)

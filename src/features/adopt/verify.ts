@@ -27,7 +27,7 @@ export interface AdoptionVerification {
    * `lacksValuesOnly` ignores these roles.
    */
   readonly untriedRoles?: readonly string[]
-  /** Whether the only failures are external entries that have no value. */
+  /** Whether the only failures are entries that have no value yet. */
   readonly lacksValuesOnly: boolean
   /** The result of loading the DAGs. Undefined if they were not loaded. */
   readonly dags: { readonly loaded: number; readonly broken: readonly string[] } | undefined
@@ -79,6 +79,8 @@ export async function verifyAdoption(
       // Malformed values are only warnings, because they were already malformed before the adoption.
       const { ok, lookups, isolation } = withValuesAsWarnings(withoutUntried(report))
       const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
+      // With the embedded server, the next step is `plenum up`, which writes the values in plenum.yaml.
+      const isUpNext = hub.target.kind === 'embedded'
       const failed = lookups.filter(({ outcome }) => outcome.kind !== 'resolved')
       return {
         findings,
@@ -86,7 +88,7 @@ export async function verifyAdoption(
         isVerified: ok && untried.length === 0,
         ...(untried.length > 0 && { untriedRoles: untried }),
         lacksValuesOnly:
-          failed.every(({ external, outcome }) => external === true && outcome.kind === 'missing') &&
+          failed.every(({ external, outcome }) => (external === true || isUpNext) && outcome.kind === 'missing') &&
           isolation.every(({ problem, expected }) => problem === undefined || expected === 'found'),
         dags: dags && { loaded: dags.ids.length, broken: dags.broken },
         lostDags: dags === undefined ? [] : lostDags(hub, before, dags),

@@ -23,14 +23,13 @@ afterAll(() => {
 useProjects()
 afterEach(() => void (disk.beforeWrite = undefined))
 
-const KEY = `${Buffer.from('the key of a small test project!').toString('base64url')}=`
-/** The key moves into .env while other values leave it, and compose.yaml both gains and loses lines. */
+/** compose.yaml both gains and loses lines. */
 const FILES = {
   ...SMALL,
   '.dockerignore': 'logs\n',
-  'compose.yaml': composeWith(`AIRFLOW__CORE__FERNET_KEY: ${KEY}\n      PIT_TOKEN: \${PIT_TOKEN}`),
+  'compose.yaml': composeWith('PIT_TOKEN: ${PIT_TOKEN}'),
 }
-const WRITES = 8
+const WRITES = 6
 const QUICK = { ...YES, skip: ['proof'], vault: 'embedded' } as const
 
 function failAt(isFailing: (write: number) => boolean): void {
@@ -53,7 +52,6 @@ it('leaves Airflow its values at every write of an adoption and of its undo', as
   for (const { '.env': env, 'compose.yaml': compose, 'dags/pit.py': dag, 'plenum.yaml': hub } of states) {
     const isWired = compose.includes('SECRETS__BACKEND') && Boolean(hub)
     const hasVariable = env.includes('kanary-2') && compose.includes('PIT_TOKEN:')
-    expect(env + compose).toContain(KEY)
     expect(isWired || env.includes('kanary-1')).toBe(true)
     expect(dag.includes('os.environ[') ? hasVariable : isWired).toBe(true)
   }

@@ -61,7 +61,7 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   expect(ending).toContain('plenum add connection project_trading_broker --project trading')
   expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis')
   expect(ending).toContain('plenum add variable exchange_key')
-  expect(ending).toMatch(/docker compose up -d --build\n\nThe imported values exist only in \.plenum/)
+  expect(ending).toMatch(/docker compose up -d --build\n\n1 of 3 secrets left your files/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',
     'market_analysis',
@@ -330,7 +330,7 @@ it('prints a numbered list and exits with status 1 if it cannot wire Airflow, or
   expect([status, text]).toEqual([
     1,
     expect.stringMatching(
-      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n$/,
+      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n\n0 of 2 secrets left your files/,
     ),
   ])
   expect(text).not.toMatch(/Adopted\.|all results are the same|verified/)

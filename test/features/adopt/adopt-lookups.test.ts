@@ -40,20 +40,23 @@ it.each([
     },
     ['TIDE_KEY'],
   ],
-  ['a computed id', { 'dags/pit.py': dagWith('Variable.get(os.getcwd())') }, ['TIDE_KEY', 'tide_key']],
-  [
-    'code with one literal and one lowercased id',
-    { 'dags/pit.py': dagWith('Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())') },
-    ['TIDE_KEY', 'tide_key'],
-  ],
 ])('spells the ID as %s looks it up', async (_, code, ids) => {
   const done = await adopt(project({ ...BASE, ...code }), DRY)
-  expect(idsOf(done).toSorted()).toEqual(ids.map((id) => `variable:${id}`))
-  expect(done.files.find(({ path }) => path === '.env')?.diff).toContain('is in Vault')
-  const explained = done.remarks.filter(({ text }) => text.includes('each spelling'))
-  expect(explained.map(({ where }) => where.split(' and ').toSorted())).toEqual(
-    ids.length === 1 ? [] : [ids.map((id) => `${id} (dags/pit.py)`)],
-  )
+  expect(idsOf(done)).toEqual(ids.map((id) => `variable:${id}`))
+  expect(done.secrets?.moved).toEqual(['AIRFLOW_VAR_TIDE_KEY'])
+})
+
+it.each([
+  ['a computed id', 'Variable.get(os.getcwd())'],
+  ['one literal and one lowercased id', 'Variable.get("TIDE_KEY"), Variable.get(os.getcwd().lower())'],
+])('keeps one value under its variable name for code with %s', async (_, code) => {
+  const folder = project({ ...BASE, 'dags/pit.py': dagWith(code) })
+  const done = await adopt(folder, DRY)
+  expect(idsOf(done)).toEqual([])
+  expect(done.files.find(({ path }) => path === 'plenum.yaml')?.diff).toContain('AIRFLOW_VAR_TIDE_KEY: ')
+  expect(done.secrets?.moved).toEqual(['AIRFLOW_VAR_TIDE_KEY'])
+  await adopt(folder, QUICK)
+  expect(filesOf(folder)['.env']).toBe(BASE['.env'])
 })
 
 it.each([
@@ -210,7 +213,7 @@ it('ignores mentions in comments, tests and other deployments, and warns about m
     text: expect.stringMatching(/tests\/test_pit\.py.*the real values from Vault/),
     commands: ['AIRFLOW__SECRETS__BACKEND= pytest'],
   })
-  expect(notes.at(-1)?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
+  expect(notes.find(({ kind }) => kind === 'deployment')?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
 })
 
 it.each([
@@ -221,7 +224,7 @@ it.each([
   const folder = project({ '.env': 'TIDE_PASSWORD=kanary\n', 'compose.yaml': compose, ...more })
   await adopt(folder, QUICK)
   expect(filesOf(folder)['.env']?.includes('kanary')).toBe(stays)
-  expect(filesOf(folder)['compose.yaml']).toContain('AIRFLOW_CONN_TIDE is in Vault')
+  expect(filesOf(folder)['compose.yaml']).not.toContain('AIRFLOW_CONN_TIDE')
 })
 
 it.each([
@@ -232,7 +235,7 @@ it.each([
   ['a template', 'dbt/profiles.yml.template', 'password: $AIRFLOW_VAR_TIDE_KEY\n'],
 ])('keeps a variable in the environment for %s', async (_, path, text) => {
   const folder = project({ ...BASE, [path]: text })
-  expect((await adopt(folder, QUICK)).adopted).toBe(true)
+  expect(idsOf(await adopt(folder, QUICK))).toEqual([])
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
 })
 
@@ -257,11 +260,10 @@ it.each([
   ['Taskfile.yaml', 'tasks:\n  up:\n    cmds:\n      - docker compose --env-file team.env up\n', false],
   ['Makefile', 'up:\n\tdocker-compose \\\n  --env-file=team.env up\n', false],
   ['up.sh', 'docker compose --env-file ./.env up\n', true],
-])('requires a key in .env only if %s lets Compose read that file', async (path, text, moves) => {
-  const compose = `services:\n  scheduler:\n    ${IMAGE}\n    environment:\n      AIRFLOW__CORE__FERNET_KEY: ''\n`
-  const folder = project({ 'compose.yaml': compose, [path]: text })
-  await adopt(folder, QUICK)
-  expect(filesOf(folder)['compose.yaml'].includes('FERNET_KEY:?')).toBe(moves)
+])('moves a value from .env only if %s lets Compose read that file', async (path, text, moves) => {
+  const compose = `services:\n  scheduler:\n    ${IMAGE}\n    environment:\n      PIT_TOKEN: \${PIT_TOKEN}\n`
+  const folder = project({ 'compose.yaml': compose, '.env': 'PIT_TOKEN=kanary\n', [path]: text })
+  expect((await adopt(folder, DRY)).secrets?.moved).toEqual(moves ? ['PIT_TOKEN'] : [])
 })
 
 it('repeats the options of the run in the commands that it prints', async () => {

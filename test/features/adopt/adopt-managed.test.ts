@@ -76,5 +76,5 @@ it.each([
 ])('distinguishes a Dockerfile that sets a connection from one that reads it: %j', async (more, reads) => {
   const Dockerfile = `${ASTRO.Dockerfile}ENV A=1 \\\n  AIRFLOW_CONN_WH=ftp://u:kanary-2@h\n${more}`
   const report = JSON.stringify(await adopt(project({ ...ASTRO, Dockerfile }), DRY))
-  expect(report.includes('Dockerfile reads the variable')).toBe(reads)
+  expect(report.includes('code reads the value directly')).toBe(reads)
 })

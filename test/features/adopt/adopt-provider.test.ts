@@ -33,7 +33,8 @@ it('believes what was observed in one service for all services of that image', a
     const folder = project(files)
     const survey = await surveyProject(folder, locateAirflow(folder, YES)[0], { ...YES, skip: ['database'] })
     const opened = survey.open()
-    provide(opened, survey, {}, new Map([['scheduler', hasProvider]]))
+    const answers = new Map([['scheduler', { provider: hasProvider ? '4.5.2' : undefined }]])
+    provide(opened, { ...survey, observed: { ...survey.observed, answers } }, {})
     return opened.draft.changed()
   }
   expect(await providing(UV, true)).toEqual([])

@@ -28,11 +28,7 @@ const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map
 
 it.each([
   ['with the history', [], []],
-  [
-    'without the history',
-    ['--depth=1'],
-    ['plenum add connection tide', 'plenum add variable pit_token', 'plenum add variable zone'],
-  ],
+  ['without the history', ['--depth=1'], ['plenum add connection tide', 'plenum add variable pit_token']],
 ])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, commands) => {
   const key = 'hF0Hb1mZ8Tq5JtS2cVYw1rX9uKkQ3nLzPpEoGd7AaBc='
   const env = (who: string) => `AIRFLOW_VAR_GATE_TOKEN=${who}-1\nPIT_TOKEN=${who}-2\nTIDE_PASSWORD=${who}-3\n`
@@ -46,6 +42,9 @@ it.each([
   })
   commit(folder)
   await adopt(folder, QUICK)
+  // Earlier releases moved the key to .env.
+  const compose = filesOf(folder)['compose.yaml']?.replace(key, '${AIRFLOW__CORE__FERNET_KEY:?run plenum adopt}')
+  writeFileSync(join(folder, 'compose.yaml'), compose ?? '')
   commit(folder)
   const clone = mkdtempSync(join(work, 'clone-'))
   execFileSync('git', ['clone', '-q', ...how, `file://${folder}`, clone])

@@ -89,7 +89,7 @@ it('keeps BOMs and line endings, and changes no file if one is edited during the
   const folder = project(files)
   expect(JSON.stringify(await adopt(folder, YES))).not.toContain('kanary')
   const after = filesOf(folder)
-  for (const path of Object.keys(files)) expect(after[path]).toMatch(/^\uFEFF(?:.*\r\n)+$/)
+  for (const path of Object.keys(files)) expect(after[path]).toMatch(/^\uFEFF(?:.*\r\n)*$/)
   expect(after['.env']).not.toContain('kanary')
   expect(after['compose.yaml']).toMatch(/\/run\/plenum[^]*host-gateway/)
   await undoAdoption(folder, YES)
@@ -275,22 +275,15 @@ it('hides numbers, dict keys and strings inside f-strings in the diff', async ()
   expect(JSON.stringify(files)).not.toMatch(/kanary|90417/)
 })
 
-it('edits a symlinked file once, and keeps the generated Fernet key on undo', async () => {
+it('edits a symlinked file once, and changes no unrelated setting', async () => {
   const folder = project({ '.env.dev': SMALL['.env'], 'compose.yaml': EMPTY_KEY, 'dags/pit.py': SMALL['dags/pit.py'] })
   symlinkSync('.env.dev', join(folder, '.env'))
   const before = filesOf(folder)
-  const done = await adopt(folder, { ...YES, skip: ['proof'] })
-  const key = /FERNET_KEY=(.*)/.exec(filesOf(folder)['.env.dev'] ?? '')?.[1]
-  expect(JSON.stringify(done)).not.toContain(key)
-  expect(filesOf(folder)['.env']).not.toContain('kanary')
+  await adopt(folder, { ...YES, skip: ['proof'] })
+  expect(filesOf(folder)['.env']).toBe('')
+  expect(filesOf(folder)['compose.yaml']).toContain("AIRFLOW__CORE__FERNET_KEY: ''")
   await undoAdoption(folder, YES)
   expect(filesOf(folder)).toEqual(before)
-  const kept = join(
-    folder,
-    '.plenum',
-    readdirSync(join(folder, '.plenum')).find((one) => one.startsWith('fernet')) ?? '',
-  )
-  expect([readFileSync(kept, 'utf8'), statSync(kept).mode & 0o777]).toEqual([`${key}\n`, 0o600])
 })
 
 it.each(['linked', 'mounted'])('does not remove values when code is %s from outside the project', async (how) => {

@@ -8,6 +8,8 @@ import { objectOfName } from '../../../sources/dags/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import type { EnvMove } from './env-moves.ts'
 import { isDistinctive } from './file-secrets.ts'
+import { environmentName } from '../../../airflow/index.ts'
+import type { EnvVar } from '../../../hub/hub.ts'
 
 export interface Field extends Pick<DeclaredEntry, 'kind' | 'id' | 'project'> {
   /** A field of a secret, or a dotted field of a connection. */
@@ -44,6 +46,16 @@ export function listedField(hub: Hub, { name, option }: Pick<EnvMove, 'name' | '
       return { kind, id, project, field: kind === 'secret' ? splitFieldPath(field).join() : field }
   }
   return undefined
+}
+
+/** Returns the environment variables that the entry replaces. */
+export function variablesOf({ entries, airflow }: Hub, { kind, id }: Pick<Field, 'kind' | 'id'>): EnvVar[] {
+  const options = [...airflow.options].flatMap(([option, secret]) => {
+    const [section = '', key = ''] = option.split('.')
+    const name = environmentName({ section, key, value: '' })
+    return kind === 'secret' && secret === id ? { name, field: 'value', isFile: false } : []
+  })
+  return [...(entries.find((one) => one.kind === kind && one.id === id)?.envVars ?? []), ...options]
 }
 
 export function storedText(vault: Store, { kind, id, field }: Field): Sensitive<Json> | undefined {

@@ -36,16 +36,19 @@ export function* followUps({ code, delivered, isInAirflow, hasContainers, exec }
       `These CI jobs use Airflow's containers, which now need Vault: ${jobs.join(', ')}. Give each job the secrets as environment variables, and add this step before Airflow starts (docs/guides/compose.md)`,
       'plenum up',
     ]
-  const outside = readingCode(code).filter((file) => hasContainers && !isInAirflow(file.path))
-  const readers = [...outside, ...code.filter(isTest)].filter(
-    ({ text }) =>
-      LOADS_FILE.test(text) && delivered.some((name) => text.includes(name) || /\bload_dotenv\(/.test(text)),
+  const outside = readingCode(code).filter(
+    ({ path }) => hasContainers && (!isInAirflow(path) || /Makefile$/.test(path)),
   )
+  const names = (text: string): boolean => delivered.some((name) => text.includes(name))
+  const readers = [
+    ...outside.filter(({ text }) => names(text) || (delivered.length > 0 && /\bload_dotenv\(/.test(text))),
+    ...code.filter((file) => isTest(file) && LOADS_FILE.test(file.text) && names(file.text)),
+  ]
   if (readers.length > 0)
     yield [
       'notes',
       'deployment',
-      `These files load variables that have left the env file: ${someOf(readers.map(({ path }) => path))}. Outside Airflow, start them with`,
+      `These files may read variables that have left the env file: ${someOf(readers.map(({ path }) => path))}. Outside Airflow, start them with`,
       exec,
     ]
 }

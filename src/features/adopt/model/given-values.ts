@@ -11,7 +11,7 @@ import type { ImportedEntry, Origin } from '../../../sources/read/index.ts'
 import { isSameData } from '../../../sources/clean-up/index.ts'
 import { connectionEnvName, variableEnvName } from '../../../airflow/index.ts'
 
-export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape'>
+export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape' | 'envVars'>
 
 /** A file's variables, or those of the process. */
 export interface Variables {
@@ -40,7 +40,9 @@ export function namesToSet(entry: Wanted, all: readonly Wanted[]): string[] {
 }
 
 /** The fields of an imported `.env` keep their names. Any other field, such as `user`, needs the secret's name too. */
-function fieldVariable({ id }: Wanted, field: string): string {
+function fieldVariable({ id, envVars }: Wanted, field: string): string {
+  const listed = envVars?.find((one) => one.field === field)?.name
+  if (listed !== undefined) return listed
   return id.endsWith('/env') ? field : portable(`${id}_${field}`.toUpperCase())
 }
 
@@ -77,9 +79,10 @@ function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables)
   // Adopt turns API_TOKEN into the variable `api_token`. A variable named `user` must not get the shell's USER.
   const former = kind === 'variable' && isSecretName(id.toUpperCase()) ? [id.toUpperCase()] : []
   const own = airflowName(entry)
+  const listed = kind === 'variable' ? (entry.envVars ?? []).map((one) => one.name) : []
   // `namesToSet` may compare all entries, and this runs for each entry at every `plenum up`.
   const spellings = get(portable(own)) === undefined ? [] : namesToSet(entry, all)
-  const name = [own, ...spellings, ...former].find((one) => get(one) !== undefined)
+  const name = [own, ...spellings, ...former, ...listed].find((one) => get(one) !== undefined)
   const value = name === undefined ? undefined : get(name)
   if (name === undefined || value === undefined) return undefined
   const from = `${name} in ${where}`
@@ -123,7 +126,7 @@ function fromFields(entry: Wanted, sources: readonly Variables[]): GivenValue | 
   }
 }
 
-function imported({ kind, id, project }: Wanted, data: ImportedEntry['data']): ImportedEntry {
+export function imported({ kind, id, project }: Wanted, data: ImportedEntry['data']): ImportedEntry {
   return {
     kind,
     id,

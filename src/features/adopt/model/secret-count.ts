@@ -4,6 +4,7 @@ import { linesOf } from '../../../sources/clean-up/text-edit.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import type { Reason } from './env-moves.ts'
 import { type FileSecret, isDistinctive, WELL_KNOWN } from './file-secrets.ts'
+import { hunksBetween } from './diff.ts'
 
 export interface StayedSecret extends Reason {
   readonly name: string
@@ -33,19 +34,24 @@ export function countSecrets(
   { before, after, all, isCommitted }: Files,
   reasonFor: (secret: FileSecret) => Reason,
 ): SecretCount {
-  const lines = new Map(
-    [...new Set(secrets.map(({ file }) => file))].map((file) => {
-      const [old, now] = [linesOf(before(file)), linesOf(after(file))]
-      return [file, { old, now, kept: new Set(now) }]
+  const shifts = new Map(
+    [...groupBy(secrets, ({ file }) => file).keys()].map((file) => {
+      const [old, now] = [before(file), after(file)]
+      return [file, { hunks: old === now ? [] : hunksBetween(old, now), now: linesOf(now) }]
     }),
   )
-  const isStillSet = ({ name, file, line, parts }: FileSecret): boolean => {
-    const { old = [], now = [], kept } = lines.get(file) ?? {}
-    if (kept?.has(old[line - 1] ?? '')) return true
-    return now.some((one) => one.includes(name) && parts.reveal().some((part) => one.includes(part)))
+  /** Returns the secret's line in the edited file, or undefined if it is gone. */
+  const lineOf = ({ name, file, line, parts }: FileSecret): number | undefined => {
+    const { hunks = [], now = [] } = shifts.get(file) ?? {}
+    const hunk = hunks.findLast(({ lineBefore }) => lineBefore < line)
+    const past = line - (hunk?.lineBefore ?? 0) - linesOf(hunk?.before ?? '').length
+    if (past > 0) return (hunk?.lineAfter ?? 0) + linesOf(hunk?.after ?? '').length + past
+    // The line may have been reformatted.
+    const index = now.findIndex((one) => one.includes(name) && parts.reveal().some((part) => one.includes(part)))
+    return index === -1 ? undefined : index + 1
   }
   const groups = [...groupBy(secrets, ({ name, parts }) => JSON.stringify([name, parts.reveal()])).values()]
-  const set = new Set(secrets.filter(isStillSet))
+  const set = new Set(secrets.filter((one) => lineOf(one) !== undefined))
   const copies = copiesOf(
     groups.flatMap((group) => (group.some((one) => set.has(one)) ? [] : [group[0]])),
     all,
@@ -55,7 +61,11 @@ export function countSecrets(
     const [own, places] = [group.filter((one) => set.has(one)), copies.get(group[0])]
     const { name } = group[0]
     if (own[0] !== undefined)
-      stayed.set(group[0], { name, where: own.map(({ file, line }) => `${file}:${line}`), ...reasonFor(own[0]) })
+      stayed.set(group[0], {
+        name,
+        where: [...new Set(own.map((one) => `${one.file}:${lineOf(one)}`))],
+        ...reasonFor(own[0]),
+      })
     else if (places !== undefined)
       stayed.set(group[0], {
         name,

@@ -16,7 +16,7 @@ const MAX_LINE = 1000
 const NAME = String.raw`\b(\w*(?:passw(?:or)?d|secret|token|_key|apikey|webhook)\w*)`
 const QUOTED = new RegExp(String.raw`${NAME}["']?\]? *(?::|=|, ) *["']([^"'\s{}$<>%]+)["']`, 'gi')
 const PLAIN = new RegExp(String.raw`^\s*(?:export )?${NAME}(?:: +|=)([^"'\s{}$<>%|&*\[(]+)\s*$`, 'gi')
-const URL = /\b([a-z][\w+]*):\/\/[^\s/:@{$]*:[^\s/@{}$<%]+@[\w.-]+/g
+const URL = /\b([a-z][\w+]*):\/\/[^\s/:@{$]*:(?!pass(?:word)?@)[^\s/@{}$<%]+@[\w.-]+/g
 const FLAG = /(?:^|\s)--([a-z-]*password)[ =]["']?([^\s"'{}$<\\]+)/g
 /** A name such as `db_password` usually refers to a secret that is stored elsewhere. */
 const IDENTIFIER = /^[A-Za-z_./-]+$/

@@ -194,6 +194,8 @@ export interface FileFacts {
   }[]
   /** The Airflow options that plenum.yaml stores in Vault. */
   readonly hubOptions: LocatedText[]
+  /** The names under `env_vars` in plenum.yaml. */
+  readonly hubEnvVars: string[]
   readonly vaultSecrets: VaultSecret[]
   /** The Vault folders for the entries that plenum.yaml declares. Empty if plenum.yaml sets `teams: apart`. */
   readonly hubFolders: VaultFolder[]

@@ -125,6 +125,7 @@ function emptyFileFacts(): FileFacts {
     passwords: [],
     charts: [],
     hubOptions: [],
+    hubEnvVars: [],
     vaultSecrets: [],
     hubFolders: [],
     hubVersions: [],

@@ -7,6 +7,7 @@ import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { Definition, FileFacts } from '../facts.ts'
 import { loginOf } from '../values.ts'
 import type { Tree } from './tree.ts'
+import { objectOfName } from '../../../../sources/dags/index.ts'
 
 export function readExport(tree: Tree, into: FileFacts): void {
   const add = (kind: Definition['kind'], id: string, { at }: Tree, password: string): void => {
@@ -41,6 +42,11 @@ export function readHub(hub: Tree, open: (path: string) => Tree | undefined, int
     const file = project.get('file').text
     return file === '' ? project : (open(posix.join(posix.dirname(hub.at.file), file)) ?? [])
   })
+  for (const [name, { at }] of projects.flatMap((project) => project.get('env_vars').entries)) {
+    into.hubEnvVars.push(name)
+    const object = objectOfName(name)
+    if (object !== undefined) into.definitions.push({ ...object, store: 'environment', at })
+  }
   for (const kind of ['connection', 'variable'] as const) {
     const entries = projects.flatMap((project) => project.get(`${kind}s`).entries)
     for (const [id, { at }] of entries) into.definitions.push({ kind, id, store: 'hub', at })

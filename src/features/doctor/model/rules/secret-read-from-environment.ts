@@ -8,7 +8,7 @@ import type { Rule } from '../rule.ts'
 export const secretReadFromEnvironment: Rule = {
   code: 'secret-read-from-environment',
   level: 'warning',
-  *check({ dags, airflow, hubVersions }) {
+  *check({ dags, airflow, hubVersions, hubEnvVars }) {
     const ids = new Set(dags.uses.map(({ id }) => id))
     const reads = dags.uses.filter(
       ({ kind, how, id, isInScript }) =>
@@ -22,7 +22,15 @@ export const secretReadFromEnvironment: Rule = {
       const object = objectOfName(id)
       const target = targets.get(id)
       const hint = target && replacementFor(at, target, major)
-      if (object !== undefined)
+      if (hubEnvVars.includes(id))
+        yield {
+          at,
+          id,
+          hint,
+          level: 'note',
+          text: `${at.by} reads ${id}, which Airflow gets from Vault only when it starts`,
+        }
+      else if (object !== undefined)
         yield {
           at,
           id,

@@ -1,0 +1,76 @@
+/** Finds a clone's values for the secrets that plenum.yaml lists under `env_vars` or `airflow.options`. */
+import { posix } from 'node:path'
+import { groupBy } from '../../base/collections/groups.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import { decodeLossy } from '../../base/text/index.ts'
+import { splitFieldPath } from '../../hub/field-path.ts'
+import type { DeclaredEntry, Hub } from '../../hub/index.ts'
+import type { ImportedEntry, TextFile } from '../../sources/read/index.ts'
+import { projectFiles } from '../doctor/index.ts'
+import { diskFilesWith } from '../import/index.ts'
+import { variablesOf } from './model/env-entries.ts'
+import { isKeyFile, secretParts } from './model/file-secrets.ts'
+import { imported, type Variables } from './model/given-values.ts'
+import { formatOf, settingsInText } from './model/settings.ts'
+import type { Project } from './project.ts'
+import { newKey } from './safe-edits.ts'
+
+const HISTORY = 'the last git commit before `plenum adopt` ran'
+const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
+
+const NEW_KEYS: Variables = {
+  where: 'a new key, which cannot decrypt existing database rows',
+  get: (name) => (name.startsWith('AIRFLOW__') && GENERATED.test(name) ? sensitive(newKey()) : undefined),
+}
+
+/** Returns what Airflow got from the `old` files, with this clone's `.env`, and then new keys for Airflow itself. */
+export function earlierVariables(project: Project, old: ReadonlyMap<string, TextFile>): Variables[] {
+  const configs = [...old.values()].filter(({ shown }) => formatOf(shown) === 'cfg')
+  const values = new Map([
+    ...configs.flatMap((file) => settingsInText(file.shown, decodeLossy(file))),
+    ...project
+      .containers(old)
+      .flatMap(({ isAirflow, environment }) => (isAirflow ? [...environment] : []))
+      .map(([name, value]) => [name, value.reveal()] as const),
+  ])
+  const get = (name: string) => {
+    const text = values.get(name) ?? ''
+    // A URL whose password came from an unset variable has no secret.
+    return secretParts(name, text).length > 0 || text.startsWith('/') ? sensitive(text) : undefined
+  }
+  return [{ where: HISTORY, get }, NEW_KEYS]
+}
+
+/** Returns the secret with the fields that some source has, or undefined if there are none. */
+export function listedSecret(
+  project: Project,
+  hub: Hub,
+  entry: DeclaredEntry,
+  sources: readonly Variables[],
+): { readonly entry: ImportedEntry; readonly from: string } | undefined {
+  const found = variablesOf(hub, entry).flatMap(({ name, field, isFile }) => {
+    for (const { where, get } of sources) {
+      const given = get(name)?.reveal()
+      const text = given !== undefined && isFile ? keyFileAt(project, given) : given
+      if (text !== undefined) return { name, where, text, field: splitFieldPath(field).join() }
+    }
+    return []
+  })
+  if (found.length === 0) return undefined
+  const from = [...groupBy(found, ({ where }) => where)].map(
+    ([where, own]) => `${own.map(({ name }) => name).join(', ')} ${where === NEW_KEYS.where ? 'as' : 'in'} ${where}`,
+  )
+  const data = sensitive(Object.fromEntries(found.map(({ field, text }) => [field, text])))
+  return { entry: imported(entry, data), from: from.join('; ') }
+}
+
+/** `given` is the key itself, its path on this machine, or its path in a container. */
+function keyFileAt(project: Project, given: string): string | undefined {
+  if (isKeyFile('key.json', given)) return given
+  const { paths } = projectFiles(project.folder, project.env.all())
+  const alike = paths.filter((path) => posix.basename(path) === posix.basename(given))
+  return [given, ...(alike.length === 1 ? alike : [])]
+    .flatMap((path) => diskFilesWith(new Map()).read(project.at(path)) ?? [])
+    .map((file) => decodeLossy(file))
+    .find((text) => isKeyFile('key.json', text))
+}
