@@ -2,7 +2,8 @@
  * Plenum's main job in real containers: adopt a compose project, run the commands that adopt prints, and let the
  * scheduler start a task that logs in to PostgreSQL. The two databases report the outcome, not Plenum.
  */
-import { randomBytes } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { waitUntil } from '../../src/base/system/wait-until.ts'
@@ -11,6 +12,22 @@ import { type User, userWith } from './user.helper.ts'
 
 const random = (bytes: number) => randomBytes(bytes).toString('hex')
 const [FIRST, SECOND] = [`first-${random(8)}`, `second-${random(8)}`]
+
+/** The secrets that `env-dags` reads from the environment, by the way in which it reads them. */
+const READ = {
+  constant: ['BUOY_TOKEN', `buoy-${random(8)}`],
+  class: ['PIER_PASSWORD', `pier-${random(8)}`],
+  subprocess: ['DBT_STORE_PASSWORD', `dbt-${random(8)}`],
+  virtualenv: ['AWS_SECRET_ACCESS_KEY', `aws-${random(8)}`],
+}
+const PRIVATE_KEY = `key-${random(20)}`
+const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PRIVATE_KEY })
+const FERNET_KEY = `${randomBytes(32).toString('base64url')}=`
+const SECRETS = [FIRST, PRIVATE_KEY, FERNET_KEY, ...Object.values(READ).map(([, value]) => value)]
+
+const sha256 = (text: string) => createHash('sha256').update(text).digest('hex')
+const copyOf = (file: string, to: string) =>
+  `cat >${to}/${file} <<'END'\n${readFileSync(join(import.meta.dirname, 'env-dags', file), 'utf8')}END`
 
 let user: User
 
@@ -23,7 +40,7 @@ async function nextTask() {
   const now = await airflowSql('SELECT now()')
   const row = await waitUntil({ waitMs: 300_000, intervalMs: 1000 }, () =>
     airflowSql(`SELECT run_id, run_type, t.state FROM task_instance t JOIN dag_run USING (run_id)
-      WHERE t.start_date > '${now}' AND t.state IN ('success', 'failed') ORDER BY t.start_date LIMIT 1`),
+      WHERE t.dag_id = 'visit' AND t.start_date > '${now}' AND t.state IN ('success', 'failed') ORDER BY t.start_date LIMIT 1`),
   )
   if (row === '') throw new Error(`no task finished:\n${await output('docker compose logs --tail 30')}`)
   const [id, type, state] = row.split('|')
@@ -40,6 +57,13 @@ beforeAll(async () => {
     mkdir config logs plugins
     printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${random(32)} \\
       AIRFLOW_CONN_WAREHOUSE=postgres://clerk:${FIRST}@warehouse/warehouse >.env
+    printf '%s\\n' ${Object.values(READ)
+      .map((pair) => pair.join('='))
+      .join(' ')} AIRFLOW__CORE__FERNET_KEY=${FERNET_KEY} \\
+      GOOGLE_APPLICATION_CREDENTIALS=/opt/airflow/config/gcp.json >>.env
+    printf %s '${KEY_FILE}' >config/gcp.json
+${copyOf('tides.py', 'dags')}
+${copyOf('harbour.py', 'plugins')}
     printf '%s\\n' .env config logs >.gitignore
     git init -q
     git add .
@@ -51,6 +75,7 @@ beforeAll(async () => {
   const { stderr } = await user.run('plenum adopt --yes')
   const printed = stderr.match(/(?<=^ {2})(?:plenum|docker) .*/gm)
   expect(printed, stderr).toEqual(['docker compose up -d --build'])
+  expect(stderr).toMatch(/Asked Airflow in .*airflow-worker/)
   await user.run(printed[0])
 })
 
@@ -75,9 +100,37 @@ it('verify asks every running component, and status shows the result', async () 
   await user.run('plenum status --strict')
 })
 
-it('the password is in no file of the project, and in the settings and log of no container', async () => {
-  await expect(user.run(`grep -rlF ${FIRST} .`)).rejects.toMatchObject({ code: 1, stdout: '' })
-  expect(await output('docker inspect $(docker compose ps -aq); docker compose logs')).not.toContain(FIRST)
+it('a scheduled task gets its secrets through a module constant, a class body, a subprocess and a virtualenv', async () => {
+  const state = () => airflowSql("SELECT state FROM dag_run WHERE dag_id = 'tides' AND run_type = 'scheduled'")
+  await expect.poll(state, { timeout: 300_000, interval: 1000 }).toMatch(/success|failed/)
+  const logs = await output('cat logs/dag_id=tides/*/*/*.log')
+  expect((await output('cat logs/seen')).split('\n').toSorted(), logs).toEqual(
+    [
+      ...Object.entries(READ).map(([how, [, value]]) => `${how} ${sha256(value)}`),
+      `file ${sha256(KEY_FILE)}`,
+      `trigger ${sha256(READ.constant[1])}`,
+    ].toSorted(),
+  )
+  for (const how of Object.keys(READ)) expect(logs).toContain(`${how} has ***`)
+  expect(await output('git status --porcelain dags plugins')).toBe('')
+})
+
+it('the secrets are in no file of the project, and in the settings and log of no container', async () => {
+  const grep = `grep -rlF ${SECRETS.map((one) => `-e ${one}`).join(' ')} .`
+  await expect(user.run(grep)).rejects.toMatchObject({ code: 1, stdout: '' })
+  const shown = await output('docker inspect $(docker compose ps -aq); docker compose logs')
+  expect(SECRETS.filter((one) => shown.includes(one))).toEqual([])
+})
+
+it('verify notices the processes that still have the old value of a variable', async () => {
+  const set = (value: string) =>
+    user.run(`printf %s ${value} | plenum set $(basename $PWD)/airflow_env BUOY_TOKEN --yes`)
+  expect((await set(SECOND)).stderr).toMatch(/restart/i)
+  await expect(user.run('plenum verify')).rejects.toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/BUOY_TOKEN[^]*restart/i),
+  })
+  await set(READ.constant[1])
 })
 
 it('the task fails when the password changes, and succeeds after `plenum set` without a restart', async () => {

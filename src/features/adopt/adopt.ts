@@ -36,6 +36,7 @@ import type { SecretCount } from './model/secret-count.ts'
 import { NotWirable } from './model/step.ts'
 import { observeAfter, observeBefore } from './observe.ts'
 import { secretsLeft } from './secrets-left.ts'
+import { optionOf } from './model/file-secrets.ts'
 
 /** The changes shown to the user before the confirmation prompt. Contains no secret values. */
 export interface Proposal {
@@ -116,7 +117,11 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   project.draft.remarks.push(...(oldStore?.remarks ?? []))
   // Skip findings about secrets in Airflow's own settings. `plenum doctor` already reports these findings, and they may
   // no longer apply once Airflow is connected to Vault.
-  const findings = opened.selection.findings.filter(({ code }) => code !== 'import-setting-secret')
+  const findings = opened.selection.findings.filter(
+    ({ code, id = '' }) =>
+      code !== 'import-setting-secret' &&
+      !planned.hub.hub.airflow.options.has(optionOf(id.replace(/_SECRET$/, '')) ?? ''),
+  )
   const isIdle = edits.length + vault.length === 0
   // Skip verification for a Helm project that needs no changes. The project may be a fresh clone, which has no Vault
   // credentials. The user can run `plenum verify --kubectl` instead.

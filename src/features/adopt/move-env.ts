@@ -19,6 +19,7 @@ import type { Survey } from './survey.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
 import { environmentOf } from './model/compose.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
+import { isDistinctive } from './model/file-secrets.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -123,7 +124,16 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
           attempt([move], () => removeMoves(project, found, [move]))
         if (failed.size === 0) return together
       }
-      removeSources(project, envFiles, referenced, (name) => {
+      // A variable that nothing reads may repeat a secret that has moved.
+      const repeats = survey.secrets.flatMap(({ name, parts }) =>
+        parts
+          .reveal()
+          .every((part) => isDistinctive(part) && placed.some(({ value }) => value.reveal().includes(part))) &&
+        !inCode(name)
+          ? name
+          : [],
+      )
+      removeSources(project, envFiles, new Set([...referenced, ...repeats]), (name) => {
         const value = inFiles.get(name) ?? ''
         const isSecret = survey.secrets.some((one) => one.name === name || sourcesOf(name).includes(one.name))
         return isSecret && !names.has(name) && !needed.some((one) => one.name === name && one.value.reveal() === value)

@@ -32,6 +32,7 @@ export function* secretItems(planned: Planned, { moved, stayed }: SecretCount): 
       entry.kind !== 'secret' &&
       namesOf(entry).some((name) => objectOfName(name)) &&
       !survey.asked.has(entry.id.toUpperCase()) &&
+      !planned.edits.files.some(({ text }) => text.includes(entry.id)) &&
       !entry.id.endsWith('_default'),
   )
   if (unnamed.length > 0)

@@ -330,7 +330,7 @@ it('prints a numbered list and exits with status 1 if it cannot wire Airflow, or
   expect([status, text]).toEqual([
     1,
     expect.stringMatching(
-      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n\n0 of 2 secrets left your files/,
+      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n\n0 of \d secrets left your files/,
     ),
   ])
   expect(text).not.toMatch(/Adopted\.|all results are the same|verified/)

@@ -213,7 +213,7 @@ it('ignores mentions in comments, tests and other deployments, and warns about m
     text: expect.stringMatching(/tests\/test_pit\.py.*the real values from Vault/),
     commands: ['AIRFLOW__SECRETS__BACKEND= pytest'],
   })
-  expect(notes.find(({ kind }) => kind === 'deployment')?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
+  expect(notes.findLast(({ kind }) => kind === 'deployment')?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
 })
 
 it.each([

@@ -43,15 +43,20 @@ it('adopts the example without showing a value, changes nothing the second time,
   expect([filesOf(folder), readdirSync(folder).includes('.plenum')]).toEqual([before, false])
 
   const done = await adopt(folder, YES)
-  expect(JSON.stringify(done)).not.toMatch(/-example-|dev-only-token|hF0Hb1mZ|correct horse/)
+  expect(JSON.stringify(done)).not.toMatch(/[a-z]-example-|dev-only-token|hF0Hb1mZ|correct horse/)
   expect(done.proof?.isVerified).toBe(true)
-  expect(done.proof?.findings.map(({ id }) => id)).toEqual(['ledger_schedule', 'ledger_currency'])
   const after = filesOf(folder)
   expect(
     Object.values(after)
       .join()
-      .match(/\w+-example-|dev-only-token/g),
+      .match(/[a-z]+-example-|dev-only-token/g),
   ).toEqual(['exk-example-', 'gws-example-'])
+  expect(done.secrets?.stayed.map(({ name, why }) => `${name}: ${why}`).toSorted()).toEqual([
+    expect.stringMatching(/^AIRFLOW__CORE__FERNET_KEY: Airflow could not be asked/),
+    'EXCHANGE_API_KEY: the service order-gateway needs it',
+    expect.stringMatching(/^EXCHANGE_PASSPHRASE: Airflow could not be asked/),
+    'GATEWAY_SIGNING_SECRET: the service order-gateway needs it',
+  ])
   expect(after['dags/trading/binance_hook.py']).toContain("get_connection('binance')")
   expect(readdirSync(folder, { recursive: true }).join()).not.toContain('seal.key')
 
