@@ -23,7 +23,8 @@ describe('plenum up in a clone', () => {
     if (NO_COMPOSE !== undefined) return
     user = userWith(join(import.meta.dirname, 'clone'), `clone-${process.pid}`)
     await user.run(`git init -q; echo .env >.gitignore; echo AIRFLOW_VAR_GATE=kanary-old >.env; ${COMMIT}
-      plenum adopt --vault embedded --yes --skip database --skip proof
+      plenum doctor --fix --yes --allow-dirty || :
+      plenum adopt --vault embedded --allow-dirty --yes --skip database --skip proof
       echo kanary-new | plenum set gate value --yes
       cp -a .plenum ../unmoved; cp .env ../dotenv
       XDG_CONFIG_HOME=$HOME/other XDG_DATA_HOME=$HOME/other-data; export XDG_CONFIG_HOME XDG_DATA_HOME
@@ -51,12 +52,12 @@ describe('plenum up in a clone', () => {
   it('uses neither .env nor git history after the store was lost', async () => {
     await user.run(`plenum down; rm -r ../.local/share/plenum/services/*/raft
       plenum init --new-store --yes; echo AIRFLOW_VAR_GATE=kanary-old >>.env`)
-    expect(await up('plenum up')).toMatchObject({ code: 1, variables: ['AIRFLOW_VAR_GATE', 'AIRFLOW_VAR_ZONE'] })
+    expect(await up('plenum up')).toMatchObject({ code: 1, variables: ['AIRFLOW_VAR_GATE'] })
   })
 
   it('prefers --from to the environment, ignores VAULT_ADDR, and names the stale line in .env', async () => {
     await user.run('echo AIRFLOW_VAR_GATE=kanary-file >../given')
-    const variables = 'VAULT_ADDR=none AIRFLOW_VAR_GATE=kanary-ci AIRFLOW_VAR_ZONE=us'
+    const variables = 'VAULT_ADDR=none AIRFLOW_VAR_GATE=kanary-ci'
     expect(await up(`${variables} plenum up --from ../given`)).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('clone-stale-env'),

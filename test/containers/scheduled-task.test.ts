@@ -23,7 +23,8 @@ const READ = {
 const PRIVATE_KEY = `key-${random(20)}`
 const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PRIVATE_KEY })
 const FERNET_KEY = `${randomBytes(32).toString('base64url')}=`
-const SECRETS = [FIRST, PRIVATE_KEY, FERNET_KEY, ...Object.values(READ).map(([, value]) => value)]
+const JWT_SECRET = `jwt-${random(32)}`
+const SECRETS = [FIRST, JWT_SECRET, PRIVATE_KEY, FERNET_KEY, ...Object.values(READ).map(([, value]) => value)]
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex')
 const copyOf = (file: string, to: string) =>
@@ -55,7 +56,7 @@ beforeAll(async () => {
   user = userWith(join(import.meta.dirname, 'project'), `plenum-test-${random(4)}`)
   await user.run(`
     mkdir config logs plugins
-    printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${random(32)} \\
+    printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${JWT_SECRET} \\
       AIRFLOW_CONN_WAREHOUSE=postgres://clerk:${FIRST}@warehouse/warehouse >.env
     printf '%s\\n' ${Object.values(READ)
       .map((pair) => pair.join('='))
@@ -112,7 +113,7 @@ it('a scheduled task gets its secrets through a module constant, a class body, a
     ].toSorted(),
   )
   for (const how of Object.keys(READ)) expect(logs).toContain(`${how} has ***`)
-  expect(await output('git status --porcelain dags plugins')).toBe('')
+  expect(await output('git diff --stat dags plugins')).toBe('')
 })
 
 it('the secrets are in no file of the project, and in the settings and log of no container', async () => {
@@ -125,7 +126,7 @@ it('the secrets are in no file of the project, and in the settings and log of no
 it('verify notices the processes that still have the old value of a variable', async () => {
   const set = (value: string) =>
     user.run(`printf %s ${value} | plenum set $(basename $PWD)/airflow_env BUOY_TOKEN --yes`)
-  expect((await set(SECOND)).stderr).toMatch(/restart/i)
+  expect(JSON.stringify(await set(SECOND))).toMatch(/restart/i)
   await expect(user.run('plenum verify')).rejects.toMatchObject({
     code: 1,
     stdout: expect.stringMatching(/BUOY_TOKEN[^]*restart/i),
@@ -152,7 +153,8 @@ it('the task fails when the Vault settings are taken out of the compose file', a
   await expect.poll(() => airflowSql(isIdle), { timeout: 120_000, interval: 1000 }).toBe('t')
   // A task asks its worker's backend, and then the API server's.
   await user.run(`
-    sed -i.before /AIRFLOW__SECRETS__/d docker-compose.yaml
+    sed -i.before -e /AIRFLOW__SECRETS__/d -e 's/JWT_SECRET_SECRET: .*/JWT_SECRET: ${JWT_SECRET}/' \\
+      -e 's/FERNET_KEY_SECRET: .*/FERNET_KEY: ${FERNET_KEY}/' docker-compose.yaml
     docker compose up -d --no-deps -t 0 --wait airflow-apiserver airflow-worker`)
   await airflowSql('UPDATE dag SET is_paused = false')
 

@@ -772,6 +772,23 @@ const WRONG: readonly Case[] = [
     project('connections:\n  a: { external: true, shared: true }'),
     `warning hub-share at ${AT}.connections.a`,
   ],
+  ...[
+    ['a source that the project lacks', 'TOKEN', '{ secret: other }'],
+    ['two sources', 'TOKEN', '{ secret: a, connection: b }'],
+    ['a connection without a field', 'TOKEN', '{ connection: b }'],
+    ...[
+      ...['LD_PRELOAD', 'PYTHONPATH', 'PATH', 'BASH_ENV', 'https_proxy', 'VAULT_ADDR', 'PLENUM_NO_WAIT'],
+      ...['AIRFLOW__CORE__DAGS_FOLDER', 'AIRFLOW_CONFIG', 'AWS_CONFIG_FILE'],
+    ].map((name) => [`the name ${name}`, name, '{ secret: a }']),
+  ].map(
+    ([what, name, source]): Case => [
+      `a variable with ${what}`,
+      project(
+        `secrets: { a: { external: true } }\nconnections: { b: { external: true } }\nenv_vars: { ${name}: ${source} }`,
+      ),
+      `error hub-env-var at ${AT}.env_vars.${name}`,
+    ],
+  ),
   // Versions
   ['an invalid Airflow version', hub(HEAD.replace('"3.3"', 'latest')), 'error hub-version at airflow.version'],
   ['an Airflow version that is too old', hub(HEAD.replace('"3.3"', '"1.10"')), 'error hub-version at airflow.version'],

@@ -1,0 +1,103 @@
+/** A real Airflow gets the variables under `env_vars` from HashiCorp Vault, with the settings of each role. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
+import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
+import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.helper.ts'
+
+useTeamsTarget()
+vi.setConfig({ testTimeout: 300_000 })
+
+const PROJECTS = `
+trading:
+  variables:
+    region: { value: north, shared: true }
+  secrets:
+    airflow_env: { BROKER_TOKEN: { env: BROKER }, BROKER_SALT: { env: BROKER } }
+    exchange: { key: { generate: {} } }
+  env_vars:
+    BROKER_TOKEN: { secret: airflow_env }
+    BROKER_SALT: { secret: airflow_env }
+    REGION: { variable: region }
+analytics:
+  connections:
+    warehouse: { conn_type: postgres, host: warehouse, password: { env: WAREHOUSE } }
+  env_vars:
+    DBT_PASSWORD: { connection: warehouse, field: password }
+`
+
+/** Prints what the user's settings file saw, which Airflow loads before any DAG, and the paths that it read from Vault. */
+const REPORT = `
+import json, requests
+reads, send = [], requests.Session.send
+requests.Session.send = lambda self, request, **more: reads.extend(request.path_url.split("/data/")[1:]) or send(self, request, **more)
+import airflow, airflow_local_settings
+from airflow import settings
+settings.task_policy(None)
+print("report", json.dumps({"seen": airflow_local_settings.SEEN, "policy": airflow_local_settings.CALLS, "reads": reads}))
+`
+const LOCAL_SETTINGS = `import os
+SEEN = {name: os.environ[name] for name in ("BROKER_TOKEN", "REGION", "DBT_PASSWORD") if name in os.environ}
+CALLS = []
+def task_policy(task):
+    CALLS.append("user")
+`
+
+describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
+  let hub: TeamsHub
+
+  beforeAll(async () => {
+    hub = new TeamsHub()
+    writeFileSync(join(hub.folder, '.env'), 'BROKER=kanary-broker\nWAREHOUSE=kanary-warehouse\n')
+    mkdirSync(join(hub.folder, 'config'))
+    writeFileSync(join(hub.folder, 'config/airflow_local_settings.py'), LOCAL_SETTINGS)
+    const airflow = line === '3.3' ? { version: line, provider: '4.8' } : { version: line, provider: '4.7.1' }
+    await hub.declare({ projects: PROJECTS, airflow }).up()
+  }, 120_000)
+
+  async function start(role: string, before = ':') {
+    const settings = hub.file(role, 'airflow.env')
+    const script = `set -ae; . "$1"; ${before}; exec "$0" -c "$2"`
+    const env = { ...environmentOf(hub.folder), PYTHONPATH: dirname(settings) }
+    const ran = await run('bash', ['-c', script, pythonOf(line), settings, REPORT], { cwd: hub.folder, env })
+    return { ...ran, report: JSON.parse(/^report (.*)/m.exec(ran.out)?.[1] ?? 'null') }
+  }
+
+  it("gives a team its own and the shared variables, with one read per entry, beside the user's policy", async () => {
+    const { report, errors } = await start('team-trading')
+    expect(report, errors).toEqual({
+      seen: { BROKER_TOKEN: 'kanary-broker', REGION: 'north' },
+      policy: ['user'],
+      reads: [expect.stringMatching(/region$/), 'projects/trading/airflow_env'],
+    })
+    expect((await start('team-analytics')).report.seen).toEqual({ DBT_PASSWORD: 'kanary-warehouse', REGION: 'north' })
+  })
+
+  it('gives the shared processes only shared entries', async () => {
+    expect((await start('airflow-shared')).report.seen).toEqual({ REGION: 'north' })
+  })
+
+  it('lets no role of Airflow read a secret that is not listed for it', async () => {
+    const statusOf = async (role: string, path: string) =>
+      (await hub.target.request('GET', `${hub.name}/data/projects/${path}`, { token: await hub.tokenOf(role) })).status
+    expect(await statusOf('team-trading', 'trading/airflow_env')).toBe(200)
+    expect(await statusOf('team-trading', 'trading/exchange')).toBe(403)
+    for (const role of ['team-analytics', 'airflow-shared'])
+      expect(await statusOf(role, 'trading/airflow_env')).toBe(403)
+  })
+
+  it('does not start if Vault rejects the login, and names the variables', async () => {
+    const kwargs = JSON.parse(readFileSync(hub.file('team-trading', 'backend_kwargs.json'), 'utf8'))
+    writeFileSync(join(hub.folder, 'wrong.json'), JSON.stringify({ ...kwargs, role_id: 'unknown' }))
+    const wrong = 'unset AIRFLOW__SECRETS__BACKEND_KWARGS; AIRFLOW__SECRETS__BACKEND_KWARGS_CMD="cat wrong.json"'
+    const { status, errors, report } = await start('team-trading', wrong)
+    expect([status, report]).toEqual([1, null])
+    expect(errors).toMatch(/plenum: cannot read .*BROKER_TOKEN.* from Vault/)
+  })
+
+  it('sets nothing if a test turns the backend off', async () => {
+    expect((await start('team-trading', 'AIRFLOW__SECRETS__BACKEND=; REGION=own')).report.seen).toEqual({
+      REGION: 'own',
+    })
+  })
+})

@@ -1,0 +1,160 @@
+/** Tests which secrets in Airflow's environment adopt plans to move, and what it says about the others. */
+import { expect, it } from 'vitest'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import {
+  commit,
+  composeWith,
+  dagWith,
+  filesOf,
+  IMAGE,
+  plenumIn,
+  project,
+  SMALL,
+  useProjects,
+  YES,
+} from '../../support/adopt.helper.ts'
+
+useProjects()
+
+const DRY = { ...YES, dryRun: true }
+const SECRET = 'kanary-7f3k9q2m'
+const BASE = {
+  '.gitignore': '.env\n',
+  '.env': `BUOY_TOKEN=${SECRET}\nLOG_LEVEL=info\n`,
+  'compose.yaml': SMALL['compose.yaml'],
+  'dags/settings.py': 'import os\nclass Buoy:\n    token = os.environ["BUOY_TOKEN"]\n',
+}
+const withService = (lines: string) => ({ 'compose.yaml': `${BASE['compose.yaml']}  other:\n    ${lines}\n` })
+
+async function plan(files: Record<string, string>, options = {}) {
+  const done = await adopt(project({ ...BASE, ...files }), { ...DRY, ...options })
+  expect(JSON.stringify(done)).not.toContain(SECRET)
+  return { ...done, diff: (path: string) => done.files.find((one) => one.path === path)?.diff ?? '' }
+}
+
+it('moves the secret, leaves the code and the setting, and updates the sample', async () => {
+  const { secrets, files, diff } = await plan({ '.env.example': 'BUOY_TOKEN=\nLOG_LEVEL=info\n' })
+  expect(secrets).toEqual({ total: 1, moved: ['BUOY_TOKEN'], stayed: [], rotate: [] })
+  expect(files.map(({ path }) => path)).toEqual(['.env', '.env.example', 'compose.yaml', 'plenum.yaml'])
+  expect(diff('.env').split('\n').slice(3)).toEqual(['-BUOY_TOKEN=…'])
+  expect(diff('.env.example')).toContain('-BUOY_TOKEN=')
+  expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { secret: airflow_env }')
+})
+
+it.each([
+  ['a database that shares the file', withService('image: postgres:16\n    env_file: .env')],
+  [
+    'code that loads the file',
+    {
+      '.env': '',
+      'dags/.env': BASE['.env'],
+      'dags/a.py': 'load_dotenv()\n',
+      'compose.yaml': `${BASE['compose.yaml']}    volumes: [./dags:/opt/airflow/dags]\n`,
+    },
+  ],
+  [
+    'another name in .env',
+    {
+      '.env': `KEY=${SECRET}\nURL=https://u:\${KEY}@h\n`,
+      'compose.yaml': `services:\n  scheduler:\n    ${IMAGE}\n    environment:\n      BUOY_TOKEN: \${URL}\n`,
+    },
+  ],
+  [
+    'a constant with its name',
+    { 'dags/settings.py': dagWith('print(len(BUOY_TOKEN))', 'BUOY_TOKEN = os.environ["BUOY_TOKEN"]') },
+  ],
+])('leaves no copy with %s', async (_, files) => {
+  const { secrets } = await plan(files)
+  expect([secrets?.stayed, secrets?.moved.length]).toEqual([[], secrets?.total])
+  expect(secrets?.total).toBeGreaterThan(0)
+})
+
+it.each([
+  [
+    'an unknown image shares the file',
+    withService('image: acme/app\n    env_file: .env'),
+    'the service other needs it',
+  ],
+  [
+    'a command uses it',
+    withService('image: redis:7\n    command: redis-server --requirepass ${BUOY_TOKEN}'),
+    'compose.yaml uses it',
+  ],
+  [
+    'the entry point reads it',
+    { 'compose.yaml': `${BASE['compose.yaml']}    entrypoint: /start.sh\n`, 'start.sh': 'login "$BUOY_TOKEN"\n' },
+    'start.sh reads it before Airflow starts',
+  ],
+  [
+    'a start script imports its reader',
+    {
+      'compose.yaml': `${BASE['compose.yaml']}    command: sh -c "python seed.py && airflow scheduler"\n`,
+      'seed.py': 'from settings import Buoy\n',
+    },
+    'reads it before Airflow starts',
+  ],
+  [
+    'the shell can override it',
+    { '.env': '', 'compose.yaml': composeWith(`BUOY_TOKEN: \${BUOY_TOKEN:-${SECRET}}`) },
+    'in the shell',
+  ],
+  ['its name is reserved', { '.env': `PIP_INDEX_URL=https://u:${SECRET}@index\n` }, 'affects how programs start'],
+  ['a copy is in a document', { 'NOTES.md': `use ${SECRET}\n` }, 'a copy remains'],
+  ['it is written in code', { '.env': '', 'dags/settings.py': `API_TOKEN = "${SECRET}"\n` }, 'written in code'],
+])('names a secret that stays because %s', async (_, files, why) => {
+  const { secrets } = await plan(files)
+  expect([secrets?.moved, secrets?.stayed]).toMatchObject([[], [{ why: expect.stringContaining(why) }]])
+})
+
+it('honours --except', async () => {
+  expect((await plan({}, { except: ['BUOY_*'] })).secrets?.stayed).toMatchObject([
+    { name: 'BUOY_TOKEN', where: ['.env:1'] },
+  ])
+})
+
+it('gives the variable only to the services that had it, and keeps their PYTHONPATH', async () => {
+  const compose = `${composeWith('PYTHONPATH: /opt/lib')}  web:\n    ${IMAGE}\n    command: api-server\n`
+  const { diff } = await plan({ 'compose.yaml': compose })
+  expect(diff('compose.yaml')).toContain('/opt/lib:/run/plenum')
+  expect(diff('compose.yaml').match(/PLENUM_SKIP_ENV_VARS.*/g)).toEqual(['PLENUM_SKIP_ENV_VARS: "*"'])
+})
+
+it("takes the variable from a connection's field instead of storing the value twice", async () => {
+  const { vault, diff } = await plan({ 'compose.yaml': composeWith('AIRFLOW_CONN_BUOY: ftp://me:${BUOY_TOKEN}@buoy') })
+  expect(vault.filter((one) => /^(?:secret|connection):/.test(one))).toEqual(['connection:buoy'])
+  expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { connection: buoy, field: password }')
+})
+
+it('keeps a variable that is no secret readable in git, and an unrecognised value out of it', async () => {
+  const lines = `AIRFLOW_VAR_STAGE: production\n      AIRFLOW_VAR_THING: ${SECRET}`
+  const folder = project({ 'compose.yaml': composeWith(lines), '.env': '' })
+  expect((await adopt(folder, YES)).adopted).toBe(true)
+  expect(filesOf(folder)['plenum.yaml']).toMatch(/stage: production\n +thing: \{ external: true \}/)
+  await plenumIn(folder, 'apply', '--yes')
+  expect(await plenumIn(folder, 'plan')).toMatchObject({ status: 0, text: expect.stringMatching(/no changes/i) })
+})
+
+it('lists committed secrets, CI jobs and programs outside Airflow', async () => {
+  const folder = project({
+    ...BASE,
+    '.gitignore': '',
+    'scripts/report.py': 'load_dotenv()\nos.environ["BUOY_TOKEN"]\n',
+    '.github/workflows/ci.yml':
+      'jobs:\n  lint:\n    steps: [run: ruff]\n  smoke:\n    steps: [run: docker compose up]\n',
+  })
+  commit(folder)
+  const { secrets, notes } = await adopt(folder, DRY)
+  expect(secrets?.rotate).toEqual(['BUOY_TOKEN'])
+  expect(notes.filter(({ kind }) => kind === 'deployment')).toMatchObject([
+    { text: expect.stringMatching(/Vault: smoke \(\.github\/workflows\/ci\.yml\)\./), commands: ['plenum up'] },
+    { text: expect.stringContaining('scripts/report.py'), commands: ['plenum exec -- COMMAND'] },
+  ])
+})
+
+it('is not adopted if Airflow cannot be asked and no secret moved', async () => {
+  const folder = project(BASE)
+  const { status, text } = await plenumIn(folder, 'adopt', '--yes')
+  expect(status).toBe(1)
+  expect(text).toMatch(/Not adopted:[^]*0 of 1 secret left your files[^]*BUOY_TOKEN \(\.env:1\)\n.*could not be asked/)
+  expect(filesOf(folder)['.env']).toBe(BASE['.env'])
+})

@@ -1,0 +1,41 @@
+/** `plenum run`, `exec` and `env` deliver the variables under `env_vars`. */
+import { existsSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { plenumIn, project, useProjects, whileUp } from '../../support/adopt.helper.ts'
+
+useProjects()
+
+const FILES = {
+  '.env': 'TOKEN=kanary-token\nPASSWORD=kanary-password\nKEY={"private_key":"kanary-key"}\n',
+  'plenum.yaml': `version: 1
+hub: tides
+airflow: { version: "3.3", provider: "4.8" }
+env_files: [.env]
+projects:
+  tides:
+    connections:
+      warehouse: { conn_type: postgres, host: db, password: { env: PASSWORD } }
+    secrets:
+      airflow_env: { BUOY_TOKEN: { env: TOKEN }, gcp: { env: KEY } }
+    env_vars:
+      BUOY_TOKEN: { secret: airflow_env }
+      GOOGLE_APPLICATION_CREDENTIALS: { secret: airflow_env, field: gcp, as: file }
+      DBT_PASSWORD: { connection: warehouse, field: password }
+`,
+  'show.sh':
+    'f=$GOOGLE_APPLICATION_CREDENTIALS\necho "got $BUOY_TOKEN $DBT_PASSWORD $(cat $f) $(stat -c %a $f) at $f"\n',
+}
+
+it.each(['run', 'exec'])('%s sets the names, and removes the private key file afterwards', async (command) => {
+  const text = await whileUp(project(FILES), `${command} -- sh show.sh`)
+  const [, got, file] = /got (.*) at (.*)/.exec(text) ?? []
+  expect(got, text).toMatch(/^kanary-token kanary-password \{"private_key":"kanary-key"\} [46]00$/)
+  expect(existsSync(file)).toBe(false)
+})
+
+it('refuses to remove an entry that a variable needs', async () => {
+  const folder = project(FILES)
+  await plenumIn(folder, 'apply', '--yes')
+  const { status, text } = await plenumIn(folder, 'remove', 'warehouse', '--yes')
+  expect([status, text]).toEqual([expect.toBeOneOf([1, 2]), expect.stringContaining('DBT_PASSWORD')])
+})
