@@ -26,18 +26,9 @@ export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
 }
 
 function reaches(hub: Hub, entry: DeclaredEntry, purpose: RolePurpose): boolean {
-  switch (purpose.kind) {
-    case 'airflow':
-      return true
-    case 'shared':
-      return reachesAllTeams(hub, entry)
-    case 'team':
-      return entry.project === purpose.project || reachesAllTeams(hub, entry)
-    case 'project':
-      return entry.project === purpose.project
-    default:
-      return false
-  }
+  const isOwn = (purpose.kind === 'team' || purpose.kind === 'project') && entry.project === purpose.project
+  const getsShared = purpose.kind === 'team' || purpose.kind === 'shared'
+  return purpose.kind === 'airflow' || isOwn || (getsShared && reachesAllTeams(hub, entry))
 }
 
 export function reachesAllTeams({ projects }: Hub, { project, sharedWith }: DeclaredEntry): boolean {

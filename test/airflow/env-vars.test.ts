@@ -89,14 +89,18 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   it('does not start if Vault rejects the login, and names the variables', async () => {
     const kwargs = JSON.parse(readFileSync(hub.file('team-trading', 'backend_kwargs.json'), 'utf8'))
     writeFileSync(join(hub.folder, 'wrong.json'), JSON.stringify({ ...kwargs, role_id: 'unknown' }))
-    const wrong = 'unset AIRFLOW__SECRETS__BACKEND_KWARGS; AIRFLOW__SECRETS__BACKEND_KWARGS_CMD="cat wrong.json"'
+    const wrong =
+      'for name in ${!AIRFLOW__@}; do [[ $name != *KWARGS* ]] || unset $name; done; AIRFLOW__SECRETS__BACKEND_KWARGS=$(cat wrong.json) AIRFLOW__WORKERS__SECRETS_BACKEND_KWARGS=$(cat wrong.json)'
     const { status, errors, report } = await start('team-trading', wrong)
     expect([status, report]).toEqual([1, null])
     expect(errors).toMatch(/plenum: cannot read .*BROKER_TOKEN.* from Vault/)
   })
 
   it('sets nothing if a test turns the backend off', async () => {
-    expect((await start('team-trading', 'AIRFLOW__SECRETS__BACKEND=; REGION=own')).report.seen).toEqual({
+    expect(
+      (await start('team-trading', 'AIRFLOW__SECRETS__BACKEND= AIRFLOW__WORKERS__SECRETS_BACKEND= REGION=own')).report
+        .seen,
+    ).toEqual({
       REGION: 'own',
     })
   })

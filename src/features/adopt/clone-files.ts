@@ -13,7 +13,7 @@ import { diskFilesWith } from '../import/index.ts'
 import { hideFromCompose } from './model/astro.ts'
 import { airflowName, type Variables, type Wanted } from './model/given-values.ts'
 import type { Project } from './project.ts'
-import { writeFiles } from './write-files.ts'
+import { writeFiles } from './journal.ts'
 import { variablesOf } from './model/env-entries.ts'
 
 export interface EnvFile extends Variables {

@@ -43,7 +43,7 @@ export function usesOutsideAirflow(
   const isInAirflow = (path: string): boolean => !project.hasContainers || inContainers.some((has) => has(path))
   const direct = code.filter(({ path, text }) => path.endsWith('.py') && isInAirflow(path) && READS_FILE.test(text))
   const starters = code.flatMap(({ path, text }) => {
-    if (/\.py$/.test(path) || !STARTS_COMPOSE.test(text)) return []
+    if (path.endsWith('.py') || !STARTS_COMPOSE.test(text)) return []
     // A Makefile's other targets do not start Airflow.
     const isScript = /\.(?:sh|bash|ps1|bat)$/.test(path)
     return { path, text: isScript ? text : (text.match(/^.*(?:docker|error|ifn?def).*$/gim) ?? []).join('\n') }
@@ -98,7 +98,7 @@ export function startTexts(project: Project, code: readonly CodeFile[]): CodeFil
       ...mounts.map(({ source, target }) => [source, target]),
       ...[...built.matchAll(/^\s*COPY\s+(?:--\S+\s+)*(\S+)\s+(\S+)\s*$/gim)].map((found) => found.slice(1)),
     ].flatMap(([source = '', target = '']) =>
-      /^\/entrypoint/.test(target) || (/\.(?:ba)?sh$/.test(target) && start.includes(target)) ? source : [],
+      target.startsWith('/entrypoint') || (/\.(?:ba)?sh$/.test(target) && start.includes(target)) ? source : [],
     )
     return { path: `the command of ${name}`, text: [start, ...renamed].join('\n') }
   })

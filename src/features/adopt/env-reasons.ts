@@ -61,7 +61,7 @@ export function ownReasons(
     const { name, option, keyFile, value } = move
     const object = objectOfName(name)
     const sources = sourcesOf(name)
-    const isSilenced = examination.silenced.some(({ id, code: rule }) => id === name && /-in-repository$/.test(rule))
+    const isSilenced = examination.silenced.some(({ id, code: rule }) => id === name && rule.endsWith('-in-repository'))
     const isExcluded =
       ![name, ...sources].every((one) => isSelected([one], 'name', filters)) ||
       (object !== undefined && !isSelected([object.id, object.id.toUpperCase()], object.kind, filters))

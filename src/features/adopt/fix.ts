@@ -25,7 +25,7 @@ import { locateAirflow } from './locate.ts'
 import { inWiringOrder } from './model/write-order.ts'
 import { requireAccess } from './permissions.ts'
 import { Project } from './project.ts'
-import { writeFiles } from './write-files.ts'
+import { writeFiles } from './journal.ts'
 import { draftSafeEdits } from './safe-edits.ts'
 
 export interface FixOptions extends Omit<ConfirmationOptions, 'dryRun'>, EnvironmentOptions {

@@ -38,6 +38,17 @@ export class Journal {
   }
 }
 
+/** Writes the edits in order, without an undo record. @throws {CommandError} */
+export function writeFiles(edits: readonly FileEdit[]): void {
+  const journal = new Journal()
+  try {
+    journal.write(edits)
+  } catch (error) {
+    journal.rollBack(error)
+    throw error
+  }
+}
+
 /** A missing file counts as empty. */
 export function contentOf(path: string): Buffer {
   return existsSync(path) ? readFileSync(path) : Buffer.alloc(0)

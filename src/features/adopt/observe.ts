@@ -105,13 +105,17 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
       if (project.deployment.kind === 'astro' && hub.target.kind === 'service')
         await runDocker(stack, composeArgs(stack, 'up', '--detach', '--wait', VAULT_SERVICE))
       const held = hub.target.kind === 'remote' ? undefined : await holdServer(hub, { observer: silent, signal })
-      return withStep(observer, 'ask Airflow', () =>
-        askServices(project, stack, ({ name: service, environment }) => ({
-          key,
-          lookups: [login, ...lookups, ...idsOfMoves(env.moves)],
-          trial: { unset: [...environment.keys()].filter((name) => !stays(service, name)) },
-        })),
-      ).finally(() => held?.release())
+      try {
+        return await withStep(observer, 'ask Airflow', () =>
+          askServices(project, stack, ({ name: service, environment }) => ({
+            key,
+            lookups: [login, ...lookups, ...idsOfMoves(env.moves)],
+            trial: { unset: [...environment.keys()].filter((name) => !stays(service, name)) },
+          })),
+        )
+      } finally {
+        await held?.release()
+      }
     })
     return [...answers].flatMap(([service, answer]) =>
       differencesIn({ service, key, before: before.get(service) ?? answer, after: answer, lookups, moves: env.moves }),

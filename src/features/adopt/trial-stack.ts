@@ -81,7 +81,11 @@ export async function askServices(
     const answer = await withMountedFolders(project, service, async () => {
       const entered = await enterTemporary(stack, service, ['--build'])
       const limits = { timeoutMs: PROBE_MS, signal: stack.signal }
-      return runProbe(entered.workload, orderFor(service), limits).finally(() => entered.leave())
+      try {
+        return await runProbe(entered.workload, orderFor(service), limits)
+      } finally {
+        await entered.leave()
+      }
     })
     stack.signal.throwIfAborted()
     if (answer.kind === 'unasked') throw containersError(answer.obstacle.message, answer.obstacle.hint)

@@ -24,17 +24,6 @@ import { stopService } from '../../core/runtime/service/start.ts'
 
 const isIgnoreFile = ({ path }: FileEdit): boolean => path.endsWith('.dockerignore')
 
-/** Writes the edits in order, without an undo record. @throws {CommandError} */
-export function writeFiles(edits: readonly FileEdit[]): void {
-  const journal = new Journal()
-  try {
-    journal.write(edits)
-  } catch (error) {
-    journal.rollBack(error)
-    throw error
-  }
-}
-
 /** Checks the permissions that `writeAdoption` needs. @throws {CommandError} */
 export function requireAdoptionAccess(
   { hub, project, survey }: Planned,
@@ -54,7 +43,7 @@ export function requireAdoptionAccess(
 }
 
 export interface WriteSteps {
-  fillVault(): Promise<void>
+  readonly fillVault: () => Promise<void>
   /** Runs when Airflow is connected to Vault and the values are still in the files. An error reverts all edits. */
   readonly check: (() => Promise<void>) | undefined
 }

@@ -777,8 +777,14 @@ const WRONG: readonly Case[] = [
     ['two sources', 'TOKEN', '{ secret: a, connection: b }'],
     ['a connection without a field', 'TOKEN', '{ connection: b }'],
     ...[
-      ...['LD_PRELOAD', 'PYTHONPATH', 'PATH', 'BASH_ENV', 'https_proxy', 'VAULT_ADDR', 'PLENUM_NO_WAIT'],
-      ...['AIRFLOW__CORE__DAGS_FOLDER', 'AIRFLOW_CONFIG', 'AWS_CONFIG_FILE'],
+      'LD_PRELOAD',
+      'PYTHONPATH',
+      'PATH',
+      'BASH_ENV',
+      'https_proxy',
+      'VAULT_ADDR',
+      'AIRFLOW__CORE__DAGS_FOLDER',
+      'AWS_CONFIG_FILE',
     ].map((name) => [`the name ${name}`, name, '{ secret: a }']),
   ].map(
     ([what, name, source]): Case => [

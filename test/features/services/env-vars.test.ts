@@ -1,7 +1,7 @@
-/** `plenum run`, `exec` and `env` deliver the variables under `env_vars`. */
+/** `plenum run` and `exec` deliver the variables under `env_vars`. */
 import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { plenumIn, project, useProjects, whileUp } from '../../support/adopt.helper.ts'
+import { filesOf, project, useProjects, whileUp } from '../../support/adopt.helper.ts'
 
 useProjects()
 
@@ -35,7 +35,6 @@ it.each(['run', 'exec'])('%s sets the names, and removes the private key file af
 
 it('refuses to remove an entry that a variable needs', async () => {
   const folder = project(FILES)
-  await plenumIn(folder, 'apply', '--yes')
-  const { status, text } = await plenumIn(folder, 'remove', 'warehouse', '--yes')
-  expect([status, text]).toEqual([expect.toBeOneOf([1, 2]), expect.stringContaining('DBT_PASSWORD')])
+  expect(await whileUp(folder, 'remove warehouse --yes')).toContain('DBT_PASSWORD')
+  expect(filesOf(folder)['plenum.yaml']).toBe(FILES['plenum.yaml'])
 })

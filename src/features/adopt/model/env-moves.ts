@@ -69,6 +69,8 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
   const { readers, leaving, needed, reasonToStay } = situation
   const names = new Set(readers.flatMap(({ environment }) => [...environment.keys()]))
   const held: HeldValue[] = []
+  // These are held back last, so that a reason that the user cannot remove is the one reported.
+  const blocked = new Map<string, HeldValue>()
   let moves = [...names].flatMap((name): EnvMove | [] => {
     const having = readers.filter(({ environment }) => environment.has(name))
     const values = having.map(
@@ -81,24 +83,30 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
     const keyFile = having[0]?.keyFiles.get(name)?.path
     const move = { name, value: sensitive(first), keyFile, option, readers: having.map((one) => one.name) }
     const reason = new Set(values).size > 1 ? DIFFERS : (reasonInName(move) ?? reasonToStay(move))
-    if (reason === undefined) return move
+    if (reason?.couldMove) blocked.set(name, { name, value: move.value, ...reason })
+    if (reason === undefined || reason.couldMove) return move
     held.push(...secrets.map((text) => ({ name, value: sensitive(text), ...reason })))
     return []
   })
   // A value that stays can hold back another one that contains it, such as a URL.
-  for (let known = [...needed, ...held]; known.length > 0; ) {
-    const found = moves.flatMap(({ name, value }) => {
-      const parts = secretParts(name, value.reveal())
-      const keepers = known.filter((one) => holds(one.name, one.value.reveal(), parts))
-      const keeper = keepers.find((one) => one.name === name) ?? keepers[0]
-      if (keeper === undefined) return []
-      const why = keeper.name === name ? keeper.why : `${keeper.name} has the same secret, and ${keeper.why}`
-      return { ...keeper, name, value, why }
-    })
-    moves = moves.filter(({ name }) => !found.some((one) => one.name === name))
-    held.push(...found)
-    known = found
+  const holdBack = (first: readonly HeldValue[]): void => {
+    for (let known = first; known.length > 0; ) {
+      const found = moves.flatMap(({ name, value }) => {
+        const parts = secretParts(name, value.reveal())
+        const keepers = known.filter((one) => holds(one.name, one.value.reveal(), parts))
+        const keeper = keepers.find((one) => one.name === name) ?? keepers[0]
+        if (keeper === undefined) return []
+        const why = keeper.name === name ? keeper.why : `${keeper.name} has the same secret, and ${keeper.why}`
+        return { ...keeper, name, value, why }
+      })
+      moves = moves.filter(({ name }) => !found.some((one) => one.name === name))
+      held.push(...found)
+      known = found
+    }
   }
+  const staying = [...needed, ...held]
+  holdBack(staying.filter(({ couldMove }) => !couldMove))
+  holdBack([...moves.flatMap(({ name }) => blocked.get(name) ?? []), ...staying])
   return { moves, held }
 }
 

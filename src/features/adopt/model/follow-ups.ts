@@ -37,7 +37,7 @@ export function* followUps({ code, delivered, isInAirflow, hasContainers, exec }
       'plenum up',
     ]
   const outside = readingCode(code).filter(
-    ({ path }) => hasContainers && (!isInAirflow(path) || /Makefile$/.test(path)),
+    ({ path }) => hasContainers && (!isInAirflow(path) || path.endsWith('Makefile')),
   )
   const names = (text: string): boolean => delivered.some((name) => text.includes(name))
   const readers = [
