@@ -5,12 +5,16 @@ import { isEnvCopy } from './clone-files.ts'
 import { followUps } from './model/follow-ups.ts'
 import type { SecretCount } from './model/secret-count.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
-import type { Planned } from './plan.ts'
+import type { Planned, PlanOptions } from './plan.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
 
-export function* secretItems(planned: Planned, { moved, stayed }: SecretCount): Generator<Item> {
+export function* secretItems(
+  planned: Planned,
+  { moved, stayed }: SecretCount,
+  { skip = [] }: PlanOptions,
+): Generator<Item> {
   const { survey, project, env, hub, opened, after } = planned
-  const blocked = stayed.find(({ couldMove }) => couldMove)
+  const blocked = skip.includes('proof') ? undefined : stayed.find(({ couldMove }) => couldMove)
   // In an adopted project, the secrets left the files in an earlier run.
   const isAdopted = survey.early.hub.entries.some(({ external }) => external)
   const hasRows = opened.selection.entries.some(({ origins }) => origins.some(({ place }) => place.kind === 'row'))

@@ -46,7 +46,7 @@ export function verdictOf(planned: Planned, { secrets, proof, rows }: Outcome, o
   const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects]
     .flatMap((part) => [...part(planned, options)])
     .concat([...remainingRows(planned, options, rows), ...verificationItems(proof, planned)])
-    .concat([...secretItems(planned, secrets)])
+    .concat([...secretItems(planned, secrets, options)])
   const items = withManagedSteps(own, planned, options)
   const again = repeated(items, options)
   const steps = (wanted: Item[0]): Step[] =>
