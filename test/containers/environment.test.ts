@@ -44,16 +44,21 @@ it('adopts once, fills a clone, and undoes with the current value', async () => 
   expect(await output('ls -d * keys/* 2>/dev/null || :')).toBe('compose.yaml\nkeys\nplenum.yaml')
   expect(JSON.parse(await output('plenum adopt --yes --allow-dirty --json')).status).toBe('unchanged')
 
-  const given = 'BUOY_TOKEN=kanary-clone GOOGLE_APPLICATION_CREDENTIALS=../gcp.json'
+  // The first `up` lacks a field, which the second one adds.
+  const given = 'BUOY_TOKEN=kanary-clone plenum up >&2 || :; GOOGLE_APPLICATION_CREDENTIALS=../gcp.json'
   const inClone = `${COMMIT}; git clone -q . ../clone-$$; cd ../clone-$$; trap 'docker compose down -t 0; plenum down' EXIT`
   expect(await output(`${inClone}; ${given} plenum up >&2; ${SHOW}`)).toContain(
     `kanary-clone ${FILES['keys/gcp.json']} ${FERNET_KEY}`,
   )
 
   await user.run(
-    'printf kanary-new | plenum set $(basename $PWD)/airflow_env BUOY_TOKEN --yes; plenum adopt --undo --yes',
+    'printf kanary-new | plenum set $(basename $PWD)/airflow_env BUOY_TOKEN --yes; echo LATE_TOKEN=kanary-3 >>.env; plenum adopt --yes; [ ! -s .env ]; plenum adopt --undo --yes',
   )
-  expect(await output('cat .env')).toBe(FILES['.env'].replace('kanary-1', 'kanary-new').trim())
+  expect((await output('cat .env')).split('\n').toSorted()).toEqual([
+    'BUOY_TOKEN=kanary-new',
+    'GOOGLE_APPLICATION_CREDENTIALS=/keys/gcp.json',
+    'LATE_TOKEN=kanary-3',
+  ])
   expect(await output('cat compose.yaml keys/gcp.json; stat -c %a keys/gcp.json')).toBe(
     `${FILES['compose.yaml']}${FILES['keys/gcp.json']}644`,
   )

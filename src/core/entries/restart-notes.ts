@@ -1,8 +1,18 @@
 /** Says that a changed value reaches an environment variable only after a restart. Pure. */
 import type { DeclaredEntry } from '../../hub/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
 
 export function restartNotes(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
   const names = declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
-  if (names.length === 0) return []
-  return [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]
+  const isUnlisted = (field: string): boolean =>
+    declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
+  const unlisted = fields.filter(isUnlisted)
+  return [
+    ...(names.length === 0
+      ? []
+      : [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]),
+    ...(unlisted.length === 0
+      ? []
+      : [`Airflow does not get ${visible(unlisted.join(', '))} until you list it under env_vars in plenum.yaml`]),
+  ]
 }

@@ -4,16 +4,17 @@ import { groupBy } from '../../base/collections/groups.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeLossy } from '../../base/text/index.ts'
 import { splitFieldPath } from '../../hub/field-path.ts'
-import type { DeclaredEntry, Hub } from '../../hub/index.ts'
+import type { Hub } from '../../hub/index.ts'
 import type { ImportedEntry, TextFile } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { diskFilesWith } from '../import/index.ts'
 import { variablesOf } from './model/env-entries.ts'
 import { isKeyFile, secretParts } from './model/file-secrets.ts'
-import { imported, type Variables } from './model/given-values.ts'
+import { imported, type Variables, type Wanted } from './model/given-values.ts'
 import { formatOf, settingsInText } from './model/settings.ts'
 import type { Project } from './project.ts'
 import { newKey } from './safe-edits.ts'
+import type { EnvVar } from '../../hub/hub.ts'
 
 const HISTORY = 'the last git commit before `plenum adopt` ran'
 const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
@@ -41,14 +42,21 @@ export function earlierVariables(project: Project, old: ReadonlyMap<string, Text
   return [{ where: HISTORY, get }, NEW_KEYS]
 }
 
-/** Returns the secret with the fields that some source has, or undefined if there are none. */
+export function lackingVariables(hub: Hub, entry: Wanted, stored: ImportedEntry['data'] | undefined): EnvVar[] {
+  const fields = stored?.reveal() ?? {}
+  const listed = entry.kind === 'secret' ? variablesOf(hub, entry) : []
+  return listed.filter(({ field }) => !Object.hasOwn(fields, splitFieldPath(field).join()))
+}
+
+/** Returns the secret with the fields that `stored` lacks and some source has, or undefined if there are none. */
 export function listedSecret(
   project: Project,
   hub: Hub,
-  entry: DeclaredEntry,
+  entry: Wanted,
   sources: readonly Variables[],
+  stored?: ImportedEntry['data'],
 ): { readonly entry: ImportedEntry; readonly from: string } | undefined {
-  const found = variablesOf(hub, entry).flatMap(({ name, field, isFile }) => {
+  const found = lackingVariables(hub, entry, stored).flatMap(({ name, field, isFile }) => {
     for (const { where, get } of sources) {
       const given = get(name)?.reveal()
       const text = given !== undefined && isFile ? keyFileAt(project, given) : given
@@ -61,7 +69,7 @@ export function listedSecret(
     ([where, own]) => `${own.map(({ name }) => name).join(', ')} ${where === NEW_KEYS.where ? 'as' : 'in'} ${where}`,
   )
   const data = sensitive(Object.fromEntries(found.map(({ field, text }) => [field, text])))
-  return { entry: imported(entry, data), from: from.join('; ') }
+  return { entry: { ...imported(entry, data), addsFields: stored !== undefined }, from: from.join('; ') }
 }
 
 /** `given` is the key itself, its path on this machine, or its path in a container. */

@@ -71,7 +71,11 @@ export async function connect(
     .containers()
     .filter(({ image, command, environment }) => isDevServer({ image, command, names: [...environment.keys()] }))
     .map(({ name }) => name)
-  const compose = composeWords(deployment).map(shellQuote).join(' ')
+  const envFiles = (survey.observed.envFiles ?? []).flatMap((file) => [
+    '--env-file',
+    relative(project.at(deployment.home), file),
+  ])
+  const compose = [...composeWords(deployment), ...envFiles].map(shellQuote).join(' ')
   const way = await routeToVault(project, survey.early, options, compose)
   const { keys, endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))

@@ -1,4 +1,4 @@
-/** Creates what a new store lacks, and never changes what it has. */
+/** Creates what a new store lacks, and never changes a value that it has. */
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Change } from '../../core/plan/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
@@ -21,7 +21,11 @@ export async function createMissing(
   only?: Change['kind'],
 ): Promise<LeftAlone[]> {
   const { plan, ...wanted } = await planImport(session, entries, { ...session, history: new Map(), overwrite: false })
-  const changes = plan.changes.filter(({ action, kind }) => action === 'create' && (only ?? kind) === kind)
+  const growing = entries.flatMap(({ kind, id, addsFields }) => (addsFields ? `${kind}:${id}` : []))
+  const changes = plan.changes.filter(
+    ({ action, kind, address }) =>
+      (action === 'create' || (action === 'update' && growing.includes(address))) && (only ?? kind) === kind,
+  )
   const [failed] = (await executePlan(session, { ...plan, changes }, { ...session, ...wanted })).notDone
   session.signal.throwIfAborted()
   if (failed === undefined) return leftAloneOf(plan)

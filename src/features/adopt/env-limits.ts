@@ -7,17 +7,21 @@ import { readingCode, withoutComments } from '../../sources/clean-up/index.ts'
 import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { decodeText } from '../../sources/read/index.ts'
-import { baseImage, type EnvReaders, filesIn } from './env-readers.ts'
+import { baseImage, type EnvReaders, filesIn, loadsDotenv } from './env-readers.ts'
 import { KEEP, type Reason } from './model/env-moves.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 import { withImports } from './model/imported-files.ts'
+import { optionOf } from './model/file-secrets.ts'
 
 /** Base images whose entry point reads only `_AIRFLOW_*`. */
 const KNOWN_START = /apache\/airflow\b|astro|(?:^|\/)(?:python|uv|debian|ubuntu)\b/
-const READS_FILE = /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b|--env-file\b/
+const READS_FILE =
+  /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b|--env-file\b|\bDockerOperator\b[^]*\benv_file=/
 const STARTS_COMPOSE = /\bdocker[ -]compose\b|DOCKER_COMPOSE|\bastro dev\b/
+
+const STARTS_CONTAINER = /(?:\bDockerOperator\b|\btask\.docker\b)[^]*\b(?:Mount\(|volumes=)/
 
 const hasWord = (text: string, name: string): boolean =>
   text.includes(name) && new RegExp(String.raw`(?<!\w)${name.replaceAll(/\W/g, '.')}(?!\w)`).test(text)
@@ -26,7 +30,7 @@ const hasWord = (text: string, name: string): boolean =>
 export function usesOutsideAirflow(
   project: Project,
   survey: Survey,
-  { configs }: EnvReaders,
+  { configs, loaded }: EnvReaders,
 ): (name: string) => Reason | undefined {
   const code = readingCode(survey.code)
   const services = project.airflow()
@@ -48,6 +52,11 @@ export function usesOutsideAirflow(
     const isScript = /\.(?:sh|bash|ps1|bat)$/.test(path)
     return { path, text: isScript ? text : (text.match(/^.*(?:docker|error|ifn?def).*$/gim) ?? []).join('\n') }
   })
+  const tasks = code.filter(({ path }) => path.endsWith('.py') && isInAirflow(path))
+  const cleaner =
+    project.hasContainers || code.some(loadsDotenv) ? tasks.find(({ text }) => dropsEnvironment(text)) : undefined
+  // A container that a task starts can mount the project's folder, and load `.env` from there.
+  const docker = code.some(loadsDotenv) ? tasks.find(({ text }) => STARTS_CONTAINER.test(text)) : undefined
   const unknown = services.find((one) => !KNOWN_START.test(baseImage(one)))
   return (name) => {
     const file = inCompose.get(name)
@@ -63,6 +72,18 @@ export function usesOutsideAirflow(
     const starter = starters.find(({ text }) => hasWord(text, name))
     if (starter !== undefined)
       return { why: `${starter.path} uses it to start the containers`, todo: 'remove it there, then run adopt again' }
+    if (cleaner !== undefined && (loaded.has(name) || !project.hasContainers))
+      return {
+        why: `${cleaner.path} starts a program without Airflow's environment, which may load it from the file`,
+        todo: 'pass append_env=True or os.environ there, then run adopt again',
+        couldMove: true,
+      }
+    if (docker !== undefined && optionOf(name) === undefined && !hasWord(docker.text, name))
+      return {
+        why: `${docker.path} starts a container with mounts, which may load it from the file`,
+        todo: 'pass it in private_environment there, then run adopt again',
+        couldMove: true,
+      }
     const [reader] = direct
     if (reader !== undefined && !name.startsWith('AIRFLOW_'))
       return {
@@ -72,6 +93,23 @@ export function usesOutsideAirflow(
       }
     return undefined
   }
+}
+
+/** Whether the code may start a program with other variables than its own, as BashOperator does if it has `env`. */
+function dropsEnvironment(text: string): boolean {
+  if (/\binherit_env *= *False|\benv +-i\b|\bsudo +(?!-E)/.test(text)) return true
+  if (!/\bBashOperator\b|\btask\.bash\b|\bsubprocess\b/.test(text)) return false
+  const given = [...text.matchAll(/[(,]\s*env\s*=\s*(?!["']|None\b)(\{[^}]*|dict\([^)]*|[\w.]+)/g)].filter(
+    ([, value = '']) => {
+      const isCopy =
+        /^\w+$/.test(value) &&
+        new RegExp(String.raw`\b${value} *=[^\n]*\n?[^\n]*\benviron\b(?![[.]|\.get)|\b${value} *=.*environ\.copy`).test(
+          text,
+        )
+      return !isCopy && !/\benviron\b(?!\[|\.get)/.test(value)
+    },
+  )
+  return given.length > (text.match(/\bappend_env["']?\s*[=:]\s*True/g)?.length ?? 0)
 }
 
 /** Whether a start script runs a program that may read the variable without naming it. */

@@ -1,6 +1,6 @@
 /** Finds out which variables Airflow and the project's other containers get, and from which files. */
 import { existsSync } from 'node:fs'
-import { dirname, join, posix } from 'node:path'
+import { dirname, join, posix, relative } from 'node:path'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { isSampleFile, parseDotenv } from '../../hub/index.ts'
@@ -14,6 +14,8 @@ import { isKeyFile, optionOf, SECRET_OPTION } from './model/file-secrets.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
+import { matchesText } from '../../sources/read/patterns.ts'
+import { formatOf } from './model/settings.ts'
 
 export interface EnvReaders {
   readonly readers: readonly EnvReader[]
@@ -21,12 +23,21 @@ export interface EnvReaders {
   readonly envFiles: readonly string[]
   /** The airflow.cfg files that Airflow's containers have. */
   readonly configs: readonly string[]
+  /** The variables that Airflow's code loads from env files itself. */
+  readonly loaded: ReadonlySet<string>
   /** What the other containers need. */
   readonly needed: readonly HeldValue[]
 }
 
+const OWN_FILE = 'if it does not, give that service its own env file, then run adopt again'
+
+export function loadsDotenv({ text }: CodeFile): boolean {
+  return LOADS_DOTENV.test(text)
+}
+
 /** Matches code that copies an env file to the environment, or prefers the environment to that file. */
-const LOADS_DOTENV = /\bload_dotenv\(|\bdecouple\b|\benv_file\b|\bread_env\(|["']dotenv\b/
+const LOADS_DOTENV =
+  /\bload_dotenv\(|\bdecouple\b|\benv_file\b|\bread_env\(|["']dotenv\b|(?:\bsource|[;&'"] *\.) +\S*\.env\b/
 
 export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
   const { facts } = survey
@@ -51,7 +62,7 @@ export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
   const keyFiles = survey.code.filter(({ path, text }) => isKeyFile(path, text))
 
   const envFiles = new Set(project.hasContainers ? [] : project.settings.filter((path) => allEnvFiles.includes(path)))
-  const configs = new Set<string>()
+  const [configs, loadedNames] = [new Set<string>(), new Set<string>()]
   const readerOf = (container: Container): EnvReader => {
     const has = filesIn(project, container)
     const loaded = loadedBy(has)
@@ -64,6 +75,7 @@ export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
       .map(({ name, value }) => [name, sensitive(value)] as const)
     // Airflow has read its settings by the time that code loads a file.
     const inFiles = loaded.flatMap(valuesIn).filter(([name]) => optionOf(name) === undefined)
+    for (const [name] of inFiles) loadedNames.add(name)
     const environment = new Map([...keys, ...inFiles, ...container.environment])
     const hostPath = (inside: string): string | undefined => {
       const mount = container.mounts.findLast(({ target }) => isInside(target, inside))
@@ -91,11 +103,14 @@ export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
       ),
       ...mounted.map(({ path, text }) => [path, sensitive(text)] as const),
     ]
-    const why = `the service ${container.name} needs it`
-    return values.map(([name, value]) => ({ name, value, why, todo: KEEP }))
+    return values.map(([name, value]) =>
+      explicit.has(name)
+        ? { name, value, why: `the service ${container.name} needs it`, todo: KEEP }
+        : { name, value, why: `the service ${container.name} gets it too, and may read it`, todo: OWN_FILE },
+    )
   })
   const isOwn = (path: string): boolean => existsSync(project.at(path)) && isInside(project.folder, project.at(path))
-  return { readers, envFiles: [...envFiles].filter(isOwn), configs: [...configs], needed }
+  return { readers, envFiles: [...envFiles].filter(isOwn), configs: [...configs], loaded: loadedNames, needed }
 }
 
 /** Returns a test for the project's files that are mounted in the container, or copied into its image. */
@@ -105,8 +120,23 @@ export function filesIn(project: Project, { mounts, build, dockerfile, args }: C
   const copied = copiesIn(steps).flatMap(({ sources }) =>
     sources.map((source) => join(build?.context ?? '', source.replace(/[^/]*[*?$].*/, ''))),
   )
-  const roots = [...mounts.map(({ source }) => source), ...copied]
-  return (path) => roots.some((root) => isInside(root, project.at(path)))
+  const context = build?.context ?? ''
+  const ignoreFile = copied.length === 0 ? undefined : diskFilesWith(new Map()).read(join(context, '.dockerignore'))
+  const rules =
+    ignoreFile === undefined
+      ? []
+      : decodeText(ignoreFile)
+          .text.split('\n')
+          .map((line) => line.trim())
+  // Only env files matter here, and an unrecognised rule ignores nothing.
+  const isIgnored = (file: string): boolean =>
+    formatOf(file) === 'env' &&
+    rules
+      .findLast((rule) => matchesText(rule.replace(/^!?\/?(?:\*\*\/)?/, ''), relative(context, file)))
+      ?.startsWith('!') === false
+  return (path) =>
+    mounts.some(({ source }) => isInside(source, project.at(path))) ||
+    (copied.some((root) => isInside(root, project.at(path))) && !isIgnored(project.at(path)))
 }
 
 export function baseImage({ image = '', dockerfile }: Container): string {

@@ -1,7 +1,7 @@
 /**
  * The first half of `plenum up` with `vault: service`: gives a clone the values and files that git does not have.
  *
- * Invariant: only an entry that never had a value in this store is filled. If the folder has lost a store, `.env` and
+ * Invariant: only an entry that never had a value in this store is filled, or a missing field under `env_vars`. If the folder has lost a store, `.env` and
  * git history are not used, because the lost values may have been newer.
  */
 import { existsSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import type { LeftAlone } from '../../core/reconcile/up-report.ts'
-import { type OperationOptions, silent, warn } from '../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, silent, warn } from '../../core/runtime/observer.ts'
 import { commandLineFor, type OpenHub, reopenHub, shown } from '../../core/runtime/open-hub.ts'
 import { envSourceOf } from '../../core/runtime/process-env.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
@@ -43,8 +43,10 @@ import { findUnmoved, hadOtherStore, projectOf, readOldStore } from './old-store
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { readEntryOrNothing, surveyProject } from './survey.ts'
-import { earlierVariables, listedSecret } from './clone-listed.ts'
+import { earlierVariables, lackingVariables, listedSecret } from './clone-listed.ts'
 import { variablesOf } from './model/env-entries.ts'
+import { groupBy } from '../../base/collections/groups.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
 
 export interface FillOptions extends OperationOptions {
   /** Another environment, or an env file. */
@@ -126,7 +128,10 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   }
   if (source.hub !== undefined && left().length > 0)
     filled.push(...(await promoteMissing(source.hub, hub, left(), options)))
-  const found = await findValues(hub, project, left(), { ...options, file: source.file })
+  const found = [
+    ...(await findValues(hub, project, left(), { ...options, file: source.file })),
+    ...held.flatMap(({ entry, data }) => listedSecret(project, hub.hub, entry, supplied, data) ?? []),
+  ]
   const entries = found.map(({ entry }) => entry)
   const refused =
     dryRun || found.length === 0
@@ -141,8 +146,20 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   const missing = left().map((entry) =>
     describeMissing(hub, entry, isEnvCopy(entry) ? [...supplied, ...containerVariables(project)] : []),
   )
+  warnOfLackingFields(hub, [...held, ...entries.map((entry) => ({ entry, data: entry.data }))], observer)
   if (!dryRun) warnOfFallbacks(hub, project, new Set(missing.map(({ address }) => address)), observer)
   return { filled, missing, files, unset: unsetForCompose(project) }
+}
+
+/** `values` may have several parts of one secret. */
+function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Observer): void {
+  for (const parts of groupBy(values, ({ entry }) => addressOf(entry)).values()) {
+    const [{ entry }] = parts
+    const data = sensitive(Object.fromEntries(parts.flatMap((one) => Object.entries(one.data.reveal()))))
+    const names = lackingVariables(hub.hub, entry, data).map(({ name }) => name)
+    const hint = `set each in the environment and run \`${commandLineFor('up', hub)}\` again, or use \`plenum set\``
+    if (names.length > 0) warn(observer, `${entry.id} has no value for ${names.join(', ')}`, hint)
+  }
 }
 
 function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; file?: EnvFile } {

@@ -12,7 +12,7 @@ import { findRunningService } from '../../core/runtime/service/running.ts'
 import { accessOf, centralReader, roleOf } from '../../hub/index.ts'
 import { lookupOf, lookupsOf } from '../../sources/clean-up/index.ts'
 import { ImportError } from '../../sources/read/index.ts'
-import { composeArgs, requireContainerConsent, runDocker } from '../import/index.ts'
+import { composeArgs, envFilesOfStack, requireContainerConsent, runDocker } from '../import/index.ts'
 import { holdServer } from '../lifecycle/index.ts'
 import type { Reason } from './model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from './model/file-secrets.ts'
@@ -41,8 +41,10 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
     ...[...names].map((id): ProbedId => ({ kind: 'env', id })),
     ...[...settings].filter((id) => SECRET_OPTION.test(id)).map((id): ProbedId => ({ kind: 'option', id })),
   ]
+  const envFiles: string[] = []
   try {
     const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
+      envFiles.push(...envFilesOfStack(stack))
       await requireContainerConsent(stack.cwd, options, 'ask Airflow for its values')
       const order = { key, lookups, trial: { unset: [] } }
       return withStep(observer, 'ask Airflow', () => askServices(project, stack, () => order))
@@ -56,7 +58,7 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
           INSTALLS_AT_START.test(command) ||
           /hashicorp/.test(environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal() ?? '')),
     )
-    if (late === undefined) return { key, answers }
+    if (late === undefined) return { key, answers, envFiles }
     const why = `the image of ${late.name} lacks the HashiCorp provider`
     return { key, answers: new Map(), unasked: { why, todo: `install it in a Dockerfile, ${AGAIN}` } }
   } catch (error) {

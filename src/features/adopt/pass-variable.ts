@@ -17,6 +17,22 @@ export function passVariable(project: Project, name: string, value: string): voi
   for (const path of settings.filter((one) => formatOf(one) === 'env'))
     if (settingsIn(draft, path).some(([key]) => key === name) && isPrivate(path)) setSetting(draft, path, name, value)
   if (arrives()) return
+  const [shared] = project.airflow().flatMap(({ envFiles }) => envFiles.map((file) => project.pathOf(file)))
+  const isForAirflow = project
+    .containers()
+    .every((one) => one.isAirflow || !one.envFiles.includes(project.at(shared ?? '')))
+  if (
+    shared !== undefined &&
+    shared !== draft.dotenv &&
+    formatOf(shared) === 'env' &&
+    isPrivate(shared) &&
+    isForAirflow
+  )
+    setSetting(draft, shared, name, value)
+  if (arrives()) return
+  // Compose would then need `.env`, which `--env-file` replaces.
+  if (draft.read(draft.dotenv) === '' && settings.some((one) => formatOf(one) === 'env' && one !== draft.dotenv))
+    throw new NotEditable(`the project has no ${draft.dotenv}`)
   if (!isPrivate(draft.dotenv)) throw new NotEditable(`git tracks ${draft.dotenv}`)
   draft.setVariable(name, value)
   for (const path of deployment.kind === 'compose' ? [...deployment.files, ...(deployment.included ?? [])] : []) {

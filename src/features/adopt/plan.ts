@@ -341,7 +341,9 @@ interface Declaring extends PlanOptions {
  */
 function declare(project: Project, survey: Survey, options: Declaring): Declared {
   const { hub, teams, release } = survey
-  const { connection, entries, missing, provider } = options
+  const { connection, entries, missing } = options
+  const [seen] = hub.current === undefined ? survey.observed.answers.values() : []
+  const provider = options.provider ?? /^\d+\.\d+(?:\.\d+)?/.exec(seen?.provider ?? '')?.[0]
   const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
   const isEmpty = entries.length + projects.length === 0 && hub.current === undefined
   const declared = hub.declaring(entries, 'trial', isEmpty ? [teams.rules.holding] : projects)

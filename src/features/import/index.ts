@@ -4,7 +4,15 @@ export { databaseOfStack, KEY_IN_VAULT, openInStack } from './compose/database.t
 export { recreateAirflow } from './compose/recreate.ts'
 export { requireServed, rowsNeeded } from './compose/served.ts'
 export { componentOf, enterTemporary } from './compose/enter.ts'
-export { composeArgs, containersError, findStack, mayHaveData, runDocker, type Stack } from './compose/stack.ts'
+export {
+  composeArgs,
+  containersError,
+  envFilesOfStack,
+  findStack,
+  mayHaveData,
+  runDocker,
+  type Stack,
+} from './compose/stack.ts'
 export { requireContainerConsent, requireDatabaseConsent } from './database-consent.ts'
 export { declaredEntries } from './declared-entries.ts'
 export { diskFilesWith } from './files.ts'

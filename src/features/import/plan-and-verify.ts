@@ -22,7 +22,7 @@ import {
   type ValueSource,
 } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
-import { type Address, addressOf, type Change, type Plan } from '../../core/plan/index.ts'
+import { addressOf, type Change, type Drift, type Plan } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { readSecret, type VaultClient, VaultError } from '../../vault/index.ts'
 import { type ArrivalFinding, type ExpectedObject, verifyImportedEntries } from '../../core/verify/index.ts'
@@ -67,15 +67,20 @@ export async function planImport(
     partial: true,
   })
   const begun = await begunHistory(hub.hub, entries, { client, history, observer, signal })
-  return { plan: withResumedEntries(plan, begun), access, resolved }
+  const growing = new Set(entries.flatMap(({ kind, id, addsFields }) => (addsFields ? addressOf(kind, id) : [])))
+  const isOurs = ({ address, reason, fields }: Drift): boolean =>
+    (reason === 'foreign' && begun.has(address)) ||
+    (['foreign', 'changed'].includes(reason) &&
+      growing.has(address) &&
+      fields.every(({ change }) => change === 'added'))
+  return { plan: withUpdates(plan, plan.drifted.filter(isOurs)), access, resolved }
 }
 
 /**
- * Changes the plan to update the entries that an interrupted import left partly written. Otherwise they would look like
- * changes made outside Plenum, and the plan would skip them.
+ * Changes the plan to update entries that look like changes made outside Plenum: those that an interrupted import left
+ * partly written, and secrets that only get new fields.
  */
-function withResumedEntries(plan: Plan, begun: ReadonlySet<Address>): Plan {
-  const ours = plan.drifted.filter(({ address, reason }) => reason === 'foreign' && begun.has(address))
+function withUpdates(plan: Plan, ours: readonly Drift[]): Plan {
   const updates = ours.map(
     ({ kind, address, version, fields }): Change => ({ action: 'update', kind, address, cas: version, fields }),
   )

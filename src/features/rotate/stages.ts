@@ -99,7 +99,10 @@ export class Stages {
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
-    const restart = restartNotes(subject.entry.declared, [subject.rule.field, 'login'])
+    const restart = restartNotes(
+      subject.entry.declared,
+      subject.entry.kind === 'secret' ? [subject.rule.field] : [subject.rule.field, 'login'],
+    )
     return { old: subject.current, login, notes: [...notes, ...shared, ...restart], policy }
   }
 

@@ -91,6 +91,8 @@ export interface ImportedEntry {
   readonly metadata: Readonly<Record<string, string>>
   readonly origins: readonly Origin[]
   readonly notes: readonly Note[]
+  /** Set for a secret whose fields are new, so that earlier changes to its other fields are no conflict. */
+  readonly addsFields?: boolean
 }
 
 /**

@@ -73,7 +73,7 @@ it.each([
   [
     'an unknown image shares the file',
     withService('image: acme/app\n    env_file: .env'),
-    'the service other needs it',
+    'the service other gets it too',
   ],
   [
     'a command uses it',
@@ -104,6 +104,31 @@ it.each([
 ])('names a secret that stays because %s', async (_, files, why) => {
   const { secrets } = await plan(files)
   expect([secrets?.moved, secrets?.stayed]).toMatchObject([[], [{ why: expect.stringContaining(why) }]])
+})
+
+it.each([
+  ['BashOperator(task_id="a", bash_command="python job.py", env={"A": "1"})', false],
+  ['subprocess.run(["python", "job.py"], env={"A": os.environ["A"]})', false],
+  ['DockerOperator(task_id="a", image="job", mounts=[Mount("/app", "/srv/app")])', false],
+  ['BashOperator(task_id="a", bash_command="python job.py", env={"A": "1"}, append_env=True)', true],
+  ['subprocess.run(["python", "job.py"], env={**os.environ, "A": "1"})', true],
+])('moves a secret from a file that a program loads only if the program inherits it: %s', async (call, moves) => {
+  const { secrets } = await plan({
+    '.env': '',
+    'compose.yaml': `${BASE['compose.yaml']}    volumes: [./dags:/opt/airflow/dags]\n`,
+    'dags/config.env': BASE['.env'],
+    'dags/job.py': 'load_dotenv("config.env")\n',
+    'dags/a.py': call,
+  })
+  expect(secrets?.moved).toEqual(moves ? ['BUOY_TOKEN'] : [])
+})
+
+it('counts a token under a name that says nothing, but no list of names', async () => {
+  const { secrets } = await plan({
+    '.env': 'APIFY=api-6pou7xd27u41\nSTAGE=blue-green-2024\n',
+    'dags/a.py': 'NAMES = ("SF_PASSWORD", "SF_TOKEN_2")\n',
+  })
+  expect(secrets).toMatchObject({ total: 1, moved: ['APIFY'] })
 })
 
 it('honours --except', async () => {

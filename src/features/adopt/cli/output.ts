@@ -88,7 +88,7 @@ export function showSecrets({ secrets, status }: Adoption, screen: Screen): void
   const count = `${moved.length} of ${plural(total, 'secret', 'secrets')} ${verb} your files`
   const groups = [...groupBy(stayed, ({ why, todo }) => `${why}: ${todo}`)].flatMap(([text, all]) => [
     `  - ${all.map(({ name, where }) => `${name} (${someOf(where)})`).join(', ')}`,
-    `    ${screen.calls(text.charAt(0).toUpperCase() + text.slice(1))}.`,
+    `    ${screen.calls(text)}`,
   ])
   const headline = screen.stderrPaint.bold(`${count}.${stayed.length > 0 ? ' Still in a file:' : ''}`)
   const exposed =

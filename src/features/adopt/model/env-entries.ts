@@ -112,6 +112,7 @@ export function placeMoves(
       metadata: {},
       origins: [],
       notes: [],
+      addsFields: true,
     }),
   )
   return { placed, entries }

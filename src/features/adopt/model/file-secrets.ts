@@ -35,6 +35,8 @@ const REFERENCE = /(?<!\$)\$(?:\{[^{}]*\}|[A-Za-z_]\w*)/g
 const URL_PASSWORD = /:\/\/[^\s/?#@:]*:([^\s@]+)@/
 /** The default passwords of common images. */
 export const WELL_KNOWN: RegExp = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
+/** One word with a long run of letters and digits. Under a name that says nothing, it is more often a token than a setting. */
+const TOKEN_LIKE = /^(?=[\w-]{16,}$).*?(?<![^_-])(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{10}/i
 const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)id_\w+$/
 
 export function secretsInFiles({ facts, entries, code, starters }: WrittenValues): FileSecret[] {
@@ -99,7 +101,9 @@ export function secretParts(name: string, text: string): string[] {
   const key = name.replace(/^AIRFLOW_(?:VAR|CONN)_/, '')
   if (tree !== undefined) return partsOfJson(key, tree)
   const password = URL_PASSWORD.exec(text)?.[1]
-  const isSecret = option !== undefined || classifyName(key, sensitive(text)).kind === 'secret'
+  const { kind } = classifyName(key, sensitive(text))
+  const isSecret =
+    option !== undefined || kind === 'secret' || (kind === 'unknown' && name !== 'value' && TOKEN_LIKE.test(text))
   return [password ?? (isSecret ? text.trim() : '')].filter(isValue)
 }
 
@@ -111,7 +115,7 @@ function partsOfJson(name: string, tree: Json): string[] {
 }
 
 function isValue(text: string): boolean {
-  return text !== '' && (isLiteral(text) || WELL_KNOWN.test(text))
+  return text !== '' && (isLiteral(text) || WELL_KNOWN.test(text) || /PRIVATE KEY-----\s*[^\s.-]/.test(text))
 }
 
 /** Whether a text that contains this secret is a copy of it. A word such as `postgres` also appears by chance. */

@@ -10,6 +10,8 @@ export interface Observed {
   readonly key: FingerprintKey
   /** By service. Empty in a dry run, which assumes that Airflow can be asked. */
   readonly answers: ReadonlyMap<string, Answered>
+  /** The `--env-file` arguments of the project's existing containers. */
+  readonly envFiles?: readonly string[]
   /** Set if Airflow cannot be asked after it is connected to Vault. */
   readonly unasked?: Reason | undefined
 }

@@ -67,7 +67,18 @@ export class SharedYaml {
     const branch = branchOf(place.reduceRight<Json>((below, key) => ({ [key]: below }), value))
     const isNew = this.at(keys) === undefined && typeof branch !== 'string'
     this.#become(isNew ? insertKeys(this.text, branch) : setUnchecked(this.#parsed, place, value))
+    if (isNew && Array.isArray(value) && value.some(isMapping)) this.#toBlockList(keys, value)
     if (!isSameJson(this.at(keys), value)) throw new NotEditable(LAYOUT)
+  }
+
+  #toBlockList(keys: Keys, items: readonly Json[]): void {
+    const { text } = this
+    const list = this.#listOf(keys)
+    const [start, end] = [startOf(list), endOf(text, list)]
+    const indent = /^( *)[\w-]+: $/.exec(text.slice(text.lastIndexOf('\n', start) + 1, start))?.[1]
+    if (indent === undefined || !/^(?:\r?\n|$)/.test(text.slice(end))) return
+    const lines = items.map((item) => `${lineEndOf(text)}${indent}  - ${inlineYaml(item)}`)
+    this.#become(splice(text, start - 1, end, lines.join('')))
   }
 
   /** Removes a key. If the mapping also inherits that key through `<<`, removes it from the base mapping too. */

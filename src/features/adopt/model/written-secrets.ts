@@ -14,12 +14,15 @@ const SEARCHED = /\.(?:py|sh|ya?ml|json|toml|ini|conf|properties|sql)$/
 const GENERATED = /lock\b|(?:^|\/)(?:target|dbt_packages|docs?)\//
 const MAX_LINE = 1000
 const NAME = String.raw`\b(\w*(?:passw(?:or)?d|secret|token|_key|apikey|webhook)\w*)`
-const QUOTED = new RegExp(String.raw`${NAME}["']?\]? *(?::|=|, ) *["']([^"'\s{}$<>%]+)["']`, 'gi')
+const QUOTED = new RegExp(
+  String.raw`${NAME}["']?\]? *(?::|=|(?<=(?:getenv|\.get)\(["']\w+["']),) *["']([^"'\s{}$<>%]+)["']`,
+  'gi',
+)
 const PLAIN = new RegExp(String.raw`^\s*(?:export )?${NAME}(?:: +|=)([^"'\s{}$<>%|&*\[(]+)\s*$`, 'gi')
 const URL = /\b([a-z][\w+]*):\/\/[^\s/:@{$]*:(?!pass(?:word)?@)[^\s/@{}$<%]+@[\w.-]+/g
 const FLAG = /(?:^|\s)--([a-z-]*password)[ =]["']?([^\s"'{}$<\\]+)/g
 /** A name such as `db_password` usually refers to a secret that is stored elsewhere. */
-const IDENTIFIER = /^[A-Za-z_./-]+$/
+const IDENTIFIER = /^[A-Za-z_./-]+$|^[A-Z\d]+(?:_[A-Z\d]+)+$/
 
 /** The caller decides whether each value is a secret. Only flags are searched in `settings`, which are parsed elsewhere. */
 export function assignmentsIn(code: readonly CodeFile[], settings: readonly CodeFile[]): Assignment[] {

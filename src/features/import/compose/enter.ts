@@ -9,6 +9,8 @@ import { launchedWorkload } from '../../../core/workloads/launcher.ts'
 import type { Component, Workload } from '../../../core/workloads/workload.ts'
 import type { Container as Service } from '../../../sources/read/index.ts'
 import { composeArgs, containersError, type Stack } from './stack.ts'
+import { shellQuote } from '../../../base/text/shell-quote.ts'
+import { shown } from '../../../core/runtime/open-hub.ts'
 
 export interface Entered {
   readonly id: string
@@ -59,7 +61,7 @@ export async function enterTemporary(stack: Stack, service: Service, flags: read
     if (!(await Promise.race([ended, once(pipe, 'ready', { signal: stack.signal })])))
       throw containersError(
         `cannot start a container of the service ${service.name}`,
-        `run \`docker compose run --rm --no-deps --entrypoint true ${service.name}\` to see why`,
+        `run \`docker compose${filesOf(stack)} run --rm --no-deps --build --entrypoint true ${service.name}\` to see why. If you start Compose with --env-file, set COMPOSE_ENV_FILES`,
       )
   } catch (error) {
     pipe.destroy()
@@ -74,6 +76,10 @@ export async function enterTemporary(stack: Stack, service: Service, flags: read
       await ended
     },
   }
+}
+
+function filesOf({ files, directory }: Stack): string {
+  return directory === undefined ? files.map((file) => ` -f ${shellQuote(shown(file))}`).join('') : ''
 }
 
 function workloadIn({ docker, env }: Stack, service: Service, id: string, start?: string): Workload {

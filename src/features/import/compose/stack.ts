@@ -93,14 +93,18 @@ export function isStopped({ status }: Container): boolean {
   return ['created', 'exited', 'dead'].includes(status)
 }
 
-export function composeArgs({ name, files, directory, containers }: Stack, ...args: string[]): string[] {
-  const envFiles = containers.find((one) => one.envFiles.length > 0)?.envFiles ?? []
+export function envFilesOfStack({ containers }: Stack): readonly string[] {
+  return containers.find((one) => one.envFiles.length > 0)?.envFiles ?? []
+}
+
+export function composeArgs(stack: Stack, ...args: string[]): string[] {
+  const { name, files, directory } = stack
   return [
     'compose',
     `--project-name=${name}`,
     ...(directory === undefined ? [] : [`--project-directory=${directory}`]),
     ...files.map((file) => `--file=${file}`),
-    ...envFiles.map((file) => `--env-file=${file}`),
+    ...envFilesOfStack(stack).map((file) => `--env-file=${file}`),
     ...args,
   ]
 }
