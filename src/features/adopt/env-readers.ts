@@ -194,6 +194,8 @@ function otherContainers(
     const explicit = [...container.environment.keys()].filter(
       (name) => !fromFiles.has(name) || listed.some((one) => one.name === name),
     )
-    return { container, explicit: new Set(explicit) }
+    // A service that merges Airflow's common environment did not ask for each of those variables.
+    const merges = listed.some(({ name }) => name.startsWith('AIRFLOW__'))
+    return { container, explicit: new Set(merges ? [] : explicit) }
   })
 }

@@ -22,8 +22,11 @@ const IMAGES: readonly (readonly [RegExp, RegExp])[] = [
   [/metabase/, /^MB_/],
   [/clickhouse/, /^CLICKHOUSE_/],
   [/neo4j/, /^NEO4J_/],
-  [/kafka|zookeeper/, /^(?:KAFKA|ZOO)/],
-  [/^(?:nginx|httpd|adminer|prometheus|statsd-exporter)$/, /^(?:NGINX|ADMINER)_/],
+  [/kafka(?!.*connect)|zookeeper|schema-registry|redpanda/, /^(?:KAFKA|ZOO|SCHEMA_REGISTRY|REDPANDA|CONFLUENT)/],
+  [/^(?:elasticsearch|opensearch|kibana)$/, /^(?:ELASTIC|ES_|OPENSEARCH|KIBANA)/],
+  [/^(?:grafana|grafana-oss)$/, /^GF_/],
+  [/^(?:cassandra|influxdb|qdrant)$/, /^(?:CASSANDRA|(?:DOCKER_)?INFLUX|QDRANT)/],
+  [/^(?:nginx|httpd|haproxy|adminer|prometheus|statsd-exporter|mailhog|mailpit)$/, /^(?:NGINX|ADMINER|MH|MP)_/],
 ]
 
 /** Images that run only the project's own code. */
