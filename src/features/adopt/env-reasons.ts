@@ -11,18 +11,22 @@ import type { UnmovedEntry } from './model/movable.ts'
 import { objection } from './model/observed.ts'
 import type { Project } from './project.ts'
 import { hasOtherEnvFile } from './safe-edits.ts'
-import type { Survey, SurveyOptions } from './survey.ts'
+import type { Survey } from './survey.ts'
 
-export type EnvOptions = Pick<SurveyOptions, 'except' | 'wired'> & { readonly overwrite?: boolean | undefined }
+export interface EnvOptions {
+  /** Whether adopt itself connects this Airflow to Vault, and can therefore run the trial. */
+  readonly isConnected: boolean
+  readonly overwrite?: boolean | undefined
+}
 
 const AGAIN = 'then run adopt again'
 const BY_HAND = 'list it under env_vars yourself (docs/guides/environment-variables.md)'
 
 /** Returns why Plenum cannot give this Airflow any variable that plenum.yaml does not list yet. */
-export function whyNoDelivery(project: Project, survey: Survey, { wired }: EnvOptions): Reason | undefined {
+export function whyNoDelivery(project: Project, survey: Survey, { isConnected }: EnvOptions): Reason | undefined {
   const { kind } = project.deployment
   if (kind === 'helm') return { why: 'Plenum sets no environment variables in pods', todo: 'use a Kubernetes Secret' }
-  if (kind === 'cfg' || wired === true) return { why: 'adopt cannot change how this Airflow is started', todo: BY_HAND }
+  if (kind === 'cfg' || !isConnected) return { why: 'adopt cannot change how this Airflow is started', todo: BY_HAND }
   if (kind === 'elsewhere') return undefined
   if (!getsEnvVars(survey.early.hub.airflow.version))
     return { why: 'Airflow before 2.6.2 cannot get variables from Vault', todo: `upgrade Airflow, ${AGAIN}` }

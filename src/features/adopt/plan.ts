@@ -13,10 +13,10 @@ import { ServiceUnfit } from './model/vault-service.ts'
 import { ignoreInBuilds, importVaultCommand } from './model/wiring.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { caselessKey, type LookupChange, readingCode, storeOf } from '../../sources/clean-up/index.ts'
-import { type NotEditable, setValue } from '../../hub/index.ts'
+import type { NotEditable } from '../../hub/index.ts'
 import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
-import { type Declared, type OpenedImport, variablesIn } from '../import/index.ts'
+import { type OpenedImport, variablesIn } from '../import/index.ts'
 import type { ConsentRequest } from '../../core/runtime/consent.ts'
 import { HUB_FILE, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AuthMethodProblem, findAuthMethodProblem } from './chart-release.ts'
@@ -24,7 +24,7 @@ import { serviceRefused } from './choose-vault.ts'
 import { NOTHING_RECOVERED, recoverInClone } from './clone.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from './connect.ts'
-import { connectChart, withAccounts, withSharing } from './connect-chart.ts'
+import { connectChart, withSharing } from './connect-chart.ts'
 import { chooseEntries, type ChosenEntries, namesOf } from './entries.ts'
 import { removeLeftovers } from './leftovers.ts'
 import { type Process, processesOf } from './processes.ts'
@@ -34,12 +34,10 @@ import { draftShapes } from './record-shapes.ts'
 import { type Survey, type SurveyOptions, UNKNOWN } from './survey.ts'
 import { unappliedIds } from './unapplied.ts'
 import { type UndefinedEntry, undefinedIds } from './undefined-ids.ts'
-import { declareMoves } from './env-edits.ts'
-import type { PlacedMove } from './model/env-entries.ts'
 import type { EnvMove, Reason } from './model/env-moves.ts'
 import { type EnvPlan, NO_ENV_PLAN, planEnv } from './move-env.ts'
 import { updateSamples } from './samples.ts'
-import { draftPlainVariables } from './plain-variables.ts'
+import { declare } from './declare.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
@@ -193,7 +191,12 @@ async function attempt(
   const imported = release === undefined ? distinct : withSharing(project, survey, distinct)
   const objects = imported.filter(({ kind }) => kind !== 'secret')
   const env = moves
-    ? planEnv(project, survey, { chosen, entries: objects, held, refused: limits.refused }, options)
+    ? planEnv(
+        project,
+        survey,
+        { chosen, entries: objects, held, refused: limits.refused },
+        { ...options, isConnected: first.connection !== undefined },
+      )
     : NO_ENV_PLAN
   const entries = withSecrets(imported, env.entries)
   const wired = draft.snapshot()
@@ -325,39 +328,6 @@ function outcomeOf(result: Connection | NotEditable): Wired {
   return result instanceof Error
     ? { connection: undefined, refusal: result }
     : { connection: result, refusal: undefined }
-}
-
-interface Declaring extends PlanOptions {
-  readonly connection: Connection | undefined
-  readonly entries: readonly ImportedEntry[]
-  readonly missing: readonly UndefinedEntry[]
-  readonly wires: boolean
-  readonly moves: readonly PlacedMove[]
-}
-
-/**
- * Drafts plenum.yaml. If the code looks up an ID that has no value yet, the ID's project is declared too. `plenum add`
- * needs that project to exist when the user supplies the value.
- */
-function declare(project: Project, survey: Survey, options: Declaring): Declared {
-  const { hub, teams, release } = survey
-  const { connection, entries, missing } = options
-  const [seen] = hub.current === undefined ? survey.observed.answers.values() : []
-  const provider = options.provider ?? /^\d+\.\d+(?:\.\d+)?/.exec(seen?.provider ?? '')?.[0]
-  const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
-  const isEmpty = entries.length + projects.length === 0 && hub.current === undefined
-  const declared = hub.declaring(entries, 'trial', isEmpty ? [teams.rules.holding] : projects)
-  for (const { file, text } of declared.changed) project.draft.write(project.pathOf(file), text)
-  let wired = connection?.declare(declared.text) ?? declared.text
-  if (release !== undefined && options.wires)
-    project.draft.attempt(HUB_FILE, () => void (wired = withAccounts(project, release, wired, declared.hub, options)))
-  const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
-  project.draft.write(HUB_FILE, text)
-  if (release !== undefined) return { ...declared, text, hub: declared.reopen(text) }
-  draftPlainVariables(project, survey, declared.hub.hub, entries)
-  declareMoves(project, declared.hub.hub, options.moves)
-  const changed = project.draft.changed().map((path) => [project.at(path), project.draft.read(path)] as const)
-  return { ...declared, hub: declared.reopen(project.draft.read(HUB_FILE), new Map(changed)) }
 }
 
 function choose(

@@ -131,6 +131,13 @@ it('counts a token under a name that says nothing, but no list of names', async 
   expect(secrets).toMatchObject({ total: 1, moved: ['APIFY'] })
 })
 
+it('delivers nothing new to an Airflow that this run does not connect, because there would be no trial', async () => {
+  const folder = project(BASE)
+  await adopt(folder, { ...YES, skip: ['proof'] })
+  const { secrets } = await adopt(folder, { ...DRY, skip: ['wiring'] })
+  expect(secrets?.stayed).toMatchObject([{ why: 'adopt cannot change how this Airflow is started' }])
+})
+
 it('honours --except', async () => {
   expect((await plan({}, { except: ['BUOY_*'] })).secrets?.stayed).toMatchObject([
     { name: 'BUOY_TOKEN', where: ['.env:1'] },

@@ -1,0 +1,47 @@
+/** Drafts plenum.yaml and its project files for an adoption. */
+import { HUB_FILE } from '../../core/runtime/open-hub.ts'
+import { setValue } from '../../hub/index.ts'
+import type { ImportedEntry } from '../../sources/read/index.ts'
+import type { Declared } from '../import/index.ts'
+import type { ChartOptions } from './chart-release.ts'
+import { withAccounts } from './connect-chart.ts'
+import type { Connection } from './connect.ts'
+import { declareMoves } from './env-edits.ts'
+import type { PlacedMove } from './model/env-entries.ts'
+import { draftPlainVariables } from './plain-variables.ts'
+import type { Project } from './project.ts'
+import type { Survey, SurveyOptions } from './survey.ts'
+import type { UndefinedEntry } from './undefined-ids.ts'
+
+interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider'> {
+  readonly connection: Connection | undefined
+  readonly entries: readonly ImportedEntry[]
+  readonly missing: readonly UndefinedEntry[]
+  readonly wires: boolean
+  readonly moves: readonly PlacedMove[]
+}
+
+/**
+ * If the code looks up an ID that has no value yet, the ID's project is declared too. `plenum add`
+ * needs that project to exist when the user supplies the value.
+ */
+export function declare(project: Project, survey: Survey, options: Declaring): Declared {
+  const { hub, teams, release } = survey
+  const { connection, entries, missing } = options
+  const [seen] = hub.current === undefined ? survey.observed.answers.values() : []
+  const provider = options.provider ?? /^\d+\.\d+(?:\.\d+)?/.exec(seen?.provider ?? '')?.[0]
+  const projects = [...new Set([...teams.named, ...missing.map((one) => one.project)])]
+  const isEmpty = entries.length + projects.length === 0 && hub.current === undefined
+  const declared = hub.declaring(entries, 'trial', isEmpty ? [teams.rules.holding] : projects)
+  for (const { file, text } of declared.changed) project.draft.write(project.pathOf(file), text)
+  let wired = connection?.declare(declared.text) ?? declared.text
+  if (release !== undefined && options.wires)
+    project.draft.attempt(HUB_FILE, () => void (wired = withAccounts(project, release, wired, declared.hub, options)))
+  const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
+  project.draft.write(HUB_FILE, text)
+  if (release !== undefined) return { ...declared, text, hub: declared.reopen(text) }
+  draftPlainVariables(project, survey, declared.hub.hub, entries)
+  declareMoves(project, declared.hub.hub, options.moves)
+  const changed = project.draft.changed().map((path) => [project.at(path), project.draft.read(path)] as const)
+  return { ...declared, hub: declared.reopen(project.draft.read(HUB_FILE), new Map(changed)) }
+}
