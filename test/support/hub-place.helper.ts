@@ -97,8 +97,13 @@ export function useGoodPlace(): void {
   usePlaces()
   beforeAll(async () => {
     const place = newPlace()
-    expect(await plenum(place, [...UP, '--detach'])).toEqual({ status: 0, stdout: '', stderr: '' })
-    expect(await plenum(place, ['down', '-q'])).toEqual({ status: 0, stdout: '', stderr: '' })
+    for (const args of [
+      [...UP, '--detach'],
+      ['down', '-q'],
+    ]) {
+      const ran = await plenum(place, args)
+      expect(ran, ran.stderr).toEqual({ status: 0, stdout: '', stderr: '' })
+    }
     good = place
   })
 }

@@ -63,10 +63,7 @@ export async function portFor(hub: OpenHub, named?: number): Promise<number> {
   return 0
 }
 
-/**
- * Starts a temporary server on `port`, or on another port if that one is taken. Nothing depends on a temporary server's
- * address.
- */
+/** Starts a server on `port`, or on another port if that one is taken. For a server whose address nothing uses yet. */
 export async function atAnyPort<T>(port: number, start: (port: number) => Promise<T>): Promise<T> {
   try {
     return await start(port)

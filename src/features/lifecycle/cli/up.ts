@@ -27,7 +27,7 @@ import { confirmApply } from '../../../terminal/apply-report.ts'
 import type { UpFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { showPreparation } from './up-preview.ts'
-import { addressAt } from '../../../core/runtime/ports.ts'
+import { addressAt, atAnyPort, portFor } from '../../../core/runtime/ports.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { filledLines, missingLines, plannedFills, withClone } from './clone-output.ts'
 import { enterMissing } from './enter-missing.ts'
@@ -54,7 +54,8 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
       screen.say(`  already running at ${running.address} (process ${running.pid}); applying to that server`)
     return upOn(endpoint, hub, options, screen)
   }
-  const here = { ...options, port: place.port }
+  // With `--port 0`, the process that listens chooses the port, so that it can choose again if the port gets taken.
+  const here = { ...options, port: options.port === 0 ? 0 : place.port }
   if (options.detach === true) return upDetached(hub, here, screen)
   if (options.reportToParent !== true) return upHere(hub, here, screen, async () => undefined)
   try {
@@ -142,7 +143,8 @@ async function upHere(
   const { overwrite, atOnce, port } = options
   const observer = options.reportToParent === true ? withWarningsToParent(screen) : screen
   try {
-    started = await bringUpHere(hub, port, { overwrite, atOnce, observer, signal: interruption.signal })
+    const start = (at: number) => bringUpHere(hub, at, { overwrite, atOnce, observer, signal: interruption.signal })
+    started = await (port === 0 ? atAnyPort(await portFor(hub, 0), start) : start(port))
     printUpReport(await enterMissing(hub, started.report, options, screen), screen)
     await ready(started.report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
