@@ -188,6 +188,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(UNTESTED).toEqual([])
     const said = await shell(ADOPT)
     expect(said).toContain('Adopted.')
+    expect(said).toMatch(/2 of 5 secrets left your files[^]*FERNET_KEY.*JWT_SECRET.*pass .*\n +the chart needs it/)
     expect(said).toMatch(/one triggerer .* can read only shared entries.* Currently shared: region/)
     const text = read('deploy/values.yaml')
     expect(text).toMatch(/^# Our Airflow\n/)

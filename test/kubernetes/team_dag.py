@@ -1,6 +1,6 @@
 """
 The DAG of the team whose folder it is in. Its task writes what it gets to <team>.json in the folder REPORTS. The ids are
-computed, so that adopt does not take them as a reason to share.
+chosen at run time, so that adopt knows their spelling but has no reason to share them.
 """
 
 import json
@@ -10,6 +10,7 @@ from pathlib import Path
 from airflow.sdk import DAG, BaseHook, Variable, task
 
 TEAM = Path(__file__).parent.name
+IDS = {"cranes_db", "ships_db"}
 REGION = Variable.get("region")
 
 
@@ -21,7 +22,7 @@ def host_of(name):
 
 
 def report():
-    got = {name: host_of(name) for name in os.environ["ASKED"].split()}
+    got = {name: host_of(name) for name in IDS.intersection(os.environ["ASKED"].split())}
     draft = Path(os.environ["REPORTS"], f"{TEAM}.draft")
     draft.write_text(json.dumps({**got, "region": REGION}))
     draft.replace(draft.with_suffix(".json"))

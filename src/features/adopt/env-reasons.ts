@@ -60,7 +60,9 @@ export function ownReasons(
   const services = project.airflow()
   const code = readingCode(survey.code)
   const starter = code.find(({ text }) => hasOtherEnvFile(text))
-  const filters = { only: [], except: importOptions.except ?? [] }
+  // In a chart, `name:*` is adopt's own exclusion.
+  const except = (importOptions.except ?? []).filter((one) => survey.release === undefined || one !== 'name:*')
+  const filters = { only: [], except }
   return (move) => {
     const { name, option, keyFile, value } = move
     const object = objectOfName(name)

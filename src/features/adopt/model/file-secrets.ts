@@ -30,7 +30,7 @@ export interface WrittenValues {
   readonly starters: readonly CodeFile[]
 }
 
-const SOURCES = ['env', 'compose', 'cfg', 'dockerfile']
+const SOURCES = ['env', 'compose', 'cfg', 'dockerfile', 'helm']
 const REFERENCE = /(?<!\$)\$(?:\{[^{}]*\}|[A-Za-z_]\w*)/g
 const URL_PASSWORD = /:\/\/[^\s/?#@:]*:([^\s@]+)@/
 /** The default passwords of common images. */
@@ -115,7 +115,10 @@ function partsOfJson(name: string, tree: Json): string[] {
 }
 
 function isValue(text: string): boolean {
-  return text !== '' && (isLiteral(text) || WELL_KNOWN.test(text) || /PRIVATE KEY-----\s*[^\s.-]/.test(text))
+  // Compose keeps the quotes of `- NAME=''`.
+  return (
+    !/^(?:''|"")?$/.test(text) && (isLiteral(text) || WELL_KNOWN.test(text) || /PRIVATE KEY-----\s*[^\s.-]/.test(text))
+  )
 }
 
 /** Whether a text that contains this secret is a copy of it. A word such as `postgres` also appears by chance. */

@@ -111,7 +111,7 @@ function whyHeld(
   if (spellings.length > 1)
     return {
       reason: 'spelling',
-      text: `code may look it up as ${spellings.join(' or ')}, which would be separate entries in Vault. Use one spelling`,
+      text: `code may look it up as ${spellings.join(' or ')}, which would be separate entries in Vault. Write the ID in quotes in the code, with one spelling`,
     }
   if (isUnchecked(found) && results.some(({ from }) => from === 'the database'))
     return { reason: 'unchecked', text: "Airflow's database was not read, and may have newer values" }
