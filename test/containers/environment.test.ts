@@ -74,12 +74,25 @@ it('reverts every edit if Airflow would not get a value', async () => {
   await user.run(COMMIT)
   const failed = {
     code: 1,
-    stderr: expect.stringMatching(/Not adopted:\n.*scheduler would not get the same BUOY_TOKEN/),
+    stderr: expect.stringMatching(/Not adopted:\n.*scheduler would not get the same BUOY_TOKEN[^]*0 of 3 secrets left/),
   }
   await expect(user.run('plenum adopt --yes')).rejects.toMatchObject(failed)
   expect(await output('git status --porcelain; docker compose ps -aq; cat .env keys/gcp.json')).toBe(
     FILES['.env'] + FILES['keys/gcp.json'],
   )
+})
+
+it('runs the trial under a compose file with its own name and network, beside another project', async () => {
+  const { 'compose.yaml': compose, ...others } = FILES
+  const { user, output } = start({
+    ...others,
+    'docker-compose.yml': 'services:\n  shop:\n    image: none\n',
+    'docker-compose.airflow.yml': `${compose}    networks: [inner]\nnetworks:\n  inner:\n`,
+  })
+  await user.run(COMMIT)
+  const { secrets, compared } = JSON.parse(await output('plenum adopt --yes --json'))
+  expect([secrets.stayed, compared.asked]).toEqual([[], ['scheduler']])
+  await user.run('plenum adopt --undo --yes')
 })
 
 it("asks an Astro project's image, and leaves no container behind", async () => {

@@ -35,7 +35,7 @@ import type { Difference } from './model/observed.ts'
 import type { SecretCount } from './model/secret-count.ts'
 import { NotWirable } from './model/step.ts'
 import { observeAfter, observeBefore } from './observe.ts'
-import { secretsLeft } from './secrets-left.ts'
+import { secretsKept, secretsLeft } from './secrets-left.ts'
 import { optionOf } from './model/file-secrets.ts'
 
 /** The changes shown to the user before the confirmation prompt. Contains no secret values. */
@@ -170,7 +170,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
       })
     } catch (error) {
       if (!(error instanceof AirflowDiffers)) throw error
-      return { ...NOTHING, findings, left: [rejection(differences, options)] }
+      return { ...NOTHING, findings, secrets: secretsKept(planned), left: [rejection(differences, options)] }
     }
     recordHowItStarts(planned, isNew, options)
   }

@@ -8,7 +8,7 @@ import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { decodeText } from '../../sources/read/index.ts'
 import { baseImage, type EnvReaders, filesIn, loadsDotenv } from './env-readers.ts'
-import { KEEP, type Reason } from './model/env-moves.ts'
+import { KEEP, KEEP_OR_EXEC, type Reason } from './model/env-moves.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
@@ -57,6 +57,13 @@ export function usesOutsideAirflow(
     project.hasContainers || code.some(loadsDotenv) ? tasks.find(({ text }) => dropsEnvironment(text)) : undefined
   // A container that a task starts can mount the project's folder, and load `.env` from there.
   const docker = code.some(loadsDotenv) ? tasks.find(({ text }) => STARTS_CONTAINER.test(text)) : undefined
+  const builds = project.containers().flatMap(({ dockerfile }) => {
+    if (dockerfile === undefined) return []
+    const text = decodeText(dockerfile).text.replaceAll(/\\\r?\n/g, ' ')
+    // A build gets variables from an env file only if a step loads that file.
+    const steps = text.match(/^\s*RUN\b.*\.env\b.*/gim) ?? []
+    return { path: project.pathOf(dockerfile.path), used: mentions(steps) }
+  })
   const unknown = services.find((one) => !KNOWN_START.test(baseImage(one)))
   return (name) => {
     const file = inCompose.get(name)
@@ -67,11 +74,17 @@ export function usesOutsideAirflow(
         why: `${early?.path ?? "one of Airflow's settings"} reads it before Airflow starts`,
         todo: 'read it in a task instead, then run adopt again',
       }
+    const builder = builds.find(({ used }) => used.has(name))
+    if (builder !== undefined)
+      return { why: `${builder.path} reads it while the image is built`, todo: 'remove it there, then run adopt again' }
     if (unknown !== undefined && /^(?:AIRFLOW_(?!_|CONN_|VAR_)|POSTGRES|REDIS|FERNET)/.test(name))
       return { why: `the entry point of the image of ${unknown.name} may read it`, todo: KEEP }
     const starter = starters.find(({ text }) => hasWord(text, name))
     if (starter !== undefined)
-      return { why: `${starter.path} uses it to start the containers`, todo: 'remove it there, then run adopt again' }
+      return {
+        why: `${starter.path}, which runs the containers, reads it`,
+        todo: KEEP_OR_EXEC,
+      }
     if (cleaner !== undefined && (loaded.has(name) || !project.hasContainers))
       return {
         why: `${cleaner.path} starts a program without Airflow's environment, which may load it from the file`,

@@ -10,7 +10,7 @@ import { usesOutsideAirflow } from './env-limits.ts'
 import { filesIn, findEnvReaders } from './env-readers.ts'
 import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
 import { listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
-import { type EnvMove, type HeldValue, KEEP, planEnvMoves, type Reason } from './model/env-moves.ts'
+import { type EnvMove, type HeldValue, KEEP, KEEP_OR_EXEC, planEnvMoves, type Reason } from './model/env-moves.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { namesInCode } from './model/names-in-code.ts'
 import { pythonPathOf } from './model/observed.ts'
@@ -78,7 +78,8 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
   const inOtherCode = namesInCode(chosen.code.filter(({ path }) => !inAirflow.some((has) => has(path))))
   const needed = [...inFiles].flatMap(([name, value]): HeldValue | [] => {
     const isForOthers = !names.has(name) && inOtherCode(name) && !leaving.has(name)
-    const reason = outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP } : undefined)
+    const reason =
+      outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP_OR_EXEC } : undefined)
     return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
   })
   needed.unshift(...found.needed)

@@ -6,6 +6,7 @@ import { fingerprintKey } from '../../base/sensitive/index.ts'
 import type { ProbedId } from '../../core/probe/answer.ts'
 import type { ConsentOptions } from '../../core/runtime/consent.ts'
 import { type OperationOptions, silent, withStep } from '../../core/runtime/observer.ts'
+import { reopenHub } from '../../core/runtime/open-hub.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { VAULT_SERVICE } from '../../core/runtime/service/names.ts'
 import { findRunningService } from '../../core/runtime/service/running.ts'
@@ -106,7 +107,9 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
     const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
       if (project.deployment.kind === 'astro' && hub.target.kind === 'service')
         await runDocker(stack, composeArgs(stack, 'up', '--detach', '--wait', VAULT_SERVICE))
-      const held = hub.target.kind === 'remote' ? undefined : await holdServer(hub, { observer: silent, signal })
+      // Only the written plenum.yaml says which compose files have the service.
+      const written = reopenHub(hub, 'unchecked')
+      const held = hub.target.kind === 'remote' ? undefined : await holdServer(written, { observer: silent, signal })
       try {
         return await withStep(observer, 'ask Airflow', () =>
           askServices(project, stack, ({ name: service, environment }) => ({

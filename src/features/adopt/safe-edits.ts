@@ -68,7 +68,9 @@ export function hasOtherEnvFile(script: string): boolean {
   const lines = script.replaceAll(/\\\r?\n/g, ' ').split('\n')
   return lines.some((line) => {
     const files = [...line.matchAll(/--env-file[ =]+["']?([^\s"']+)/g)].map(([, file = '']) => basename(file))
-    return files.length > 0 && /compose/i.test(line) && !files.includes('.env')
+    // A Makefile may keep the flag in a variable.
+    const isForCompose = /compose/i.test(/^\w+ *[:?]?= *["']?--env-file/.test(line) ? script : line)
+    return files.length > 0 && isForCompose && !files.includes('.env')
   })
 }
 

@@ -12,9 +12,22 @@ import type { Planned, PlanOptions } from './plan.ts'
 
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
-  const { project, survey } = planned
+  const after = (path: string): string => decodeLossy(planned.project.draftedFile(path))
+  return count(planned, after, (one) => reasonFor(one, planned, options))
+}
+
+/** The count for an adoption whose edits were reverted. */
+export function secretsKept(planned: Planned): SecretCount {
+  const after = (path: string): string => decodeLossy(planned.project.originalFile(path))
+  return count(planned, after, () => ({ why: 'the edits were reverted', todo: 'see the steps above' }))
+}
+
+function count(
+  { project, survey }: Planned,
+  after: (path: string) => string,
+  reasonOf: (secret: FileSecret) => Reason,
+): SecretCount {
   const files = projectFiles(project.folder, project.env.all())
-  const after = (path: string): string => decodeLossy(project.draftedFile(path))
   function* all(): Generator<CodeFile> {
     for (const path of new Set([...files.paths, ...project.draft.changed()]))
       yield { path, text: project.draft.isChanged(path) ? after(path) : (files.read(path) ?? '') }
@@ -27,9 +40,7 @@ export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount
     return text === before(file) || (text.includes(name) && parts.reveal().some((part) => text.includes(part)))
   }
   const before = (path: string): string => decodeLossy(project.originalFile(path))
-  return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, (one) =>
-    reasonFor(one, planned, options),
-  )
+  return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, reasonOf)
 }
 
 function reasonFor(
@@ -59,6 +70,9 @@ function reasonFor(
   if (known !== undefined) return { why: known.why, todo: known.todo, ...(known.couldMove && { couldMove: true }) }
   if (project.deployment.kind === 'helm') return { why: 'the chart needs it', todo: 'use a Kubernetes Secret' }
   if (name === file)
-    return { why: "none of Airflow's variables names this file", todo: 'pass its path in one, then run adopt again' }
+    return {
+      why: "none of Airflow's variables has a path at which Airflow can open this file",
+      todo: 'pass such a path, then run adopt again',
+    }
   return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }
 }

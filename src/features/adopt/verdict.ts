@@ -28,6 +28,7 @@ import { CI_FILE } from './model/follow-ups.ts'
 import type { Difference } from './model/observed.ts'
 import type { SecretCount } from './model/secret-count.ts'
 import { secretItems } from './secret-items.ts'
+import { hasOtherEnvFile } from './safe-edits.ts'
 
 export interface Verdict {
   readonly adopted: boolean
@@ -264,11 +265,16 @@ function* values(
       `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
       'plenum adopt --dry-run',
     ]
+  const starter = survey.code.find(({ text }) => hasOtherEnvFile(text))
+  const advice =
+    starter === undefined
+      ? 'Move that code into the project'
+      : `If the --env-file in ${starter.path} sets these paths, export its variables and run adopt again. Otherwise move that code into the project`
   if (survey.unseen.length > 0)
     yield [
       'left',
       'source',
-      `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. Move that code into the project, or skip importing secrets`,
+      `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. ${advice}, or skip importing secrets`,
       `${RERUN_ADOPT} --skip secrets`,
     ]
   const filled = new Set(opened.selection.entries.map(caselessKey))

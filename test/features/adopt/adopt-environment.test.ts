@@ -98,6 +98,14 @@ it.each([
     { '.env': '', 'compose.yaml': composeWith(`BUOY_TOKEN: \${BUOY_TOKEN:-${SECRET}}`) },
     'in the shell',
   ],
+  [
+    'the build reads the file',
+    {
+      'compose.yaml': 'services:\n  scheduler:\n    build: .\n    command: scheduler\n    env_file: .env\n',
+      Dockerfile: 'FROM apache/airflow:3.3.2\nCOPY .env .\nRUN . ./.env && \\\n  login "$BUOY_TOKEN"\n',
+    },
+    'Dockerfile reads it while the image is built',
+  ],
   ['its name is reserved', { '.env': `PIP_INDEX_URL=https://u:${SECRET}@index\n` }, 'affects how programs start'],
   ['a copy is in a document', { 'NOTES.md': `use ${SECRET}\n` }, 'a copy remains'],
   ['it is written in code', { '.env': '', 'dags/settings.py': `API_TOKEN = "${SECRET}"\n` }, 'written in code'],
@@ -123,9 +131,11 @@ it.each([
   expect(secrets?.moved).toEqual(moves ? ['BUOY_TOKEN'] : [])
 })
 
-it('counts a token under a name that says nothing, but no list of names', async () => {
+it('counts a token under a name that says nothing, but no list of names, package or empty string', async () => {
   const { secrets } = await plan({
     '.env': 'APIFY=api-6pou7xd27u41\nSTAGE=blue-green-2024\n',
+    'compose.yaml': `${BASE['compose.yaml']}    environment:\n      - AIRFLOW__CORE__FERNET_KEY=''\n`,
+    'web/package.json': '{ "dependencies": { "jsonwebtoken": "^9.0.2" } }\n',
     'dags/a.py': 'NAMES = ("SF_PASSWORD", "SF_TOKEN_2")\n',
   })
   expect(secrets).toMatchObject({ total: 1, moved: ['APIFY'] })

@@ -259,6 +259,7 @@ it("does not take a database for Airflow because it is built from Airflow's Dock
 it.each([
   ['Taskfile.yaml', 'tasks:\n  up:\n    cmds:\n      - docker compose --env-file team.env up\n', false],
   ['Makefile', 'up:\n\tdocker-compose \\\n  --env-file=team.env up\n', false],
+  ['airflow.mk', 'FLAGS=--env-file team.env\nup:\n\tdocker compose $(FLAGS) up\n', false],
   ['up.sh', 'docker compose --env-file ./.env up\n', true],
 ])('moves a value from .env only if %s lets Compose read that file', async (path, text, moves) => {
   const compose = `services:\n  scheduler:\n    ${IMAGE}\n    environment:\n      PIT_TOKEN: \${PIT_TOKEN}\n`

@@ -51,6 +51,7 @@ export interface EnvSituation {
 }
 
 export const KEEP = 'keep it in a file that git ignores'
+export const KEEP_OR_EXEC: string = `${KEEP}, or list it under env_vars and start its reader with \`plenum exec\``
 
 const DIFFERS: Reason = {
   why: "Airflow's services have different values for it",

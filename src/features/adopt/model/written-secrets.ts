@@ -11,7 +11,7 @@ export interface Assignment {
 }
 
 const SEARCHED = /\.(?:py|sh|ya?ml|json|toml|ini|conf|properties|sql)$/
-const GENERATED = /lock\b|(?:^|\/)(?:target|dbt_packages|docs?)\//
+const GENERATED = /lock\b|(?:^|\/)(?:(?:target|dbt_packages|docs?)\/|package\.json$)/
 const MAX_LINE = 1000
 const NAME = String.raw`\b(\w*(?:passw(?:or)?d|secret|token|_key|apikey|webhook)\w*)`
 const QUOTED = new RegExp(
