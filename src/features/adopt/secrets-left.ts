@@ -1,14 +1,17 @@
 /** Reports which secrets a plan takes out of the project's files. */
+import { posix } from 'node:path'
 import { git } from '../../base/system/git.ts'
 import { decodeLossy } from '../../base/text/index.ts'
+import { isSampleFile } from '../../hub/index.ts'
 import { caselessKey } from '../../sources/clean-up/index.ts'
 import { type CodeFile, objectOfName } from '../../sources/dags/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { KEEP, type Reason } from './model/env-moves.ts'
-import { type FileSecret, holds } from './model/file-secrets.ts'
+import { type FileSecret, holds, isDistinctive } from './model/file-secrets.ts'
 import { countSecrets, type SecretCount } from './model/secret-count.ts'
 import { formatOf } from './model/settings.ts'
 import type { Planned, PlanOptions } from './plan.ts'
+import { hasOtherEnvFile } from './safe-edits.ts'
 
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
@@ -33,11 +36,20 @@ function count(
       yield { path, text: project.draft.isChanged(path) ? after(path) : (files.read(path) ?? '') }
   }
   const committed = new Map<string, string>()
-  const isCommitted = ({ file, name, parts }: FileSecret): boolean => {
+  const inHead = (file: string): string => {
     const read = () => git('cat-file', ['blob', `HEAD:./${file}`], { cwd: project.folder, env: project.env.all() })
     const text = committed.get(file) ?? decodeLossy({ bytes: read().stdout ?? Buffer.alloc(0) })
     committed.set(file, text)
-    return text === before(file) || (text.includes(name) && parts.reveal().some((part) => text.includes(part)))
+    return text
+  }
+  const samples = files.paths.filter((path) => isSampleFile(path) && formatOf(path) === 'env')
+  const isCommitted = ({ file, name, parts }: FileSecret): boolean => {
+    const text = inHead(file)
+    return (
+      text === before(file) ||
+      (text.includes(name) && parts.reveal().some((part) => text.includes(part))) ||
+      parts.reveal().some((part) => isDistinctive(part) && samples.some((path) => inHead(path).includes(part)))
+    )
   }
   const before = (path: string): string => decodeLossy(project.originalFile(path))
   return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, reasonOf)
@@ -74,5 +86,7 @@ function reasonFor(
       why: "none of Airflow's variables has a path at which Airflow can open this file",
       todo: 'pass such a path, then run adopt again',
     }
+  const starter = survey.code.find(({ text }) => hasOtherEnvFile(text) && text.includes(posix.basename(file)))
+  if (starter !== undefined) return { why: `${starter.path} may pass this file to Compose with --env-file`, todo: KEEP }
   return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }
 }

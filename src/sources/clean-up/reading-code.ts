@@ -15,6 +15,7 @@ const DEPLOYS: readonly RegExp[] = [
   /(?:compose|values)[^/]*\.ya?ml$|\.(?:tf|tfvars|md|rst)$/,
   /env[^/]*[._-](?:example|sample|template|tpl|dist)$/,
 ]
+const IGNORE_FILE = /(?:^|\/)\.\w+ignore$|\.dockerignore$/
 const IN_CODE_FOLDER = /(?:^|\/)(?:dags|plugins|include)\//
 
 /**
@@ -33,7 +34,7 @@ function isOtherDeployment({ path, text }: CodeFile): boolean {
 /** Returns the files that may read Airflow's environment, with comments stripped. */
 export function readingCode(files: readonly CodeFile[]): CodeFile[] {
   return files
-    .filter((file) => !isTest(file) && !isOtherDeployment(file))
+    .filter((file) => !isTest(file) && !isOtherDeployment(file) && !IGNORE_FILE.test(file.path))
     .map(({ path, text }) => ({ path, text: withoutComments(path, text) }))
 }
 

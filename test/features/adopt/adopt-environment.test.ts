@@ -60,6 +60,15 @@ it.each([
     },
   ],
   [
+    'a key file that git ignores by name',
+    {
+      '.gitignore': '.env\ngcp.json\n',
+      '.env': 'GOOGLE_APPLICATION_CREDENTIALS=/gcp.json\n',
+      'gcp.json': `{"private_key": "${SECRET}"}`,
+      'compose.yaml': `${BASE['compose.yaml']}    volumes: [./gcp.json:/gcp.json]\n`,
+    },
+  ],
+  [
     'a constant with its name',
     { 'dags/settings.py': dagWith('print(len(BUOY_TOKEN))', 'BUOY_TOKEN = os.environ["BUOY_TOKEN"]') },
   ],
@@ -106,6 +115,11 @@ it.each([
     },
     'Dockerfile reads it while the image is built',
   ],
+  [
+    'Compose may get its file from a flag',
+    { '.env': '', '.env.team': BASE['.env'], 'up.sh': 'docker compose --env-file .env.team up\n' },
+    'up.sh may pass this file to Compose',
+  ],
   ['its name is reserved', { '.env': `PIP_INDEX_URL=https://u:${SECRET}@index\n` }, 'affects how programs start'],
   ['a copy is in a document', { 'NOTES.md': `use ${SECRET}\n` }, 'a copy remains'],
   ['it is written in code', { '.env': '', 'dags/settings.py': `API_TOKEN = "${SECRET}"\n` }, 'written in code'],
@@ -146,6 +160,12 @@ it('delivers nothing new to an Airflow that this run does not connect, because t
   await adopt(folder, { ...YES, skip: ['proof'] })
   const { secrets } = await adopt(folder, { ...DRY, skip: ['wiring'] })
   expect(secrets?.stayed).toMatchObject([{ why: 'adopt cannot change how this Airflow is started' }])
+})
+
+it('lists a secret to rotate if the committed sample has its value', async () => {
+  const folder = project({ ...BASE, '.env.example': BASE['.env'] })
+  commit(folder)
+  expect((await adopt(folder, DRY)).secrets).toMatchObject({ moved: ['BUOY_TOKEN'], rotate: ['BUOY_TOKEN'] })
 })
 
 it('honours --except', async () => {
