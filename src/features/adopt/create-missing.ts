@@ -1,6 +1,6 @@
 /** Creates what a new store lacks, and never changes a value that it has. */
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Change } from '../../core/plan/index.ts'
+import { addressOf, type Change } from '../../core/plan/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type LeftAlone, leftAloneOf } from '../../core/reconcile/up-report.ts'
 import type { Connected } from '../../core/runtime/check-environment.ts'
@@ -21,7 +21,7 @@ export async function createMissing(
   only?: Change['kind'],
 ): Promise<LeftAlone[]> {
   const { plan, ...wanted } = await planImport(session, entries, { ...session, history: new Map(), overwrite: false })
-  const growing = entries.flatMap(({ kind, id, addsFields }) => (addsFields ? `${kind}:${id}` : []))
+  const growing = entries.flatMap(({ kind, id, addsFields }) => (addsFields ? addressOf(kind, id) : []))
   const changes = plan.changes.filter(
     ({ action, kind, address }) =>
       (action === 'create' || (action === 'update' && growing.includes(address))) && (only ?? kind) === kind,

@@ -6,6 +6,7 @@ import { mentions } from '../../sources/clean-up/dotenv-edit.ts'
 import { readingCode, withoutComments } from '../../sources/clean-up/index.ts'
 import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
+import { instructionsOf } from '../../sources/read/compose/dockerfile-lines.ts'
 import { decodeText } from '../../sources/read/index.ts'
 import { baseImage, type EnvReaders, filesIn, loadsDotenv } from './env-readers.ts'
 import { KEEP, KEEP_OR_EXEC, type Reason } from './model/env-moves.ts'
@@ -45,23 +46,23 @@ export function usesOutsideAirflow(
   const inSettings = mentions(settings)
   const inContainers = services.map((one) => filesIn(project, one))
   const isInAirflow = (path: string): boolean => !project.hasContainers || inContainers.some((has) => has(path))
-  const direct = code.filter(({ path, text }) => path.endsWith('.py') && isInAirflow(path) && READS_FILE.test(text))
+  const tasks = code.filter(({ path }) => path.endsWith('.py') && isInAirflow(path))
+  const reader = tasks.find(({ text }) => READS_FILE.test(text))
   const starters = code.flatMap(({ path, text }) => {
     if (path.endsWith('.py') || !STARTS_COMPOSE.test(text)) return []
     // A Makefile's other targets do not start Airflow.
     const isScript = /\.(?:sh|bash|ps1|bat)$/.test(path)
     return { path, text: isScript ? text : (text.match(/^.*(?:docker|error|ifn?def).*$/gim) ?? []).join('\n') }
   })
-  const tasks = code.filter(({ path }) => path.endsWith('.py') && isInAirflow(path))
-  const cleaner =
-    project.hasContainers || code.some(loadsDotenv) ? tasks.find(({ text }) => dropsEnvironment(text)) : undefined
+  const isDotenvLoaded = code.some(loadsDotenv)
+  const cleaner = project.hasContainers || isDotenvLoaded ? tasks.find(({ text }) => dropsEnvironment(text)) : undefined
   // A container that a task starts can mount the project's folder, and load `.env` from there.
-  const docker = code.some(loadsDotenv) ? tasks.find(({ text }) => STARTS_CONTAINER.test(text)) : undefined
+  const docker = isDotenvLoaded ? tasks.find(({ text }) => STARTS_CONTAINER.test(text)) : undefined
   const builds = project.containers().flatMap(({ dockerfile }) => {
     if (dockerfile === undefined) return []
-    const text = decodeText(dockerfile).text.replaceAll(/\\\r?\n/g, ' ')
+    const { instructions } = instructionsOf(decodeText(dockerfile).text)
     // A build gets variables from an env file only if a step loads that file.
-    const steps = text.match(/^\s*RUN\b.*\.env\b.*/gim) ?? []
+    const steps = instructions.flatMap(({ keyword, rest }) => (keyword === 'RUN' && /\.env\b/i.test(rest) ? rest : []))
     return { path: project.pathOf(dockerfile.path), used: mentions(steps) }
   })
   const unknown = services.find((one) => !KNOWN_START.test(baseImage(one)))
@@ -97,7 +98,6 @@ export function usesOutsideAirflow(
         todo: 'pass it in private_environment there, then run adopt again',
         couldMove: true,
       }
-    const [reader] = direct
     if (reader !== undefined && !name.startsWith('AIRFLOW_'))
       return {
         why: `${reader.path} reads an env file itself, instead of the environment`,

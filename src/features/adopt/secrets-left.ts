@@ -16,7 +16,8 @@ import { hasOtherEnvFile } from './safe-edits.ts'
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
   const after = (path: string): string => decodeLossy(planned.project.draftedFile(path))
-  return count(planned, after, (one) => reasonFor(one, planned, options))
+  const starters = planned.survey.code.filter(({ text }) => hasOtherEnvFile(text))
+  return count(planned, after, (one) => reasonFor(one, planned, starters, options))
 }
 
 /** The count for an adoption whose edits were reverted. */
@@ -55,9 +56,11 @@ function count(
   return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, reasonOf)
 }
 
+/** `starters` are the scripts that give Compose another env file. */
 function reasonFor(
   { name, file, line, parts, isInCode }: FileSecret,
   planned: Planned,
+  starters: readonly CodeFile[],
   { skip = [] }: PlanOptions,
 ): Reason {
   const { project, survey, env, held, after } = planned
@@ -86,7 +89,7 @@ function reasonFor(
       why: "none of Airflow's variables has a path at which Airflow can open this file",
       todo: 'pass such a path, then run adopt again',
     }
-  const starter = survey.code.find(({ text }) => hasOtherEnvFile(text) && text.includes(posix.basename(file)))
+  const starter = starters.find(({ text }) => text.includes(posix.basename(file)))
   if (starter !== undefined) return { why: `${starter.path} may pass this file to Compose with --env-file`, todo: KEEP }
   return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }
 }

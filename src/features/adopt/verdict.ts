@@ -265,18 +265,19 @@ function* values(
       `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
       'plenum adopt --dry-run',
     ]
-  const starter = survey.code.find(({ text }) => hasOtherEnvFile(text))
-  const advice =
-    starter === undefined
-      ? 'Move that code into the project'
-      : `If the --env-file in ${starter.path} sets these paths, export its variables and run adopt again. Otherwise move that code into the project`
-  if (survey.unseen.length > 0)
+  if (survey.unseen.length > 0) {
+    const starter = survey.code.find(({ text }) => hasOtherEnvFile(text))
+    const advice =
+      starter === undefined
+        ? 'Move that code into the project'
+        : `If the --env-file in ${starter.path} sets these paths, export its variables and run adopt again. Otherwise move that code into the project`
     yield [
       'left',
       'source',
       `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. ${advice}, or skip importing secrets`,
       `${RERUN_ADOPT} --skip secrets`,
     ]
+  }
   const filled = new Set(opened.selection.entries.map(caselessKey))
   const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
   if (lacking.length === 0) return
