@@ -94,6 +94,7 @@ const TABLE = parseTable({
   'core/schedule':
     'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
+  'core/systemd': 'base/system node:fs node:net node:path zod',
   'core/verify': 'airflow core/access core/apply hub server/policy vault',
   'core/workloads':
     'airflow airflow/db base/system core/kubernetes core/runtime hub node:crypto node:fs node:os node:path zod',

@@ -28,6 +28,7 @@ import { ROTATION } from './rotation.ts'
 import { SERVICES } from './services.ts'
 import { REVOKING } from './revoke.ts'
 import { STORE } from './store.ts'
+import { HOSTS } from './hosts.ts'
 import { SYNCING } from './sync.ts'
 import { TESTING } from './testing.ts'
 import { VAULT } from './vault.ts'
@@ -68,6 +69,7 @@ export const GROUPS: readonly Group[] = [
   group('Doctor: DAG code', DAG_CODE),
   group('Rotation', ROTATION),
   group('Services', SERVICES),
+  group('Installing on a host', HOSTS),
   group('Agent', AGENT),
   group('Kubernetes', KUBERNETES),
   group('Vault', VAULT),
@@ -102,6 +104,7 @@ export type FindingCode =
   | keyof typeof PIPELINES
   | keyof typeof ENVIRONMENTS
   | keyof typeof SERVICES
+  | keyof typeof HOSTS
   | keyof typeof AGENT
   | keyof typeof KUBERNETES
   | keyof typeof ROTATION

@@ -1,0 +1,43 @@
+/** The record that `plenum server install` leaves on a host, for the other commands that run there. */
+import { existsSync } from 'node:fs'
+import * as z from 'zod'
+import { CommandError } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
+
+export const INSTALLED_SERVER_FILE = '/etc/plenum/installed.json'
+
+/** If this file exists, the server is unsealed at every start. It has one key share per line, and only root can read it. */
+export const UNSEAL_SHARES_FILE = '/etc/plenum/unseal.shares'
+
+/** The members of this group can read the server's audit log, and nothing else of the server. */
+export const AUDIT_GROUP = 'plenum-audit'
+
+export interface InstalledServer {
+  readonly version: 1
+  readonly server: 'plenum' | 'openbao' | 'vault'
+  /** This node's address for clients. */
+  readonly address: string
+  /** The folder with `cluster.json`, the CA and any seal key. Only root can read it. */
+  readonly clusterFolder: string
+  readonly auditFolder: string
+}
+
+const SCHEMA: z.ZodType<InstalledServer> = z.object({
+  version: z.literal(1),
+  server: z.enum(['plenum', 'openbao', 'vault']),
+  address: z.string(),
+  clusterFolder: z.string(),
+  auditFolder: z.string(),
+})
+
+/** @throws {CommandError} */
+export function readInstalledServer(): InstalledServer | undefined {
+  if (!existsSync(INSTALLED_SERVER_FILE)) return undefined
+  const { data } = SCHEMA.safeParse(parseRecord(readStoredFile(INSTALLED_SERVER_FILE, MAX_RECORD_SIZE).toString()))
+  if (data !== undefined) return data
+  throw new CommandError(
+    'record-damaged',
+    `${INSTALLED_SERVER_FILE} is damaged or was written by a newer version of Plenum`,
+  )
+}
