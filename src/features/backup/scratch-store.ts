@@ -1,6 +1,6 @@
 /**
  * The temporary server that opens a snapshot of Plenum's built-in server. It runs in memory, inside this process, and
- * does not listen on a port.
+ * neither listens on a port nor opens the audit devices in the snapshot.
  */
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -8,12 +8,11 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { decodeShare, Quorum, readKeyFile, readStored, startServer } from '../../server/index.ts'
 import { readSnapshot } from '../../server/snapshot/index.ts'
-import { listAuditDevices, encodePath, type VaultClient } from '../../vault/index.ts'
+import type { VaultClient } from '../../vault/index.ts'
 import { openLocally } from '../../core/runtime/embedded.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import type { Fetched } from './find.ts'
 import { type BackupKeys, sharesOf, wrongShares } from './keys.ts'
-import { inScratchFolder } from './scratch-folder.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 
 type Content = Awaited<ReturnType<typeof readStored>>
@@ -37,28 +36,21 @@ export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: Bac
   return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
 }
 
-function serve<T>(content: Content, backup: Backup, findKey: () => Promise<Buffer>, work: Work<T>): Promise<T> {
-  return inScratchFolder(async (folder) => {
-    const server = await startServer({ storage: { kind: 'memory', content }, auditFolders: [folder] })
-    let key: Buffer | undefined
+async function serve<T>(content: Content, backup: Backup, findKey: () => Promise<Buffer>, work: Work<T>): Promise<T> {
+  const server = await startServer({ storage: { kind: 'memory', content }, auditPlace: { isCopy: true } })
+  let key: Buffer | undefined
+  try {
     try {
-      try {
-        key = await findKey()
-        await server.core.unsealWithKey(key)
-      } catch (error) {
-        throw error instanceof Error && 'code' in error && error.code === 'invalid-request'
-          ? wrongShares(backup)
-          : error
-      }
-      const client = openLocally(server, sensitive(await server.core.generateRootToken(key)))
-      // Disable the audit devices copied with the data, because some write to the real server's logs.
-      for (const name of await listAuditDevices(client)) await client.request('DELETE', `sys/audit/${encodePath(name)}`)
-      return await work(client)
-    } finally {
-      key?.fill(0)
-      await server.close()
+      key = await findKey()
+      await server.core.unsealWithKey(key)
+    } catch (error) {
+      throw error instanceof Error && 'code' in error && error.code === 'invalid-request' ? wrongShares(backup) : error
     }
-  })
+    return await work(openLocally(server, sensitive(await server.core.generateRootToken(key))))
+  } finally {
+    key?.fill(0)
+    await server.close()
+  }
 }
 
 /** Returns the file with the unseal key of an embedded store's backup. @throws {CommandError} */

@@ -54,6 +54,11 @@ export interface AuditEnvironment {
    * Whether to preallocate `reserveBytes` in a placeholder file, which shrinks when the disk fills up. Default: false.
    */
   readonly holdReserve?: boolean
+  /**
+   * Set if the store is a throwaway copy of another server's store. The stored devices belong to that server, so they
+   * are never opened. Default: false.
+   */
+  readonly isCopy?: boolean
 }
 
 const DEFAULT_RESERVE_BYTES = 64 * 1024 ** 2
@@ -158,7 +163,7 @@ export function createAuditDevices({
   return {
     load() {
       const bytes = storage.get(TABLE_KEY)
-      if (bytes === undefined) return
+      if (bytes === undefined || place.isCopy === true) return
       const table = JSON.parse(Buffer.from(bytes).toString('utf8')) as { devices: StoredDevice[] }
       for (const device of table.devices) devices.set(device.path, device)
       const outcomes = table.devices.map((device) => ({ path: device.path, type: device.type, error: restart(device) }))
