@@ -11,10 +11,10 @@ export interface PolicyRule {
   readonly path: { readonly exact: string } | { readonly below: string } | { readonly startingWith: string }
   readonly capabilities: readonly PolicyCapability[]
   /**
-   * The allowed request parameters and the required value of each (`any` allows every value). If absent, all parameters
+   * The allowed request parameters and the required value or values of each (`any` allows every value). If absent, all parameters
    * are allowed.
    */
-  readonly parameters?: Readonly<Record<string, boolean | string>> | undefined
+  readonly parameters?: Readonly<Record<string, boolean | string | readonly string[]>> | undefined
   /** Parameters that a request must have. */
   readonly required?: readonly string[]
   readonly why: string
@@ -32,7 +32,15 @@ function ruleText({ path, capabilities, parameters, required, why }: PolicyRule)
   ]
   if (parameters !== undefined) {
     const allowed = Object.entries(parameters).map(
-      ([name, value]) => `    "${name}" = [${value === 'any' ? '' : JSON.stringify(value)}]`,
+      ([name, value]) =>
+        `    "${name}" = [${
+          value === 'any'
+            ? ''
+            : [value]
+                .flat()
+                .map((one) => JSON.stringify(one))
+                .join(', ')
+        }]`,
     )
     lines.push('  allowed_parameters = {', ...allowed, '  }')
   }

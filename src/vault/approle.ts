@@ -146,13 +146,50 @@ export async function listSecretIds(
   signal?: AbortSignal,
 ): Promise<SecretIdInfo[]> {
   const accessors = await listAccessorsOfRole(client, mount, name, signal)
-  const found = await mapBounded(accessors, client.pace, async (accessor) => {
-    const body = { secret_id_accessor: accessor }
-    return infoOf(
-      await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/lookup`, { body, signal }),
-    )
-  })
+  const found = await mapBounded(accessors, client.pace, (accessor) =>
+    lookupSecretIdAccessor(client, mount, name, accessor, signal),
+  )
   return found.filter((info) => info !== undefined)
+}
+
+export async function lookupSecretIdAccessor(
+  client: VaultRequester,
+  mount: string,
+  name: string,
+  accessor: string,
+  signal?: AbortSignal,
+): Promise<SecretIdInfo | undefined> {
+  const body = { secret_id_accessor: accessor }
+  return infoOf(
+    await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id-accessor/lookup`, { body, signal }),
+  )
+}
+
+/** Adds a secret ID that the caller chose. Vault rejects one that it already has. */
+export async function registerSecretId(
+  client: VaultRequester,
+  mount: string,
+  name: string,
+  options: {
+    readonly secretId: Sensitive<string>
+    readonly metadata: Readonly<Record<string, string>>
+    readonly signal: AbortSignal
+  },
+): Promise<void> {
+  const { secretId, metadata, signal } = options
+  const body = secretId.map((clear): Json => ({ secret_id: clear, metadata: JSON.stringify(metadata) }))
+  await requestVault(client, 'POST', `${rolePath(mount, name)}/custom-secret-id`, { body, signal, retry: 'checked' })
+}
+
+export async function destroySecretIdByValue(
+  client: VaultRequester,
+  mount: string,
+  name: string,
+  secretId: Sensitive<string>,
+  signal: AbortSignal,
+): Promise<void> {
+  const body = secretId.map((clear): Json => ({ secret_id: clear }))
+  await requestVault(client, 'POST', `${rolePath(mount, name)}/secret-id/destroy`, { body, signal })
 }
 
 export function listAccessorsOfRole(

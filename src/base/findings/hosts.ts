@@ -1,5 +1,17 @@
 /** Error codes for installing Plenum's services on a host. */
 export const HOSTS = {
+  'invitation-invalid': {
+    happened: 'the input of `join` is not a complete invitation for that command',
+    fix: 'pipe the output of the matching `invite` command into `join`',
+  },
+  'invitation-used': {
+    happened: 'an invitation has expired or was already redeemed',
+    fix: 'invite the host again. If you did not redeem it, somebody else may have: first run `plenum revoke host:NAME`',
+  },
+  'host-login': {
+    happened: "a host's login expired, was revoked or is damaged, so the host cannot renew its credentials",
+    fix: 'invite the host again with `plenum credentials invite` or `plenum monitor invite`',
+  },
   'host-unfit': {
     happened:
       'the command needs root, systemd, a free port and a system-wide installation of Plenum, and one is missing',

@@ -18,6 +18,7 @@ import {
   roleIdOf,
   vaultRoles,
 } from '../../hub/index.ts'
+import { hostOfRole } from '../../hub/host-roles.ts'
 import { type ActualSettings, addressOf, idOf } from '../plan/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { listPolicies, listRoles, readPolicy, readRole, type VaultClient } from '../../vault/index.ts'
@@ -34,11 +35,11 @@ export function policiesOfRole(settings: Readonly<Record<string, Json>>): string
 }
 
 /**
- * Checks whether the plan should cover a policy or role. Returns false for the policies and roles of users and
- * scheduled jobs. Those are written by `publish.ts`, `plenum people` and `plenum cluster harden`.
+ * Checks whether the plan should cover a policy or role. Returns false for the policies and roles of users, hosts
+ * and scheduled jobs. Those are written by `publish.ts`, `plenum people`, invitations and `plenum cluster harden`.
  */
 function isOfHub(hub: Hub, name: string): boolean {
-  if (isTimerRole(hub, name)) return false
+  if (isTimerRole(hub, name) || hostOfRole(hub, name) !== undefined) return false
   return name.startsWith(namePrefix(hub)) && !isGrantPolicy(hub, name) && !name.startsWith(personPolicyPrefix(hub))
 }
 

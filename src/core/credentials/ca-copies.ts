@@ -18,7 +18,7 @@ import { type ClientFile } from './client-file.ts'
 /**
  * Removes private keys from a PEM string. Some CA files also contain the CA's key, which must not be given to any role.
  */
-function withoutKeys(pem: string): string {
+export function withoutKeys(pem: string): string {
   return pem.replaceAll(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?-----END [A-Z ]*PRIVATE KEY-----\r?\n?/g, '')
 }
 

@@ -89,7 +89,7 @@ async function waitForLock(path: string, { observer, signal }: Waiting, beforeTr
   throw new CommandError('store-locked', `another plenum command is still using the store (${path})`, { hint })
 }
 
-function tryLock(path: string): Lock | undefined {
+export function tryLock(path: string): Lock | undefined {
   try {
     return acquireLock(path)
   } catch (error) {

@@ -1,0 +1,217 @@
+/**
+ * Renews a host's login and the credentials of its roles.
+ *
+ * Invariants: a process may be killed at any point, because a secret ID is on disk before a client needs it, and the
+ * next run finishes the work. Roles' secret IDs are only looked up, never tried, so no role is locked out.
+ */
+import { dirname } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+import { makePrivateFolder, writeDurably } from '../../base/system/private-files.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { hostRoleName } from '../../hub/host-roles.ts'
+import { AUTH_MOUNT } from '../../hub/index.ts'
+import { destroySecretIdByValue, lookupSecretIdAccessor } from '../../vault/approle.ts'
+import { destroySecretId, listSecretIds, lookupSecretId, type SecretIdInfo, serverTime } from '../../vault/index.ts'
+import { unlessDenied } from '../apply/index.ts'
+import { unlessRoleGone } from '../credentials/holdings.ts'
+import { credentialFiles, type Credentials, readCredentials } from '../runtime/credential-files.ts'
+import { changeRecord } from '../runtime/issue-record.ts'
+import { tryLock } from '../runtime/turn.ts'
+import { type HostLogin, hostLoginText, type HostRole, readHostLogin, type TrackedSecretId } from './login-file.ts'
+import { INVITED } from './policy.ts'
+import { asHost, type HostSession, newSecretId, readIssuable, register } from './session.ts'
+
+export interface RenewHostOptions {
+  /** Its folder must be writable. */
+  readonly loginFile: string
+  folderOf(short: string): string
+  /** Whether every client has loaded the secret IDs that were delivered at this time, in Unix ms. */
+  mayRetire(replacedAt: number): boolean
+  /** Copies the credentials in the roles' folders to where clients read them. Called on every run. */
+  deliver?(): void
+}
+
+/** The lists have short role names. */
+export interface RenewedHost {
+  /** When the host's login expires, in Unix ms. */
+  readonly expiresAt: number | undefined
+  readonly issued: readonly string[]
+  readonly kept: readonly string[]
+  readonly retired: readonly string[]
+  /** A replaced secret ID stays valid until `mayRetire` agrees. */
+  readonly waiting: readonly string[]
+  /** The roles that are revoked or missing. */
+  readonly denied: readonly { readonly role: string; readonly error: CommandError }[]
+}
+
+interface Renewal extends HostSession, RenewHostOptions {
+  /** By Vault's clock. */
+  readonly now: number
+  login: HostLogin
+}
+
+const LOCK_WAIT_MS = 120_000
+const REMEMBERED_PER_ROLE = 2
+
+/** Returns how often to run `renewHost`. Several runs can then fail before the login expires. */
+export function renewalPeriodMs(lifetimeMs: number): number {
+  return Math.min(lifetimeMs / 12, 600_000)
+}
+
+/** @throws {CommandError | VaultError} */
+export async function renewHost(options: RenewHostOptions, signal: AbortSignal): Promise<RenewedHost> {
+  const { loginFile } = options
+  const lock = await waitUntil({ waitMs: LOCK_WAIT_MS, intervalMs: 100, signal }, () => tryLock(`${loginFile}.lock`))
+  if (lock === undefined) throw new CommandError('store-locked', `another renewal is still using ${loginFile}`)
+  try {
+    const login = readHostLogin(loginFile)
+    return await asHost(login, { signal, refusalFolder: dirname(loginFile) }, async (session) =>
+      renewAll({ ...options, ...session, login, now: await serverTime(session.client, signal) }),
+    )
+  } finally {
+    lock.release()
+  }
+}
+
+async function renewAll(at: Renewal): Promise<RenewedHost> {
+  const { roles } = at.login
+  const { expiresAt } = await renewLogin(at)
+  const result = { issued: [] as string[], kept: [] as string[], denied: [] as RenewedHost['denied'][number][] }
+  for (const role of roles) {
+    const outcome = await renewRole(at, role)
+    if (outcome instanceof CommandError) result.denied.push({ role: role.short, error: outcome })
+    else result[outcome].push(role.short)
+  }
+  at.deliver?.()
+  const retired = [...(await retireTracked(at)), ...(await retireInherited(at))]
+  const shortNames = (test: (name: string) => boolean) => roles.flatMap(({ name, short }) => (test(name) ? short : []))
+  return {
+    expiresAt,
+    ...result,
+    retired: shortNames((name) => retired.includes(name)),
+    waiting: shortNames((name) => isWaiting(at.login, name)),
+  }
+}
+
+function save(at: Renewal, change: Partial<HostLogin>): void {
+  const next = { ...at.login, ...change }
+  const text = hostLoginText(next).reveal()
+  if (text !== hostLoginText(at.login).reveal()) writeDurably(at.loginFile, text)
+  at.login = next
+}
+
+const isSame = (a: Sensitive<string>, b: Sensitive<string> | undefined): boolean => a.reveal() === b?.reveal()
+
+function lookUp({ client, signal }: Renewal, role: string, secretId: Sensitive<string>) {
+  return lookupSecretId(client, AUTH_MOUNT, role, secretId, signal).catch(unlessRoleGone)
+}
+
+function heldBy(at: Renewal, name: string): Credentials | undefined {
+  const role = at.login.roles.find((one) => one.name === name)
+  return role && readCredentials(credentialFiles(at.folderOf(role.short)))
+}
+
+/** Replaces the login's secret ID after a third of its lifetime, and ends the host's earlier logins. */
+async function renewLogin(at: Renewal): Promise<Pick<SecretIdInfo, 'expiresAt'>> {
+  const { client, signal, login, now } = at
+  const name = hostRoleName({ name: login.hub }, login)
+  let info = await lookUp(at, name, at.secretId)
+  const isUsable = info !== undefined && !(INVITED in info.metadata) && isSame(login.secretId, at.secretId)
+  if (!isUsable || now - (info?.createdAt ?? 0) > login.lifetimeMs / 3) {
+    const secretId = newSecretId()
+    await register(at, login, name, secretId)
+    save(at, { secretId, previousSecretId: at.secretId })
+    info = await lookUp(at, name, secretId)
+  }
+  const { previousSecretId } = at.login
+  const previous = previousSecretId && (await lookUp(at, name, previousSecretId))
+  for (const other of await listSecretIds(client, AUTH_MOUNT, name, signal)) {
+    // A pending invitation, and a login that is newer than this one, belong to this host's successor.
+    const isEarlier = !(INVITED in other.metadata) && other.createdAt < (info?.createdAt ?? 0)
+    if (isEarlier || other.accessor === previous?.accessor)
+      await destroySecretId(client, AUTH_MOUNT, name, other.accessor, signal)
+  }
+  return { expiresAt: info?.expiresAt }
+}
+
+function isWaiting({ tracked, inherited }: HostLogin, name: string): boolean {
+  return [...tracked.filter(({ state }) => state === 'replaced'), ...inherited].some(({ role }) => role === name)
+}
+
+/** Brings the record in line with a role's folder, which an installer or an interrupted run may have written. */
+function track(at: Renewal, role: string): void {
+  const held = heldBy(at, role)?.secretId
+  const others = at.login.tracked.flatMap((one): TrackedSecretId[] => {
+    if (one.role !== role) return [one]
+    if (isSame(one.secretId, held)) return [{ role, secretId: one.secretId, state: 'held' }]
+    return [one.state === 'held' ? { ...one, state: 'replaced' } : one]
+  })
+  const isUnknown = held !== undefined && !others.some(({ secretId }) => isSame(secretId, held))
+  save(at, { tracked: isUnknown ? [...others, { role, secretId: held, state: 'held' }] : others })
+}
+
+async function renewRole(at: Renewal, role: HostRole): Promise<'issued' | 'kept' | CommandError> {
+  const { name, short } = role
+  track(at, name)
+  const roleId = await readIssuable(at, role)
+  if (roleId instanceof CommandError) return roleId
+  const held = heldBy(at, name)
+  const info = held && (await lookUp(at, name, held.secretId))
+  const isDue = info === undefined || (at.now - info.createdAt > at.login.lifetimeMs && !isWaiting(at.login, name))
+  const files = credentialFiles(at.folderOf(short))
+  makePrivateFolder(files.folder)
+  if (isDue) {
+    const secretId = newSecretId()
+    save(at, { tracked: [...at.login.tracked, { role: name, secretId, state: 'new' }] })
+    await register(at, at.login, name, secretId)
+    writeDurably(files.secretId, secretId.reveal())
+  }
+  if (held?.roleId !== roleId) writeDurably(files.roleId, roleId)
+  track(at, name)
+  changeRecord(files, () => ({ clusterId: at.login.clusterId }))
+  return isDue ? 'issued' : 'kept'
+}
+
+/** Returns the roles of the destroyed secret IDs. */
+async function retireTracked(at: Renewal): Promise<string[]> {
+  const retired: string[] = []
+  const tracked: TrackedSecretId[] = []
+  for (const one of at.login.tracked) {
+    const { role, secretId, state, replacedAt = Date.now() } = one
+    const isLive = state !== 'held' && (await lookUp(at, role, secretId)) !== undefined
+    if (state === 'held') tracked.push(one)
+    else if (isLive && state === 'replaced' && !at.mayRetire(replacedAt)) tracked.push({ ...one, replacedAt })
+    else {
+      if (isLive) await destroySecretIdByValue(at.client, AUTH_MOUNT, role, secretId, at.signal)
+      if (isLive && state !== 'new') retired.push(role)
+      if (state !== 'new') tracked.push({ role, secretId, state: 'destroyed' })
+    }
+  }
+  const isForgotten = (one: TrackedSecretId, index: number): boolean =>
+    one.state === 'destroyed' &&
+    tracked.slice(index + 1).filter(({ role, state }) => role === one.role && state === 'destroyed').length >=
+      REMEMBERED_PER_ROLE
+  save(at, { tracked: tracked.filter((one, index) => !isForgotten(one, index)) })
+  return retired
+}
+
+async function retireInherited(at: Renewal): Promise<string[]> {
+  const { client, signal } = at
+  const retired: string[] = []
+  const inherited: HostLogin['inherited'][number][] = []
+  for (const { role, accessor, replacedAt = Date.now() } of at.login.inherited) {
+    // Denied if a later invitation no longer lists it.
+    const info = await unlessDenied(() =>
+      lookupSecretIdAccessor(client, AUTH_MOUNT, role, accessor, signal).catch(unlessRoleGone),
+    )
+    const held = heldBy(at, role)
+    if (typeof info !== 'object' || (held && (await lookUp(at, role, held.secretId)))?.accessor === accessor) continue
+    if (at.mayRetire(replacedAt)) {
+      await destroySecretId(client, AUTH_MOUNT, role, accessor, signal)
+      retired.push(role)
+    } else inherited.push({ role, accessor, replacedAt })
+  }
+  save(at, { inherited })
+  return retired
+}
