@@ -123,4 +123,6 @@ export interface VaultRequestOptions {
   readonly exactNumbers?: boolean | undefined
   /** Sends the request without awaiting the client's `beforeWrite`. Default false. */
   readonly skipsBeforeWrite?: boolean | undefined
+  /** Does not retry with a new token after a 403. Default false. */
+  readonly keepsToken?: boolean | undefined
 }

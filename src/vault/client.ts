@@ -154,7 +154,7 @@ export class VaultClient implements LoginTransport {
     try {
       const token = await this.#currentToken(prepared, deadline)
       const first = await this.#attempt(prepared, token, deadline)
-      if (first.answered.status !== 403 || !this.#tokens.invalidate(token))
+      if (first.answered.status !== 403 || options.keepsToken === true || !this.#tokens.invalidate(token))
         return interpretAttempt(prepared, token, first)
       const better = await this.#currentToken(prepared, deadline)
       return interpretAttempt(prepared, better, await this.#attempt(prepared, better, deadline))

@@ -1,6 +1,6 @@
 /** Generates a root token from a quorum of key shares, and lists the valid root tokens. */
 import { type Json, type Sensitive, sensitive } from '../base/sensitive/index.ts'
-import { listTokens } from './accessors.ts'
+import { listTokens, type TokenScan } from './accessors.ts'
 import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 
@@ -40,8 +40,8 @@ export async function generateRoot(
 /**
  * Returns the accessors of all valid root tokens. Requires `sudo`, and sends one request per service token in Vault.
  */
-export async function listRootTokens(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
-  return (await listTokens(client, signal)).flatMap(({ accessor, policies }) =>
+export async function listRootTokens(client: VaultClient, signal?: AbortSignal, scan?: TokenScan): Promise<string[]> {
+  return (await listTokens(client, signal, scan)).flatMap(({ accessor, policies }) =>
     policies.includes('root') ? accessor : [],
   )
 }

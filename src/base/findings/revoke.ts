@@ -19,6 +19,11 @@ export const REVOKING = {
       'your token lacks a permission that the revocation needs. If the token cannot write policies, nothing was changed. If it cannot revoke some credentials or tokens, the revocation is incomplete',
     fix: 'run the command with the `operator` role',
   },
+  'tokens-unreadable': {
+    happened:
+      'warning: Vault lists a token but refuses to look it up, although your token has the permission. HashiCorp Vault does this after some changes of leader. Plenum skipped that token and handled the others',
+    fix: 'run `vault token revoke -accessor ACCESSOR` as an administrator',
+  },
   'revocation-in-force': {
     happened:
       "`plenum revoke NAME` has blocked NAME's access. Until the revocation is lifted, Plenum does not update policies or issue credentials for NAME",

@@ -6,7 +6,6 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, shortRoleName } from '../../hub/index.ts'
 import {
   listSecretIds,
-  listTokens,
   lookupSelf,
   readRole,
   revokeAccessor,
@@ -14,10 +13,12 @@ import {
   type VaultClient,
 } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
+import type { OperationOptions } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { SERIAL } from './credentials.ts'
 import { type Issuer, issuerIn } from './issuer.ts'
 import { timerRoles } from './timer-roles.ts'
+import { readTokens } from './tokens.ts'
 
 export interface HubSecretId extends SecretIdInfo, Issuer {
   /** The role's short name. */
@@ -76,11 +77,12 @@ export async function listHubSecretIds(
  * `serial`, all of the role's tokens without a `serial` are revoked.
  */
 export async function revokeTokensOf(
-  { client, signal }: Connected,
+  at: Connected & OperationOptions,
   secretIds: readonly Pick<HubSecretId, 'name' | 'metadata'>[],
 ): Promise<void> {
+  const { client, signal } = at
   const own = await lookupSelf(client, signal)
-  const tokens = (await listTokens(client, signal)).filter(
+  const tokens = (await readTokens(at)).filter(
     ({ accessor, path, metadata }) =>
       accessor !== own.accessor &&
       path === `auth/${AUTH_MOUNT}/login` &&

@@ -5,7 +5,8 @@
  */
 import { isoMinute } from '../../base/text/time.ts'
 import { namePrefix } from '../../hub/index.ts'
-import { readHubLogs } from '../audit-log/find.ts'
+import type { SecretIdInfo } from '../../vault/index.ts'
+import { readHubLogs, STALE_LOG_MS } from '../audit-log/find.ts'
 import { SERIAL } from './credentials.ts'
 import { warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
@@ -20,6 +21,8 @@ export interface Use {
 export interface Uses {
   /** The time of the first log record. Undefined if there are no records. */
   readonly since: number | undefined
+  /** The time of the newest log record, or 0. */
+  readonly until: number
   /** True if the audit logs are complete: all files of all nodes are present, and every line could be read. */
   readonly isWhole: boolean
   /**
@@ -33,7 +36,7 @@ export interface Uses {
 export async function readUses(hub: OpenHub, { auditLog, observer, signal }: CredentialOptions): Promise<Uses> {
   const prefix = namePrefix(hub.hub)
   const uses = new Map<string, Use>()
-  const { since, count, gaps } = await readHubLogs(
+  const { since, until, count, gaps } = await readHubLogs(
     hub,
     auditLog,
     ({ time, isProbe, who: { metadata, address } }) => {
@@ -52,6 +55,7 @@ export async function readUses(hub: OpenHub, { auditLog, observer, signal }: Cre
   const declared = hub.target.kind === 'remote' ? 1 + hub.target.otherAddresses.length : 1
   return {
     since,
+    until,
     isWhole: count >= declared && gaps.length === 0,
     of: (role, metadata) => uses.get(metadata === undefined ? role : keyOf(role, metadata)),
   }
@@ -61,9 +65,23 @@ function keyOf(role: string, { [SERIAL]: serial }: Readonly<Record<string, unkno
   return `${role} ${typeof serial === 'string' ? serial : ''}`
 }
 
-/** Describes a secret ID's last use. Without every node's log, finding none proves nothing. */
-export function describeLastUse(uses: Uses, ...secretId: Parameters<Uses['of']>): string {
-  const last = uses.of(...secretId)?.last
-  if (last !== undefined) return `last used ${isoMinute(last)}`
-  return uses.isWhole ? 'no use found in the audit logs' : "last use unknown: pass each node's --audit-log"
+/** Describes a secret ID's last use. Finding none proves nothing unless every node's log covers its whole life. */
+export function describeLastUse(
+  uses: Uses,
+  role: string,
+  { metadata, createdAt }: Pick<SecretIdInfo, 'metadata' | 'createdAt'>,
+  now: number = Date.now(),
+): string {
+  const { since, until, isWhole } = uses
+  const last = uses.of(role, metadata)?.last
+  if (since === undefined) return 'last use unknown: no audit log is available (pass --audit-log)'
+  const isStale = until < now - STALE_LOG_MS
+  const end = `the audit logs end at ${isoMinute(until)}`
+  if (last !== undefined)
+    return `last used ${isoMinute(last)}${isStale ? ` or later: ${end}` : isWhole ? '' : ' or later: the audit logs are incomplete'}`
+  if (!isWhole) return "last use unknown: pass each node's --audit-log"
+  if (isStale) return `last use unknown: ${end}`
+  return since > createdAt
+    ? `no use found since ${isoMinute(since)}, where the audit logs begin`
+    : 'no use found in the audit logs'
 }

@@ -5,7 +5,7 @@ function gap({ since = 1, isWhole = true, from = '127.0.0.1', oldUsed = 20, isNe
   const uses = new Map([['old', { last: oldUsed, addresses: new Set([from]) }]])
   if (isNewUsed) uses.set('new', { last: 30, addresses: new Set([from]) })
   return auditLogGap(
-    { since, isWhole, of: (_, metadata) => uses.get(metadata?.['serial'] ?? '') },
+    { since, until: 40, isWhole, of: (_, metadata) => uses.get(metadata?.['serial'] ?? '') },
     { role: 'airflow', old: { createdAt: 10, metadata: { serial: 'old' } }, current: { metadata: { serial: 'new' } } },
     ['127.0.0.1'],
   )

@@ -70,8 +70,8 @@ export async function retireSecretIds(
       const held = (await readHoldings(hub, endpoint, client, options)).map(({ info }) => info?.accessor)
       const uses = await readUses(hub, options)
       const says = chosen.flatMap((one) => {
-        const { role, name, accessor, createdAt, metadata, batchSeconds } = one
-        const used = describeLastUse(uses, name, metadata)
+        const { role, name, accessor, createdAt, batchSeconds } = one
+        const used = describeLastUse(uses, name, one)
         const isLast = secretIds.every((other) => other.name !== name || chosen.includes(other))
         return [
           `permanently revoke secret ID ${accessor} of role ${role}${batchSeconds === undefined ? ' and the tokens issued with it' : ''}`,

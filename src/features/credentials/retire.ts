@@ -132,7 +132,7 @@ export function retireCredentials(
               },
             )
           uses ??= await readUses(hub, options)
-          const used = describeLastUse(uses, holding.name, old.metadata)
+          const used = describeLastUse(uses, holding.name, old)
           retiring.push({ holding, old })
           says.push(
             `permanently revoke the old secret ID of role ${role} (issued ${isoMinute(old.createdAt)}, ${used})`,

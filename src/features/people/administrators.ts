@@ -13,12 +13,12 @@ import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { isoSecond } from '../../base/text/time.ts'
 import { findAuditLogs, readHubLogs } from '../../core/audit-log/find.ts'
 import type { AuditRecord } from '../../core/audit-log/index.ts'
+import { readTokens } from '../../core/credentials/tokens.ts'
 import type { Administrator } from '../../core/people/administrators.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { AccessStep, AtVault } from '../../core/runtime/steps.ts'
 import { ADMINISTRATORS, personPolicy } from '../../hub/index.ts'
 import {
-  listTokens,
   lookupSelf,
   readUserPolicies,
   revokeAccessor,
@@ -57,7 +57,7 @@ export async function planAdministratorRevocation(
     throw new CommandError('administrator-last', `${name} is the last administrator who can log in`, {
       hint: 'add another administrator with `plenum cluster harden --admin NAME`, log in with `plenum login --admin NAME`, and run this command again',
     })
-  const tokens = await listTokens(client, signal)
+  const tokens = await readTokens(at)
   const { accessor } = await lookupSelf(client, signal)
   const own = tokens.find((one) => one.accessor === accessor)
   const sessions = tokens.filter(({ path }) => path.toLowerCase() === `auth/${mount}/login/${name}`)
@@ -120,11 +120,8 @@ async function createdBy(
   return [...found]
 }
 
-async function revokeAdministrator(
-  { hub, client, signal }: AtVault,
-  name: string,
-  theirs: readonly StoredToken[],
-): Promise<void> {
+async function revokeAdministrator(at: AtVault, name: string, theirs: readonly StoredToken[]): Promise<void> {
+  const { hub, client, signal } = at
   const user = { mount, name }
   const { accessor: own } = await lookupSelf(client, signal)
   const lock = async (): Promise<void> => {
@@ -139,9 +136,7 @@ async function revokeAdministrator(
     await revokeLogins(client, user, signal)
   }
   await lock()
-  const powerful = (await listTokens(client, signal)).filter(
-    (one) => isCreatedOrphan(one) && one.policies.includes(POLICY),
-  )
+  const powerful = (await readTokens(at)).filter((one) => isCreatedOrphan(one) && one.policies.includes(POLICY))
   const orphans = [...new Set([...powerful, ...theirs].map(({ accessor }) => accessor))].filter((one) => one !== own)
   await mapBounded(orphans, client.pace, (accessor) => revokeAccessor(client, accessor, signal))
   // Lock the user again. Someone could have used an orphan token to reset the password before that token was revoked.

@@ -4,9 +4,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import {
   destroySecretId,
-  listAccessors,
   listSecretIds,
-  policiesOfAccessor,
   readRole,
   readUserPolicies,
   revokeAccessor,
@@ -14,6 +12,7 @@ import {
   writeRoleId,
   writeUser,
 } from '../../vault/index.ts'
+import { readTokens } from '../../core/credentials/tokens.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { isUser, type Login } from './subject.ts'
@@ -70,23 +69,14 @@ export async function revokeLoginCredentials(
  * looked up, because Vault cannot list tokens by role and all AppRole logins share one lease prefix.
  */
 export async function revokeTokensWithPolicies(
-  { client, observer, signal }: Session,
+  session: Session,
   policies: readonly string[],
   isDrill: boolean,
 ): Promise<number> {
+  const { client, observer, signal } = session
   if (policies.length === 0) return 0
-  const accessors = await listAccessors(client, signal)
-  let seen = 0
-  let ended = 0
-  await withStep(observer, 'tokens', async (onProgress) => {
-    await mapBounded(accessors, client.pace, async (accessor) => {
-      if ((await policiesOfAccessor(client, accessor, signal)).some((name) => policies.includes(name))) {
-        if (!isDrill) await revokeAccessor(client, accessor, signal)
-        ended += 1
-      }
-      seen += 1
-      onProgress(seen, accessors.length)
-    })
-  })
-  return ended
+  const all = await withStep(observer, 'tokens', (onProgress) => readTokens(session, onProgress))
+  const tokens = all.filter((one) => one.policies.some((name) => policies.includes(name)))
+  if (!isDrill) await mapBounded(tokens, client.pace, ({ accessor }) => revokeAccessor(client, accessor, signal))
+  return tokens.length
 }

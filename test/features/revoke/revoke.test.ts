@@ -16,14 +16,7 @@ import {
 } from '../../../src/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
-import {
-  generateSecretId,
-  listSecretIds,
-  policiesOfAccessor,
-  readPolicy,
-  revokeAccessor,
-  writePolicy,
-} from '../../../src/vault/index.ts'
+import { generateSecretId, listSecretIds, readPolicy, revokeAccessor, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { changesOf } from '../../support/preview.helper.ts'
@@ -190,8 +183,7 @@ it('denies access even if it may not revoke tokens, and lifts nothing while cred
     field(await hub.target.request('GET', 'auth/token/lookup-self', { token }), 'data', 'accessor'),
   )
   expect(await revoking('ci')).toMatchObject({ notEnded: [], tokens: 1 })
-  // A token may also expire between being listed and being looked up.
-  expect(await policiesOfAccessor(hub.target.client, accessor)).toEqual([])
+  // A token may also expire between being looked up and being revoked.
   await revokeAccessor(hub.target.client, accessor)
   await generateSecretId(hub.target.client, 'approle', `${own}-ci`)
   await expect(lifting('ci')).rejects.toThrow('a new secret ID was issued')

@@ -9,7 +9,8 @@ import { probeNodes } from '../../../core/audit-log/writers.ts'
 import { accessOf } from '../../../hub/index.ts'
 import type { Identities } from '../../../base/encryption/index.ts'
 import type { Sensitive } from '../../../base/sensitive/index.ts'
-import { listRootTokens, readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
+import { readTokens } from '../../../core/credentials/tokens.ts'
+import { readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
 import { issueCredentials, issueOne, issuerId } from '../../../core/credentials/credentials.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
@@ -77,7 +78,8 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     await checkVault({ ...hub, endpoint, client, observer, signal }, 'write')
     const root: Sensitive<string> | undefined = isRoot ? await tokens.token(client) : undefined
     const at = { ...cluster, client, methods: await readAuthMounts(client, signal) }
-    const otherRoots = (await listRootTokens(client, signal)).length - Number(isRoot)
+    const roots = (await readTokens(at)).filter(({ policies }) => policies.includes('root'))
+    const otherRoots = roots.length - Number(isRoot)
     const forHub = [
       ...(await auditSteps(at)),
       await accessStep(at),

@@ -22,6 +22,7 @@ import { describeFailure, type Problem } from '../../../base/findings/failure.ts
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { lockedProblem, readLockedRoles } from '../../../core/credentials/locked-roles.ts'
 import { readHoldings } from '../../../core/credentials/holdings.ts'
+import { unreadableTokensProblem } from '../../../core/credentials/tokens.ts'
 import { type ClusterDetails, checkClusterHealth, type SeenNode, stalledProblems, type Verdict } from './health.ts'
 import {
   type NodesOptions,
@@ -132,6 +133,7 @@ async function readClusterDetails(
 ): Promise<ClusterDetails & Verdict> {
   const { hub, endpoint, signal } = cluster
   const errors: Problem[] = []
+  const skipped: Problem[] = []
   async function part<T>(read: () => Promise<T>): Promise<T | undefined> {
     try {
       const found = await unlessDenied(read)
@@ -157,7 +159,7 @@ async function readClusterDetails(
     isDeclared(hub, endpoint) ? part(() => readHoldings(hub, endpoint, client, cluster)) : undefined,
     part(() => readBackupStatus(client, hub)),
     isWhole ? part(() => listAuditDevices(client, signal)) : undefined,
-    part(() => listRootTokens(client, signal)),
+    part(() => listRootTokens(client, signal, { onUnreadable: (all) => skipped.push(unreadableTokensProblem(all)) })),
     part(() => readLockedRoles(hub, { endpoint, client, signal })),
   ])
   const credentials = holdings?.map(({ credential }) =>
@@ -176,7 +178,7 @@ async function readClusterDetails(
     audit,
     rootTokens: roots?.length,
     errors: [...errors, ...locked.map(lockedProblem)],
-    warnings: isPartial && errors.length === 0 ? [UNSEEN] : [],
+    warnings: [...(isPartial && errors.length === 0 ? [UNSEEN] : []), ...skipped],
   }
 }
 
