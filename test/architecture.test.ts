@@ -70,7 +70,7 @@ const TABLE = parseTable({
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
     'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
-  'core/cluster': 'base/system core/runtime server/hcl vault node:fs node:net node:path node:tls yaml zod',
+  'core/cluster': 'base/system core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/entries':
@@ -129,7 +129,7 @@ const TABLE = parseTable({
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
   'features/rotate/model': 'airflow/db base/system core/audit-log core/rotation node:crypto',
-  'features/server/cli': 'testing',
+  'features/server/cli': 'features/cluster testing',
   'features/services/cli': 'features/lifecycle/cli',
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',

@@ -1,4 +1,5 @@
 /** Options shared by the commands of several features. */
+import { parseDuration } from './arguments.ts'
 
 export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
@@ -50,4 +51,11 @@ export const RELEASE = {
 export const KUBECTL = {
   '--kubectl': 'use kubectl with its current context, without prompting',
   '--kube-context <name>': 'use kubectl with this context, without prompting',
+} as const
+
+export const CERTIFICATE_LIFETIME = {
+  '--certificate-lifetime <duration>': {
+    help: 'lifetime of the certificates that Plenum issues, at least 3m (default: 365d)',
+    parse: parseDuration,
+  },
 } as const

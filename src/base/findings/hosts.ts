@@ -14,8 +14,12 @@ export const HOSTS = {
   },
   'host-unfit': {
     happened:
-      'the command needs root, systemd, a free port and a system-wide installation of Plenum, and one is missing',
+      'the host lacks root, systemd, a free port or a system-wide program, or the command would overwrite an existing installation',
     fix: 'follow the hint and run the command again. Nothing was changed',
+  },
+  'bundle-invalid': {
+    happened: 'the input of `plenum server install --from` is not a complete bundle. Nothing was changed',
+    fix: 'check that `plenum cluster export` succeeded, and that both machines have the same version of Plenum',
   },
   'install-failed': {
     happened: 'a step of an installation failed, or the installed service did not start. Plenum undid the installation',

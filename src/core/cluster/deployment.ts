@@ -5,6 +5,7 @@
 import { stringify } from 'yaml'
 import { OPENBAO_IMAGE } from '../../vault/server-hcl.ts'
 import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
+import { SINGLE_SERVER } from './host-paths.ts'
 import { serverConfig } from './server-config.ts'
 
 /**
@@ -18,7 +19,7 @@ export function deploymentFiles(cluster: ClusterDescription): Map<string, string
     if (cluster.platform === 'compose') {
       files.set('compose.yaml', stringify({ name: cluster.project, ...composeParts(node, '.') }, { version: '1.1' }))
     } else {
-      files.set(`${node.name}/${cluster.server}.service`, unit(cluster, node))
+      files.set(`${node.name}/${cluster.server}.service`, nodeUnit(cluster, node))
       files.set(`${node.name}/logrotate.conf`, logRotation(cluster))
     }
   }
@@ -76,7 +77,7 @@ export function composeParts(node: ClusterNode, folder: string): ComposeParts {
   return { services: { [node.name]: service }, volumes: { [data]: {}, [logs]: {} } }
 }
 
-function unit({ server, seal }: ClusterDescription, node: ClusterNode): string {
+export function nodeUnit({ server, seal }: ClusterDescription, node: ClusterNode): string {
   const home = `/opt/${server}`
   const capability = portOf(node.address) < 1024 ? 'CAP_NET_BIND_SERVICE' : ''
   return `[Unit]
@@ -115,7 +116,20 @@ WantedBy=multi-user.target
 `
 }
 
-function logRotation({ server }: ClusterDescription): string {
+export function logRotation({ server }: ClusterDescription): string {
+  // Plenum's server notices that its log was moved, so it needs no signal.
+  if (server === 'plenum')
+    return `${SINGLE_SERVER.logs}/*.log {
+  daily
+  rotate 90
+  compress
+  delaycompress
+  missingok
+  notifempty
+  nocreate
+  su plenum plenum
+}
+`
   return `/opt/${server}/logs/audit.log {
   daily
   rotate 90

@@ -5,6 +5,7 @@
  */
 import * as z from 'zod'
 import { isLoopbackHost } from '../../base/text/index.ts'
+import { CERTIFICATE_SECONDS } from './certificate-lifetime.ts'
 
 export interface ClusterNode {
   readonly name: string
@@ -22,9 +23,12 @@ interface SealKey {
   readonly keyFile: string
 }
 
+export type RaftServer = 'openbao' | 'vault'
+
 export interface ClusterDescription {
   readonly version: 1
-  readonly server: 'openbao' | 'vault'
+  /** `plenum` is a single server, whose folder exists only on its host. */
+  readonly server: RaftServer | 'plenum'
   readonly platform: 'systemd' | 'compose'
   /**
    * The Compose project's name, which is also the prefix of its volumes. Absent in folders from older releases, where
@@ -45,6 +49,8 @@ export interface ClusterDescription {
       }
   /** `own` if Plenum's CA signs the nodes' certificates, `given` if the user supplies them. */
   readonly tls: 'own' | 'given'
+  /** The lifetime of the certificates that Plenum issues. Default: 365 days. */
+  readonly certificateSeconds?: number | undefined
   readonly caFile: string
   readonly audit: readonly {
     readonly name: string
@@ -67,7 +73,7 @@ const SEAL_KEY = { keyId: word, keyFile: z.string() }
 
 export const descriptionSchema: z.ZodType<ClusterDescription> = z.strictObject({
   version: z.literal(1),
-  server: z.enum(['openbao', 'vault']),
+  server: z.enum(['openbao', 'vault', 'plenum']),
   platform: z.enum(['systemd', 'compose']),
   project: z
     .string()
@@ -81,6 +87,7 @@ export const descriptionSchema: z.ZodType<ClusterDescription> = z.strictObject({
     z.strictObject({ kind: z.literal('transit'), address, mount: word, key: word, hasCa: z.boolean() }),
   ]),
   tls: z.enum(['own', 'given']),
+  certificateSeconds: z.int().min(CERTIFICATE_SECONDS.min).max(CERTIFICATE_SECONDS.max).optional(),
   caFile: z.string(),
   audit: z.array(z.strictObject({ name: word, type: word, options: z.record(word, z.string()) })),
 })
@@ -128,6 +135,8 @@ export function descriptionProblem({
     return `port conflict at ${twice}: each node needs two consecutive ports, such as 8200 and 8201`
   if (nodes.some(isOnLoopback) && !nodes.every(isOnLoopback))
     return 'cannot mix loopback and non-loopback node addresses: other machines cannot reach a node on loopback'
+  if (server === 'plenum' && (nodes.length > 1 || seal.kind !== 'shamir'))
+    return "Plenum's own server is a single node with the shamir seal"
   if (server === 'vault' && seal.kind === 'static') return 'HashiCorp Vault does not support the static seal'
   if (seal.kind === 'transit' && places.includes(`${hostOf(seal.address)}:${portOf(seal.address)}`))
     return 'the transit seal must use a server outside this cluster'

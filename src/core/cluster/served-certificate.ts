@@ -1,4 +1,5 @@
 /** Fetches the certificate that a node presents. Only a TLS handshake is performed, and no request is sent. */
+import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { type ConnectionOptions, connect, type PeerCertificate } from 'node:tls'
 import { hostOf, portOf } from './description.ts'
@@ -6,14 +7,18 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 
 const TIMEOUT_MS = 10_000
 
+export type Served = PeerCertificate | 'refused' | 'silent'
+
+/** Checks whether the served certificate is the first one in `pem`. */
+export function isSame(served: Served, pem: string): boolean {
+  return typeof served !== 'string' && served.fingerprint256 === new X509Certificate(pem).fingerprint256
+}
+
 /**
  * Returns the certificate served at `address`. Returns `refused` if it fails verification with `trust` (for example, it
  * has expired), and `silent` if the connection fails.
  */
-export function servedCertificate(
-  address: string,
-  trust: ConnectionOptions,
-): Promise<PeerCertificate | 'refused' | 'silent'> {
+export function servedCertificate(address: string, trust: ConnectionOptions): Promise<Served> {
   const host = hostOf(address)
   // A proxy selects its certificate by the SNI name, which `connect` does not send by default.
   const servername = trust.servername ?? (isIP(host) === 0 ? host : undefined)

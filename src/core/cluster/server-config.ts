@@ -4,7 +4,15 @@
  * `audit` blocks identical on all nodes, as the server requires.
  */
 import { ALLOW_EVERYTHING, block, settings } from '../../vault/server-hcl.ts'
-import { type ClusterDescription, type ClusterNode, hostOf, isOnLoopback, portOf } from './description.ts'
+import {
+  type ClusterDescription,
+  type ClusterNode,
+  hostOf,
+  isOnLoopback,
+  portOf,
+  type RaftServer,
+} from './description.ts'
+import { SINGLE_SERVER } from './host-paths.ts'
 
 /** 90 days, the lifetime of the CI pipeline's secret ID. No other credential needs a longer TTL. */
 export const MAX_HOURS = 2160
@@ -19,12 +27,24 @@ const FOLDERS = { systemd: { data: 'data', logs: 'logs' }, compose: { data: '../
  * Returns two audit devices that do not depend on the same disk. The server keeps responding as long as one device can
  * write, so a full disk does not stop it.
  */
-export function auditDevices(platform: ClusterDescription['platform']): ClusterDescription['audit'] {
+export function auditDevices(
+  platform: ClusterDescription['platform'],
+  server: ClusterDescription['server'],
+): ClusterDescription['audit'] {
+  // OpenBao rejects restored data whose audit devices had other options, so its mode must never change.
+  const mode = server === 'openbao' ? '0600' : '0640'
   return [
-    { name: 'file', type: 'file', options: { file_path: `${FOLDERS[platform].logs}/audit.log`, mode: '0600' } },
+    { name: 'file', type: 'file', options: { file_path: `${FOLDERS[platform].logs}/audit.log`, mode } },
     { name: 'stdout', type: 'file', options: { file_path: 'stdout' } },
   ]
 }
+
+/** A single server needs no second device, because it reserves disk space for its log. */
+export const SINGLE_SERVER_AUDIT: ClusterDescription['audit'] = [
+  { name: 'file', type: 'file', options: { file_path: `${SINGLE_SERVER.logs}/audit.log`, mode: '0640' } },
+]
+
+const LEASES = { default_lease_ttl: '1h', max_lease_ttl: `${MAX_HOURS}h` }
 
 export function serverConfig(cluster: ClusterDescription, node: ClusterNode): string {
   const isBao = cluster.server === 'openbao'
@@ -32,6 +52,7 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
   const port = portOf(node.address)
   const everywhere = hostOf(node.address).includes(':') ? '[::]' : '0.0.0.0'
   const bound = isOnLoopback(node) && cluster.platform !== 'compose' ? hostname : everywhere
+  if (cluster.server === 'plenum') return singleServerConfig(node, `${bound}:${port}`)
   const peers = cluster.nodes.filter(({ name }) => name !== node.name)
   const parts = [
     [
@@ -39,8 +60,7 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
       ...settings({
         api_addr: node.address,
         cluster_addr: `https://${hostname}:${port + 1}`,
-        default_lease_ttl: '1h',
-        max_lease_ttl: `${MAX_HOURS}h`,
+        ...LEASES,
         ...(isBao ? {} : { disable_mlock: true }),
       }),
     ],
@@ -71,16 +91,25 @@ export function serverConfig(cluster: ClusterDescription, node: ClusterNode): st
   return parts.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n')
 }
 
+function singleServerConfig(node: ClusterNode, address: string): string {
+  const { data, logs, certificate, key } = SINGLE_SERVER
+  return [
+    ...settings({ api_addr: node.address, ...LEASES }),
+    `audit_folders = ["${logs}"]`,
+    '',
+    ...block('storage "file"', settings({ path: data })),
+    '',
+    ...block('listener "tcp"', settings({ address, tls_cert_file: certificate, tls_key_file: key })),
+    '',
+  ].join('\n')
+}
+
 /**
  * Returns the configuration of a temporary node on loopback, into which a backup is restored. The node allows
  * `generate-root` without a token, so the caller needs only the key shares. If `seal` is a string, it is a complete
  * `seal` block.
  */
-export function scratchConfig(
-  server: ClusterDescription['server'],
-  port: number,
-  seal: ClusterDescription['seal'] | string,
-): string {
+export function scratchConfig(server: RaftServer, port: number, seal: ClusterDescription['seal'] | string): string {
   const isBao = server === 'openbao'
   const listener = {
     address: `127.0.0.1:${port}`,

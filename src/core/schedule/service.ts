@@ -14,6 +14,24 @@ export interface Service extends Invocation {
   readonly needsVariables?: boolean | undefined
 }
 
+/** The restrictions under which Node still runs, as lines of a `[Service]` section. */
+export const NODE_SANDBOX = `ProtectProc=invisible
+ProtectClock=yes
+ProtectHostname=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+ProtectControlGroups=yes
+RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+LockPersonality=yes
+# Node's JIT compiler needs @pkey and does not work with MemoryDenyWriteExecute.
+SystemCallArchitectures=native
+SystemCallFilter=@system-service @pkey
+SystemCallErrorNumber=EPERM`
+
 const TEMPORARY = /^\/(?:var\/)?tmp(?:\/|$)/
 
 export function serviceUnit(service: Service): string {
@@ -53,22 +71,7 @@ PrivateTmp=${usesTmp ? 'no' : 'yes'}
 PrivateDevices=yes
 ProtectHome=read-only
 ProtectSystem=strict
-${lines('ReadWritePaths', writable)}${runtime}ProtectProc=invisible
-ProtectClock=yes
-ProtectHostname=yes
-ProtectKernelLogs=yes
-ProtectKernelModules=yes
-ProtectKernelTunables=yes
-ProtectControlGroups=yes
-RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
-RestrictNamespaces=yes
-RestrictRealtime=yes
-RestrictSUIDSGID=yes
-LockPersonality=yes
-# Node's JIT compiler needs @pkey and does not work with MemoryDenyWriteExecute.
-SystemCallArchitectures=native
-SystemCallFilter=@system-service @pkey
-SystemCallErrorNumber=EPERM
+${lines('ReadWritePaths', writable)}${runtime}${NODE_SANDBOX}
 
 [Install]
 WantedBy=multi-user.target

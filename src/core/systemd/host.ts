@@ -62,6 +62,11 @@ export async function idOfAccount(kind: 'passwd' | 'group', name: string): Promi
   return failure === undefined ? Number(stdout.split(':')[2]) : undefined
 }
 
-function unfit(why: string, hint: string): CommandError {
+export async function membersOfGroup(name: string): Promise<string[]> {
+  const { stdout } = await trySystem('getent', 'group', '--', name)
+  return (stdout.trim().split(':')[3] ?? '').split(',').filter((user) => user !== '')
+}
+
+export function unfit(why: string, hint: string): CommandError {
   return new CommandError('host-unfit', `${why}; nothing was changed`, { hint })
 }

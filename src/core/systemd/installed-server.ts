@@ -21,6 +21,8 @@ export interface InstalledServer {
   /** The folder with `cluster.json`, the CA and any seal key. Only root can read it. */
   readonly clusterFolder: string
   readonly auditFolder: string
+  /** True if the server was first installed by hand. Plenum never changes its configuration or certificate. */
+  readonly isManual?: boolean | undefined
 }
 
 const SCHEMA: z.ZodType<InstalledServer> = z.object({
@@ -29,6 +31,7 @@ const SCHEMA: z.ZodType<InstalledServer> = z.object({
   address: z.string(),
   clusterFolder: z.string(),
   auditFolder: z.string(),
+  isManual: z.boolean().optional(),
 })
 
 /** @throws {CommandError} */

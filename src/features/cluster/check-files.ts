@@ -2,14 +2,20 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { deploymentFiles } from '../../core/cluster/deployment.ts'
-import type { ClusterDescription } from '../../core/cluster/description.ts'
+import type { RaftServer } from '../../core/cluster/description.ts'
 import { lintCluster, STARTER } from './model/lint.ts'
 import type { Problem } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
-import { type ClusterFolder, type ClusterOptions, readText, requireClusterFolder } from '../../core/cluster/folder.ts'
+import {
+  type ClusterFolder,
+  type ClusterOptions,
+  raftServerOf,
+  readText,
+  requireClusterFolder,
+} from '../../core/cluster/folder.ts'
 
 export interface CheckOptions extends ClusterOptions {
-  readonly server?: ClusterDescription['server'] | undefined
+  readonly server?: RaftServer | undefined
 }
 
 export interface CheckedFiles {
@@ -21,7 +27,7 @@ export function checkClusterFiles(options: CheckOptions, named: readonly string[
   const folder = named.length === 0 ? requireClusterFolder(options) : undefined
   const files = (folder === undefined ? named : filesOf(folder)).map((file) => shown(resolve(file)))
   const texts = new Map(files.map((file) => [file, readText(file)]))
-  const findings = lintCluster(texts, options.server ?? folder?.server ?? 'openbao')
+  const findings = lintCluster(texts, options.server ?? (folder === undefined ? 'openbao' : raftServerOf(folder)))
   const problems = findings.map(({ code, where, text, hint, at }) => ({ code, message: `${where}: ${text}`, hint, at }))
   return { files, problems }
 }

@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { type ComposeParts, composeParts, deploymentFiles } from '../../core/cluster/deployment.ts'
-import { type ClusterDescription, sealKeyFile } from '../../core/cluster/description.ts'
+import { type ClusterDescription, type RaftServer, sealKeyFile } from '../../core/cluster/description.ts'
 import { auditDevices } from '../../core/cluster/server-config.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -17,20 +17,21 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import {
   type ClusterOptions,
   clusterPath,
+  raftServerOf,
   readDescription,
   readIfExists,
   readText,
   requireClusterFolder,
   validateDescription,
 } from '../../core/cluster/folder.ts'
-import { type GivenFiles, keyFiles } from './key-files.ts'
+import { type GivenFiles, keyFiles, tlsSettings } from './key-files.ts'
 
 /** Omitted options keep the values already stored in the cluster's folder. */
 export interface ConfigOptions extends ClusterOptions, GivenFiles {
   /** The nodes' addresses, each as `HOST`, `HOST:PORT` or `https://HOST:PORT`. `balancer` has the same format. */
   readonly node?: readonly string[] | undefined
   readonly balancer?: string | undefined
-  readonly server?: ClusterDescription['server'] | undefined
+  readonly server?: RaftServer | undefined
   readonly compose?: boolean | undefined
   readonly seal?: ClusterDescription['seal']['kind'] | undefined
   /** The transit seal's key, as `https://HOST:PORT/MOUNT/KEY`. */
@@ -159,7 +160,7 @@ function describe(
   before: ClusterDescription | undefined,
   present: readonly string[],
 ): ClusterDescription {
-  const server = options.server ?? before?.server ?? 'openbao'
+  const server = options.server ?? (before === undefined ? 'openbao' : raftServerOf(before))
   const platform = options.compose === true ? 'compose' : (before?.platform ?? 'systemd')
   const nodeAt = (host: string, index: number) => ({
     name: platform === 'compose' && index === 0 ? 'openbao' : `${server === 'vault' ? 'vault' : 'bao'}-${index + 1}`,
@@ -176,9 +177,9 @@ function describe(
     nodes,
     balancer: options.balancer === undefined ? before?.balancer : addressOf(options.balancer),
     seal: sealOf(options, before?.seal, server, present),
-    tls: options.tlsFrom === undefined ? (before?.tls ?? 'own') : 'given',
+    ...tlsSettings(options, before),
     caFile: before?.caFile ?? 'ca.pem',
-    audit: before?.audit ?? auditDevices(platform),
+    audit: before?.audit ?? auditDevices(platform, server),
   }
   const cluster = validateDescription(asked, invalidConfigError)
   if (before !== undefined) requireSameCluster(before, cluster)

@@ -9,7 +9,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type ClusterDescription, type ClusterNode, hostOf, namesOf } from '../../core/cluster/description.ts'
-import { CommandError } from '../../base/findings/failure.ts'
+import { CERTIFICATE_SECONDS } from '../../core/cluster/certificate-lifetime.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { CertificateAuthority } from '../../base/system/issue-certificate.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { readIfExists, readText } from '../../core/cluster/folder.ts'
@@ -18,6 +19,8 @@ import { certificateFault, issueForNode, type NodeTls } from './node-certificate
 export interface GivenFiles {
   /** A folder with `ca.pem`, and `HOST.pem` and `HOST.key` for each node. */
   readonly tlsFrom?: string | undefined
+  /** The lifetime of the certificates that Plenum issues, in milliseconds. */
+  readonly certificateLifetime?: number | undefined
   readonly transitCa?: string | undefined
   readonly transitTokenFile?: string | undefined
   /** Replaces the CA, and the key and certificate of every node. */
@@ -74,6 +77,21 @@ export async function keyFiles(
   return files
 }
 
+/** Returns the fields of `cluster.json` that say who issues the certificates. @throws {CommandError} */
+export function tlsSettings(
+  { tlsFrom, certificateLifetime }: GivenFiles,
+  before: ClusterDescription | undefined,
+): Pick<ClusterDescription, 'tls' | 'certificateSeconds'> {
+  const tls = tlsFrom === undefined ? (before?.tls ?? 'own') : 'given'
+  if (certificateLifetime === undefined) return { tls, certificateSeconds: before?.certificateSeconds }
+  const certificateSeconds = Math.round(certificateLifetime / 1000)
+  if (tls === 'given')
+    throw usageError('--certificate-lifetime does not apply to your own certificates', 'omit the option')
+  if (certificateSeconds < CERTIFICATE_SECONDS.min || certificateSeconds > CERTIFICATE_SECONDS.max)
+    throw usageError('invalid --certificate-lifetime: expected a duration from 3m to 825d', 'the default is 365d')
+  return { tls, certificateSeconds }
+}
+
 /** Returns the hint for a key file that is missing, as in a fresh clone of the hub. */
 function hintIfMissing({ seal }: ClusterDescription, name: string, { newSealKey }: GivenFiles): string | undefined {
   if (name === 'ca.key')
@@ -105,8 +123,13 @@ export function requireUsable(cluster: ClusterDescription, node: ClusterNode, tl
   const fault = certificateFault(tls, names)
   if (fault !== undefined)
     throw new CommandError('cluster-certificate-unusable', `the certificate of ${node.name} ${fault}`, {
-      hint: `pass a certificate for ${names.join(' and ')} with \`plenum cluster config --tls-from FOLDER\``,
+      hint: `pass a certificate for ${names.join(' and ')} with \`${tlsCommandOf(cluster)}\``,
     })
+}
+
+/** Returns the command that takes the user's own certificates. */
+export function tlsCommandOf({ server }: ClusterDescription): string {
+  return `plenum ${server === 'plenum' ? 'server install' : 'cluster config'} --tls-from FOLDER`
 }
 
 /** Reads a file that cannot be regenerated. @throws {CommandError} */

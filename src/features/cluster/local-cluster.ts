@@ -17,6 +17,7 @@ import { findUnlessDownloadable, programForTestCluster } from './find-program.ts
 import {
   type ClusterFolder,
   type ClusterOptions,
+  raftServerOf,
   readClusterFolder,
   readIfExists,
   requireClusterFolder,
@@ -58,7 +59,7 @@ export async function startRehearsal(options: LocalClusterOptions, observer: Obs
   const chosen = choose(folder, options)
   warnOfProblems(options, observer)
   const processEnv = processEnvOf(options)
-  const program = await programForTestCluster(folder.server, processEnv, observer)
+  const program = await programForTestCluster(raftServerOf(folder), processEnv, observer)
   const results = await Promise.allSettled(
     chosen.map(async (node) => {
       const home = homeOf(folder, node)
@@ -81,7 +82,7 @@ export async function previewStart(options: LocalClusterOptions, observer: Obser
   )
   if (planned === undefined) warnOfProblems(options, observer)
   const processEnv = processEnvOf(options)
-  const program = await findUnlessDownloadable(folder.server, processEnv)
+  const program = await findUnlessDownloadable(raftServerOf(folder), processEnv)
   return [
     ...(planned === undefined ? [] : previewClusterFiles(planned, options)),
     ...(program === undefined ? [previewDownload(processEnv)] : []),

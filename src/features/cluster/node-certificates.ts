@@ -1,6 +1,7 @@
 /** Issues node certificates with the cluster's own CA, and explains why clients would reject a certificate. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+import { lifetimeOf, validityOf } from '../../core/cluster/certificate-lifetime.ts'
 import { type ClusterDescription, type ClusterNode, namesOf } from '../../core/cluster/description.ts'
 import type { CertificateAuthority } from '../../base/system/issue-certificate.ts'
 
@@ -13,7 +14,8 @@ export async function issueForNode(
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')
   // Include 127.0.0.1, so that the `bao` command works on the node's own machine without setting an address.
   const names = [...new Set([...namesOf(cluster, node), '127.0.0.1'])]
-  const order = { names, commonName: node.name, key, days: 365, now: Date.now(), random: randomBytes }
+  const days = lifetimeOf(cluster) / 86_400_000
+  const order = { names, commonName: node.name, key, days, now: Date.now(), random: randomBytes }
   return issueCertificate(ca, order)
 }
 
@@ -42,6 +44,16 @@ export function certificateFault({ certificate, key, ca }: NodeTls, names: reado
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
     return `or its key is not valid, unencrypted PEM (${String(error.code)})`
+  }
+}
+
+/** Checks whether `one` was issued after `other`. Returns false if either is not a certificate. */
+export function isNewer(one: string | Buffer, other: string): boolean {
+  try {
+    return validityOf(one).createdAt > validityOf(other).createdAt
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return false
+    throw error
   }
 }
 

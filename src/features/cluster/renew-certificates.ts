@@ -3,27 +3,25 @@
  *
  * Each run compares the certificate that a node serves with the certificate in the node's folder. An interrupted run
  * can therefore resume without any saved progress. The private key stays the same, so a renewal atomically replaces a
- * single file.
+ * single file. A node that `plenum server install` set up renews its own certificate, and is left alone while it does.
  */
-import { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { type ClusterNode, hostOf, isOnLoopback, namesOf } from '../../core/cluster/description.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
-import type { ClusterFolder } from '../../core/cluster/folder.ts'
-import { readExistingKeyFile, requireUsable } from './key-files.ts'
-import { certificateFault, issueForNode } from './node-certificates.ts'
+import { isExpiring, isRenewalDue, type Validity, validityOf } from '../../core/cluster/certificate-lifetime.ts'
+import { type ClusterFolder, readIfExists } from '../../core/cluster/folder.ts'
+import { when } from '../../core/cluster/members.ts'
+import { readExistingKeyFile, requireUsable, tlsCommandOf } from './key-files.ts'
+import { certificateFault, isNewer, issueForNode } from './node-certificates.ts'
 import { runningPid } from './local-cluster.ts'
-import { servedCertificate } from '../../core/cluster/served-certificate.ts'
+import { isSame, type Served, servedCertificate } from '../../core/cluster/served-certificate.ts'
 import { run } from '../../base/system/run.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
 
-const DAY_MS = 86_400_000
-const RENEW_WITHIN_MS = 60 * DAY_MS
-const REPORT_EXPIRY_WITHIN_MS = 14 * DAY_MS
 /** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
 const DEPLOY_MS = 600_000
@@ -38,7 +36,7 @@ export interface CertificateOptions extends ProcessEnvOptions, PreviewOptions {
 }
 
 export interface RenewedCertificates {
-  /** The nodes that are up to date: each serves the certificate that is stored in its folder. */
+  /** The nodes that are up to date: each serves the certificate that is stored in its folder, or a newer one. */
   readonly nodes: { readonly name: string; readonly renewed: boolean; readonly ends: string }[]
   readonly problems: Problem[]
 }
@@ -70,14 +68,19 @@ async function renewNode(
   const home = join(folder.path, name)
   const served = await servedBy(folder, node)
   const file = join(home, 'node.pem')
-  const { stored, certificate } = await currentCertificate(folder, node, force)
+  const own = force ? undefined : renewedByNode(served, file)
+  if (own !== undefined) {
+    nodes.push({ name, renewed: false, ends: new Date(own.expiresAt).toISOString() })
+    return
+  }
+  const files = { certificate: file, key: join(home, 'node.key') }
+  const { stored, certificate } = await currentCertificate(folder, node, files, force)
   if (certificate !== stored) {
     if (preview === undefined) {
       writePublicFile(`${file}.before`, stored)
       writePublicFile(file, certificate)
     } else preview(`renew the certificate of ${name} in ${shown(file)}`)
   }
-  const { fingerprint256: wanted, validTo } = new X509Certificate(certificate)
   const code = 'cluster-certificate-not-served'
   if (served === 'silent') {
     problems.push({
@@ -87,7 +90,7 @@ async function renewNode(
     })
     return
   }
-  if (served !== wanted) {
+  if (!isSame(served, certificate)) {
     const pid = runningPid(folder, node)
     const message = `${name} is not serving the certificate ${shown(file)}`
     if (deploy === undefined && pid === undefined && !isOnLoopback(node) && folder.platform !== 'compose') {
@@ -106,36 +109,52 @@ async function renewNode(
     }
     if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
     else if (pid !== undefined) process.kill(pid, 'SIGHUP')
-    const isServed = async () => (await servedBy(folder, node)) === wanted
+    const isServed = async () => isSame(await servedBy(folder, node), certificate)
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
       throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
-  const ends = new Date(validTo).toISOString()
-  nodes.push({ name, renewed: served !== wanted, ends })
-  if (Date.parse(ends) < Date.now() + REPORT_EXPIRY_WITHIN_MS)
-    problems.push({
-      code: 'cluster-certificate-unusable',
-      message: `the certificate of node ${name} expires at ${ends}; Plenum cannot renew certificates issued by your own CA`,
-      hint: 'pass a new certificate with `plenum cluster config --tls-from FOLDER`, then run this again',
-    })
+  nodes.push({ name, renewed: !isSame(served, certificate), ends: expiryOf(certificate) })
+  problems.push(...expiryProblems(folder, node, certificate))
+}
+
+/** Returns the validity of the served certificate, if it is newer than the one in `file` and far enough from expiry. */
+function renewedByNode(served: Served, file: string): Validity | undefined {
+  if (typeof served === 'string') return undefined
+  const own = validityOf(served.raw)
+  const stored = readIfExists(file)
+  const isOwn = stored === undefined || isNewer(served.raw, stored)
+  return isOwn && !isExpiring(own, Date.now()) ? own : undefined
+}
+
+export function expiryOf(certificate: string): string {
+  return new Date(validityOf(certificate).expiresAt).toISOString()
+}
+
+export function expiryProblems(folder: ClusterFolder, { name }: ClusterNode, certificate: string): Problem[] {
+  return when(
+    isExpiring(validityOf(certificate), Date.now()),
+    'cluster-certificate-unusable',
+    `the certificate of node ${name} expires at ${expiryOf(certificate)}; Plenum cannot renew certificates issued by your own CA`,
+    `pass a new certificate with \`${tlsCommandOf(folder)}\`, then run this again`,
+  )
 }
 
 /**
- * Returns the certificate in the node's folder (`stored`) and the one that the node should serve (`certificate`). If
+ * Returns the certificate in the node's file (`stored`) and the one that the node should serve (`certificate`). If
  * renewal is due and Plenum manages the CA, `certificate` is newly issued. Otherwise it equals `stored`.
  */
-async function currentCertificate(
+export async function currentCertificate(
   folder: ClusterFolder,
   node: ClusterNode,
+  files: { readonly certificate: string; readonly key: string },
   force: boolean,
 ): Promise<{ stored: string; certificate: string }> {
-  const file = join(folder.path, node.name, 'node.pem')
-  const key = readExistingKeyFile(join(folder.path, node.name, 'node.key'))
-  const tls = { certificate: readExistingKeyFile(file), key, ca: readExistingKeyFile(folder.caFile) }
+  const key = readExistingKeyFile(files.key)
+  const tls = { certificate: readExistingKeyFile(files.certificate), key, ca: readExistingKeyFile(folder.caFile) }
   const isDue =
     force ||
     certificateFault(tls, namesOf(folder, node)) !== undefined ||
-    Date.parse(new X509Certificate(tls.certificate).validTo) < Date.now() + RENEW_WITHIN_MS
+    isRenewalDue(folder, validityOf(tls.certificate), Date.now())
   const certificate =
     isDue && folder.tls === 'own'
       ? await issueForNode(
@@ -149,10 +168,8 @@ async function currentCertificate(
   return { stored: tls.certificate, certificate }
 }
 
-/** Returns the fingerprint of the certificate that the node serves, or the reason why it could not be read. */
-async function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<string> {
-  const served = await servedCertificate(address, { ca: readExistingKeyFile(caFile) })
-  return typeof served === 'string' ? served : served.fingerprint256
+function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<Served> {
+  return servedCertificate(address, { ca: readExistingKeyFile(caFile) })
 }
 
 async function runDeploy(

@@ -1,14 +1,16 @@
-/** `plenum cluster config`, `check`, `up` and `down`: manage the cluster's files and its nodes on this machine. */
+/** `plenum cluster config`, `export`, `check`, `up` and `down`: manage the cluster's files and its nodes on this machine. */
 import { plural } from '../../../base/text/plural.ts'
 import { checkClusterFiles } from '../check-files.ts'
 import { planClusterFiles, previewClusterFiles, trustNewCa, writeClusterFiles } from '../configure.ts'
+import { bundleDocument, readBundle } from '../host/bundle.ts'
+import { hostOf, isOnLoopback } from '../../../core/cluster/description.ts'
 import { environmentText, requireClusterFolder } from '../../../core/cluster/folder.ts'
 import { previewStart, previewStop, startRehearsal, stopRehearsal } from '../local-cluster.ts'
-import { ProblemsError } from '../../../base/findings/failure.ts'
+import { ProblemsError, usageError } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { CheckFlags, ConfigFlags, LocalFlags } from './options.ts'
+import type { CheckFlags, ConfigFlags, ExportFlags, LocalFlags } from './options.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 
 export async function config(options: ConfigFlags, screen: Screen): Promise<number> {
@@ -48,11 +50,32 @@ export async function config(options: ConfigFlags, screen: Screen): Promise<numb
   screen.say(
     cluster.platform === 'compose'
       ? `to start the cluster, run \`docker compose up -d --wait\` in ${where}; the admin password is in openbao/admin.password`
-      : `copy each node's folder to /opt/${cluster.server} on its machine; nodes with loopback addresses can be run with \`plenum cluster up\``,
+      : cluster.nodes.every(isOnLoopback)
+        ? 'to start the nodes on this machine, run `plenum cluster up`'
+        : [
+            'to install or update the nodes, run:',
+            ...cluster.nodes.map(
+              ({ name, address }) =>
+                `plenum cluster export ${name} -e ${options.environment} | ssh root@${hostOf(address)} plenum server install --from - --yes`,
+            ),
+          ].join('\n  '),
   )
   screen.say('add this to plenum.yaml:')
   screen.print(environmentText(requireClusterFolder(options), options))
   screen.document({ folder: planned.path, cluster, written, replaced })
+  return 0
+}
+
+export function exportNode(options: ExportFlags, screen: Screen, name: string): number {
+  const bundle = readBundle(requireClusterFolder(options), name)
+  if (screen.io.stdout.isTTY === true)
+    throw usageError(
+      'the bundle contains private keys, so it is not printed to a terminal',
+      'pipe it to `ssh root@HOST plenum server install --from - --yes`',
+    )
+  const document = bundleDocument(bundle).reveal()
+  screen.verbatim(JSON.stringify(document))
+  screen.document(document)
   return 0
 }
 

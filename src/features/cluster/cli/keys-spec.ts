@@ -25,7 +25,10 @@ export const KEY_COMMANDS = [
       'plenum cluster unseal -e prod --identity platform.key',
       'gpg -d share-2.pgp | plenum cluster unseal -e prod --shares -',
     ],
-    run: async (options, screen) => (await commands()).unseal(options, screen),
+    run: async (options, screen) =>
+      options.installed === true
+        ? (await import('./installed-node.ts')).unseal(options, screen)
+        : (await commands()).unseal(options, screen),
   }),
   defineCommand({
     name: 'harden',

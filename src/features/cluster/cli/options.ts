@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { parseDuration } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { scheduleOptions } from '../../../terminal/schedule.ts'
-import { DRY_RUN, YES } from '../../../terminal/shared-options.ts'
+import { CERTIFICATE_LIFETIME, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 const DIR = { '--dir <folder>': "the cluster's folder (default: cluster/ENV in the hub)" } as const
 const NODE = { '--node <name>': { help: 'act only on this node, e.g. bao-2', repeat: true } } as const
@@ -44,6 +44,7 @@ export const CONFIG_OPTIONS = {
     choices: ['static', 'shamir', 'transit'],
   },
   '--tls-from <folder>': 'folder with your ca.pem, HOST.pem and HOST.key (default: generate a CA)',
+  ...CERTIFICATE_LIFETIME,
   '--transit-key <url>': 'transit seal key, as https://HOST:PORT/MOUNT/KEY',
   '--transit-token-file <file>': 'file with a token that can encrypt and decrypt with the transit key',
   '--transit-ca <file>': 'CA certificate of the transit server',
@@ -54,6 +55,9 @@ export const CONFIG_OPTIONS = {
   ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>
+
+export const EXPORT_OPTIONS = DIR
+export type ExportFlags = Flags<typeof EXPORT_OPTIONS>
 
 export const CHECK_OPTIONS = {
   '--server <kind>': { help: 'server that the files are written for', choices: ['openbao', 'vault'] },
@@ -67,6 +71,7 @@ export type LocalFlags = Flags<typeof LOCAL_OPTIONS>
 export const RENEW_OPTIONS = {
   '--deploy <command>': 'command that copies $PLENUM_NODE_FOLDER/node.pem to $PLENUM_NODE_HOST',
   '--force': 'renew certificates even if they are not due',
+  '--installed': 'renew only the certificate of the server installed on this host; needs no hub',
   '--only <part>': { help: 'renew only certificates or only credentials', choices: ['certificates', 'credentials'] },
   '--wait <duration>': {
     help: 'how long to wait for a node to serve its new certificate (default: 1m)',
@@ -97,7 +102,15 @@ export const INIT_OPTIONS = {
 } as const
 export type InitFlags = Flags<typeof INIT_OPTIONS>
 
-export const UNSEAL_OPTIONS = { ...SHARES, ...IDENTITY, ...KEYS, ...ANY_DIR, ...WAIT, ...DRY_RUN } as const
+export const UNSEAL_OPTIONS = {
+  '--installed': 'unseal the server installed on this host with /etc/plenum/unseal.shares; needs no hub',
+  ...SHARES,
+  ...IDENTITY,
+  ...KEYS,
+  ...ANY_DIR,
+  ...WAIT,
+  ...DRY_RUN,
+} as const
 export type UnsealFlags = Flags<typeof UNSEAL_OPTIONS>
 
 export const HARDEN_OPTIONS = {

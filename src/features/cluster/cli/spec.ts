@@ -1,7 +1,7 @@
 /** Defines `plenum cluster`. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { KEY_COMMANDS } from './keys-spec.ts'
-import { CHECK_OPTIONS, CONFIG_OPTIONS, RENEW_OPTIONS, LOCAL_OPTIONS } from './options.ts'
+import { CHECK_OPTIONS, CONFIG_OPTIONS, EXPORT_OPTIONS, RENEW_OPTIONS, LOCAL_OPTIONS } from './options.ts'
 
 const commands = () => import('./cluster-nodes.ts')
 
@@ -9,7 +9,7 @@ export const CLUSTER_COMMAND = defineCommand({
   name: 'cluster',
   summary: 'Set up and operate a HashiCorp Vault or OpenBao cluster',
   description:
-    "Sets up and maintains an OpenBao or HashiCorp Vault cluster with raft storage for one of the hub's environments.",
+    "Sets up and maintains an OpenBao or HashiCorp Vault cluster with raft storage for one of the hub's environments. The commands init, unseal, harden, status and root-token also work on Plenum's single server.",
   examples: ['plenum cluster up -e local', 'plenum cluster config -e prod --compose'],
   commands: [
     defineCommand({
@@ -23,6 +23,16 @@ export const CLUSTER_COMMAND = defineCommand({
         'plenum cluster config -e prod --compose',
       ],
       run: async (options, screen) => (await commands()).config(options, screen),
+    }),
+    defineCommand({
+      name: 'export',
+      summary: "Print a node's files for `plenum server install`",
+      description:
+        "Prints one node's configuration and keys as a bundle, for `plenum server install --from`. The bundle contains the CA's key and any seal key in plaintext, so the command does not write to a terminal.",
+      arguments: { '<node>': "the node's name, such as vault-1" },
+      options: EXPORT_OPTIONS,
+      examples: ['plenum cluster export vault-1 -e prod | ssh root@HOST plenum server install --from - --yes'],
+      run: async (options, screen, { node }) => (await commands()).exportNode(options, screen, node),
     }),
     defineCommand({
       name: 'check',
@@ -56,10 +66,13 @@ export const CLUSTER_COMMAND = defineCommand({
       name: 'renew',
       summary: 'Renew certificates and credentials before they expire',
       description:
-        'Renews certificates that expire within 60 days, one node at a time and without a restart. Then renews the credentials on this machine that expire soon. Designed to run daily.',
+        'Renews certificates that expire within 60 days, one node at a time and without a restart. Then renews the credentials on this machine that expire soon. Designed to run daily. A host that `plenum server install` set up renews its own certificate.',
       options: RENEW_OPTIONS,
       examples: ['plenum cluster renew -e prod', 'plenum cluster renew -e prod --deploy ./send.sh --schedule systemd'],
-      run: async (options, screen) => (await import('./cluster-renew.ts')).renew(options, screen),
+      run: async (options, screen) =>
+        options.installed === true
+          ? (await import('./installed-node.ts')).renew(options, screen)
+          : (await import('./cluster-renew.ts')).renew(options, screen),
     }),
   ],
 })

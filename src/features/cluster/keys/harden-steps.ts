@@ -29,6 +29,8 @@ import { foreignResourceError } from '../../../core/people/grants.ts'
 import { passwordSignInStep } from '../../../core/people/person.ts'
 import type { AccessStep } from '../../../core/runtime/steps.ts'
 import { clusterTimerRoles } from '../../../core/credentials/timer-roles.ts'
+import { SINGLE_SERVER_AUDIT } from '../../../core/cluster/server-config.ts'
+import { isPlenumServer } from './single-server.ts'
 import { auditProblems } from './health.ts'
 import { type FoundCluster, throwIfProblems } from '../../../core/cluster/nodes.ts'
 import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
@@ -66,10 +68,13 @@ export function hasMethod({ methods }: Hardening, mount: string, type: string): 
  */
 export async function auditSteps({ client, described, observer, signal }: Hardening): Promise<AccessStep[]> {
   const present = await listAuditDevices(client, signal)
-  const missing = described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : []
+  const isSingle = await isPlenumServer(client, signal)
+  const forSingle = isSingle && present.length === 0 ? SINGLE_SERVER_AUDIT : []
+  const missing =
+    described?.server === 'vault' ? described.audit.filter(({ name }) => !present.includes(name)) : forSingle
   const count = present.length + missing.length
-  if (count === 0) throwIfProblems(auditProblems(count))
-  for (const { message, hint, code } of auditProblems(count)) warn(observer, message, hint, code)
+  if (count === 0) throwIfProblems(auditProblems(count, isSingle))
+  for (const { message, hint, code } of auditProblems(count, isSingle)) warn(observer, message, hint, code)
   return missing.map((device) =>
     step(true, `enable audit device ${device.name}`, () => enableAuditDevice(client, device, signal)),
   )

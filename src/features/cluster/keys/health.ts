@@ -2,6 +2,8 @@
  * Finds a cluster's problems and their fixes. Errors describe what is broken now. Warnings describe what will cause
  * trouble later. Pure.
  */
+import { plural } from '../../../base/text/plural.ts'
+import { isExpiring, RENEWAL_HINT } from '../../../core/cluster/certificate-lifetime.ts'
 import { isInFuture } from '../../../core/backups/order.ts'
 import type { BackupStatus } from '../../../core/backups/status.ts'
 import { UNFINISHED_RESTORE } from '../../../core/backups/unfinished-restore.ts'
@@ -18,11 +20,14 @@ export interface ClusterDetails {
   readonly backup?: BackupStatus | undefined
   readonly audit?: readonly string[] | undefined
   readonly rootTokens?: number | undefined
+  /** True for Plenum's own server. */
+  readonly isSingleServer?: boolean | undefined
 }
 
 export interface SeenNode extends NodeState {
   /** When the node's certificate expires, in Unix ms. */
   readonly certificateEnds?: number | undefined
+  readonly certificateStarts?: number | undefined
 }
 
 export interface Verdict {
@@ -33,7 +38,7 @@ export interface Verdict {
 const DAY = 86_400_000
 
 export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDetails, now: number): Verdict {
-  const { members, credentials = [], backup, audit, rootTokens = 0 } = inside
+  const { members, credentials = [], backup, audit, rootTokens = 0, isSingleServer = false } = inside
   const ofCredentials = (state: HeldCredential['state'], words: string, hint: string): Problem[] =>
     credentials.flatMap((one) =>
       when(one.state === state, 'credentials-ending', `the credentials of role ${one.role} ${words}`, hint),
@@ -48,7 +53,7 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
         'no longer work',
         'run `plenum login --admin`, then `plenum cluster renew`. If the role is revoked, first run `plenum revoke NAME --lift`',
       ),
-      ...(audit?.length === 0 ? auditProblems(0) : []),
+      ...(audit?.length === 0 ? auditProblems(0, isSingleServer) : []),
       ...(backup?.restoreUnfinished === true ? [UNFINISHED_RESTORE] : []),
       ...when(
         backup?.failed !== undefined,
@@ -61,14 +66,16 @@ export function checkClusterHealth(nodes: readonly SeenNode[], inside: ClusterDe
       ...nodes.flatMap((node) => certificateProblems(node, now)),
       ...recoveryProblems(nodes),
       ...ofCredentials('ending', 'expire soon', 'run `plenum cluster renew`'),
-      ...(audit?.length === 1 ? auditProblems(1) : []),
+      ...(audit?.length === 1 ? auditProblems(1, isSingleServer) : []),
       ...rootProblems(rootTokens),
       ...(backup === undefined ? [] : backupProblems(backup, now)),
     ],
   }
 }
 
-export function auditProblems(devices: number): Problem[] {
+export function auditProblems(devices: number, isSingleServer: boolean): Problem[] {
+  if (isSingleServer)
+    return when(devices === 0, 'cluster-audit-devices', 'the server has no audit device', 'run `plenum cluster harden`')
   return when(
     devices < 2,
     'cluster-audit-devices',
@@ -141,8 +148,9 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
   ])
 }
 
-function certificateProblems({ address, certificateEnds = Infinity }: SeenNode, now: number): Problem[] {
-  const days = Math.floor((certificateEnds - now) / DAY)
+function certificateProblems(node: SeenNode, now: number): Problem[] {
+  const { address, certificateStarts: createdAt = -Infinity, certificateEnds: expiresAt = Infinity } = node
+  const days = Math.floor((expiresAt - now) / DAY)
   return [
     ...when(
       address.startsWith('http:'),
@@ -151,10 +159,10 @@ function certificateProblems({ address, certificateEnds = Infinity }: SeenNode, 
       "configure a certificate for the node's listener",
     ),
     ...when(
-      days >= 0 && days < 30,
+      days >= 0 && isExpiring({ createdAt, expiresAt }, now, 30 * DAY),
       'cluster-node-certificate',
-      `the certificate of ${address} expires in ${days} days`,
-      'run `plenum cluster renew`',
+      `the certificate of ${address} expires in ${days > 0 ? plural(days, 'day') : 'less than a day'}`,
+      RENEWAL_HINT,
     ),
   ]
 }

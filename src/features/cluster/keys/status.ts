@@ -33,12 +33,13 @@ import {
   problemsOfNodes,
 } from '../../../core/cluster/nodes.ts'
 import { isOfOldCa, readStatesWithOldCa } from './old-ca.ts'
+import { isPlenumServer } from './single-server.ts'
 import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
 export interface ClusterStatus extends ClusterDetails, Verdict {
-  readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex'>[]
+  readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex' | 'certificateStarts'>[]
 }
 
 /** How long to wait for a lagging standby. A healthy standby stores a new raft log entry within half a second. */
@@ -177,6 +178,7 @@ async function readClusterDetails(
     backup,
     audit,
     rootTokens: roots?.length,
+    isSingleServer: audit && (await part(() => isPlenumServer(client, signal))),
     errors: [...errors, ...locked.map(lockedProblem)],
     warnings: [...(isPartial && errors.length === 0 ? [UNSEEN] : []), ...skipped],
   }
@@ -192,5 +194,5 @@ async function withCertificate(cluster: FoundCluster, node: NodeState): Promise<
     error === undefined && !hasOldCa ? await acceptedCertificate(cluster.endpoint.connection, address) : undefined
   if (served === undefined) return node
   if (isOfOldCa(cluster, address, served)) return { ...node, hasOldCa: true }
-  return { ...node, certificateEnds: Date.parse(served.valid_to) }
+  return { ...node, certificateStarts: Date.parse(served.valid_from), certificateEnds: Date.parse(served.valid_to) }
 }

@@ -5,7 +5,7 @@
 import type { Finding } from '../../../base/findings/index.ts'
 import { HclSyntaxError, parseSyntax } from '../../../server/hcl/index.ts'
 import { type Block, blocks, canonicalBlocks, textOf } from '../../../core/cluster/block.ts'
-import type { ClusterDescription } from '../../../core/cluster/description.ts'
+import type { RaftServer } from '../../../core/cluster/description.ts'
 import { broken, type Fault, faultsOfNode } from './node-rules.ts'
 
 interface Parsed {
@@ -20,7 +20,7 @@ interface Parsed {
 export const STARTER: RegExp = /\.(?:service|ya?ml|sh)$/
 
 /** Lints the files. `files` maps each file name to its contents. */
-export function lintCluster(files: ReadonlyMap<string, string>, server: ClusterDescription['server']): Finding[] {
+export function lintCluster(files: ReadonlyMap<string, string>, server: RaftServer): Finding[] {
   const nodes: Parsed[] = []
   const faultsOf = (file: string, text: string): Fault[] => {
     if (STARTER.test(file)) return devFlags(text)

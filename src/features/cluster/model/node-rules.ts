@@ -7,7 +7,7 @@ import type { FindingCode } from '../../../base/findings/index.ts'
 import type { Position } from '../../../server/hcl/index.ts'
 import { isLoopbackHost } from '../../../base/text/index.ts'
 import { type Block, blocks, flagOf, positionOfKey, textOf } from '../../../core/cluster/block.ts'
-import type { ClusterDescription } from '../../../core/cluster/description.ts'
+import type { RaftServer } from '../../../core/cluster/description.ts'
 import { MAX_HOURS } from '../../../core/cluster/server-config.ts'
 import { parseDurationSeconds } from '../../../base/text/duration.ts'
 
@@ -18,7 +18,7 @@ export interface Fault {
   readonly hint: string
 }
 
-type Server = ClusterDescription['server']
+type Server = RaftServer
 
 type Refusal = (block: Block, key: string, text: string, hint: string) => Fault
 

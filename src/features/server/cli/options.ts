@@ -1,7 +1,7 @@
 /** The options of `plenum server`. */
 import { parseMebibytes, parsePort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
-import { DRY_RUN } from '../../../terminal/shared-options.ts'
+import { CERTIFICATE_LIFETIME, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 
 export const SERVER_OPTIONS = {
   '--port <port>': {
@@ -36,6 +36,17 @@ export const SERVER_OPTIONS = {
   },
 } as const
 export type ServerFlags = Flags<typeof SERVER_OPTIONS>
+
+export const INSTALL_OPTIONS = {
+  '--host <name>': 'DNS name or IP address at which clients reach the server',
+  '--port <port>': { help: 'port to listen on (default: 8200)', parse: parsePort },
+  '--tls-from <folder>': 'folder with your ca.pem, HOST.pem and HOST.key (default: generate a CA)',
+  ...CERTIFICATE_LIFETIME,
+  '--from <file>': 'install a cluster node from the output of `plenum cluster export` (- for stdin)',
+  ...YES,
+  ...DRY_RUN,
+} as const
+export type InstallFlags = Flags<typeof INSTALL_OPTIONS>
 
 export const GENERATE_ROOT_OPTIONS = {
   '--config <file>': { help: "the server's configuration file or folder", repeat: true },

@@ -1,6 +1,6 @@
 /** Defines `plenum server`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { GENERATE_ROOT_OPTIONS, SERVER_OPTIONS, STATUS_OPTIONS } from './options.ts'
+import { GENERATE_ROOT_OPTIONS, INSTALL_OPTIONS, SERVER_OPTIONS, STATUS_OPTIONS } from './options.ts'
 
 export const SERVER_COMMAND = defineCommand({
   name: 'server',
@@ -11,6 +11,19 @@ export const SERVER_COMMAND = defineCommand({
   examples: ['plenum server --data ./vault', 'plenum server -config=vault.hcl', 'plenum server -dev'],
   run: async (options, screen) => (await import('./server.ts')).server(options, screen),
   commands: [
+    defineCommand({
+      name: 'install',
+      summary: 'Install or upgrade a server on this host, under systemd',
+      description:
+        "Creates the server's user, CA, certificate, configuration and systemd units, and checks that the server responds over TLS. Shows all changes first, and undoes them if a step fails. With --from, installs a HashiCorp Vault or OpenBao node instead of Plenum's own server. Run it again without options to upgrade: it keeps the keys, data and settings, and restarts the server. Needs root, but no hub.",
+      options: INSTALL_OPTIONS,
+      examples: [
+        'plenum server install --host vault.example.com',
+        'plenum server install --from vault-1.json --dry-run',
+        'plenum server install --yes',
+      ],
+      run: async (options, screen) => (await import('./server-install.ts')).install(options, screen),
+    }),
     defineCommand({
       name: 'generate-root',
       summary: "Create a root token offline from a server's unseal shares",

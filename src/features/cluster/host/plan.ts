@@ -1,0 +1,206 @@
+/** Plans `plenum server install`: reads the host, and rejects whatever would fail or lose something. Changes nothing. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { usageError } from '../../../base/findings/failure.ts'
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { logRotation } from '../../../core/cluster/deployment.ts'
+import { type ClusterDescription, portOf } from '../../../core/cluster/description.ts'
+import { readIfExists } from '../../../core/cluster/folder.ts'
+import { HOST_CLUSTER_FOLDER, hostPathsOf, SINGLE_SERVER } from '../../../core/cluster/host-paths.ts'
+import {
+  isUnitActive,
+  membersOfGroup,
+  requireFreePort,
+  requireSystemdHost,
+  SYSTEM_PATH,
+  unfit,
+} from '../../../core/systemd/host.ts'
+import { changeOf, describeInstallation, type Installation } from '../../../core/systemd/installation.ts'
+import { AUDIT_GROUP, readInstalledServer, UNSEAL_SHARES_FILE } from '../../../core/systemd/installed-server.ts'
+import { findProgram } from '../../../base/system/programs.ts'
+import { serverTitle } from '../find-program.ts'
+import { type Bundle, parseBundle, readBundle } from './bundle.ts'
+import { configToInstall, type PresentFiles, requireSameNode, tlsToInstall } from './keep.ts'
+import { layoutOf } from './layout.ts'
+import { type InstalledNode, installedNodeOf } from './local-node.ts'
+import { type HostSettings, settingsOf, withoutSecrets } from './settings.ts'
+import { manualBundle, singleServerBundle, type SingleServerOptions } from './single-server.ts'
+
+export interface InstallOptions extends SingleServerOptions {
+  /** The output of `plenum cluster export`. */
+  readonly bundle?: Sensitive<string> | undefined
+}
+
+export interface ServerPlan {
+  readonly server: ClusterDescription['server']
+  readonly address: string
+  readonly installation: Installation
+  readonly changes: readonly string[]
+  /** The new configuration and units, without secrets. */
+  readonly texts: readonly { readonly path: string; readonly text: string }[]
+  readonly warnings: readonly { readonly message: string; readonly hint: string }[]
+}
+
+/** @throws {CommandError} */
+export async function planServer(options: InstallOptions): Promise<ServerPlan> {
+  const hasSettings = (options.host ?? options.port ?? options.tlsFrom ?? options.certificateLifetime) !== undefined
+  const settingsError = () =>
+    usageError(
+      '--host, --port, --tls-from and --certificate-lifetime do not apply to a cluster node',
+      'pass the settings to `plenum cluster config`, and export the node again',
+    )
+  if (options.bundle !== undefined && hasSettings) throw settingsError()
+  const given = options.bundle && parseBundle(options.bundle)
+  await requireSystemdHost()
+  const installed = readInstalledServer()
+  const hasSingle = existsSync(SINGLE_SERVER.config)
+  const present = installed?.server ?? (hasSingle ? 'plenum' : undefined)
+  const server = given?.cluster.server ?? present ?? 'plenum'
+  if (present !== undefined && present !== server)
+    throw unfit(`this host already has ${present}.service`, 'use one host for each server')
+  if (server !== 'plenum' && hasSettings) throw settingsError()
+  await requireOwnUnit(server, installed !== undefined)
+
+  const paths = hostPathsOf(server)
+  const files = presentFiles(server)
+  const before = () => installed && installedNodeOf(installed)
+  if (server === 'plenum' && files.config !== undefined && (installed === undefined || installed.isManual === true)) {
+    if (given !== undefined) throw unfit('this server was installed by hand', 'omit --from')
+    const settings = settingsOf(files.config, paths)
+    const bundle = manualBundle(options, settings, before())
+    const kept = `keeping ${paths.config}, the certificate and the store of the manual installation`
+    const hint = 'clients need no change. Plenum does not renew this certificate'
+    return complete(bundle, settings, layoutOf(bundle, settings, undefined), [{ message: kept, hint }])
+  }
+  const bundle = given ?? (await bundleFromHost(server, options, before()))
+  const installedConfig = readIfExists(join(HOST_CLUSTER_FOLDER, bundle.node.name, 'server.hcl'))
+  requireSameNode(bundle, files)
+  const config = configToInstall(bundle, { ...files, installedConfig })
+  const settings = settingsOf(config, paths)
+  requireAddress(bundle, settings)
+  const layout = layoutOf(bundle, settings, { config, tls: await tlsToInstall(bundle, files) })
+  return complete(bundle, settings, layout, configWarnings(bundle, config, files))
+}
+
+function bundleFromHost(
+  server: ClusterDescription['server'],
+  options: InstallOptions,
+  before: InstalledNode | undefined,
+): Bundle | Promise<Bundle> {
+  if (server === 'plenum' || before === undefined) return singleServerBundle(options, before)
+  return readBundle(before.folder, before.node.name)
+}
+
+function presentFiles(server: ClusterDescription['server']): PresentFiles {
+  const paths = hostPathsOf(server)
+  const config = readIfExists(paths.config)
+  return {
+    config,
+    nodeId: config && settingsOf(config, paths).nodeId,
+    ca: readIfExists(paths.ca),
+    certificate: readIfExists(paths.certificate),
+    key: readIfExists(paths.key),
+    sealKey: readIfExists(join(paths.home, 'seal.key')),
+  }
+}
+
+/** Checks that the server's program exists, and that its unit does not belong to some other installation. */
+async function requireOwnUnit(server: ClusterDescription['server'], isInstalled: boolean): Promise<void> {
+  const { config } = hostPathsOf(server)
+  const unit = `${server}.service`
+  if (server !== 'plenum') {
+    const program = server === 'vault' ? 'vault' : 'bao'
+    if (findProgram(program, { PATH: SYSTEM_PATH }) === undefined)
+      throw unfit(`\`${program}\` was not found in ${SYSTEM_PATH}`, `install ${serverTitle(server)} for all users`)
+  }
+  if (isInstalled) return
+  const text = readIfExists(`/etc/systemd/system/${unit}`)
+  const isOurs = text?.includes(server === 'plenum' ? config : `WorkingDirectory=/opt/${server}\n`) === true
+  if ((text !== undefined && !isOurs) || (!existsSync(config) && (await isUnitActive(unit))))
+    throw unfit(
+      `${unit} exists, but does not use ${config}`,
+      `move its configuration to ${config} and change the unit, or stop and remove the unit`,
+    )
+}
+
+/** Checks that an edited configuration still serves the node's certificate at the node's address. */
+function requireAddress({ cluster, node }: Bundle, { listener }: HostSettings): void {
+  const { config, certificate } = hostPathsOf(cluster.server)
+  if (listener.certificate === certificate && listener.port === portOf(node.address)) return
+  throw unfit(
+    `${config} has no listener on port ${portOf(node.address)} with the certificate ${certificate}`,
+    'restore that listener; you may add others. To change the port or the certificate, use the options instead',
+  )
+}
+
+function configWarnings({ cluster, file }: Bundle, config: string, present: PresentFiles): ServerPlan['warnings'] {
+  const path = hostPathsOf(cluster.server).config
+  if (config !== file('server.hcl'))
+    return [{ message: `keeping your edits in ${path}`, hint: 'to get the generated file, move yours away first' }]
+  if (present.config === undefined || present.config === config) return []
+  return [{ message: `${path} will be replaced`, hint: `the current file is saved as ${path}.before` }]
+}
+
+async function complete(
+  { cluster, node }: Bundle,
+  settings: HostSettings,
+  layout: Installation,
+  warnings: ServerPlan['warnings'],
+): Promise<ServerPlan> {
+  const { server } = cluster
+  const paths = hostPathsOf(server)
+  const unit = `${server}.service`
+  const isRunning = await isUnitActive(unit)
+  const current = isRunning ? readIfExists(paths.config) : undefined
+  const { host, port } = settings.listener
+  if (!isRunning || (current !== undefined && settingsOf(current, paths).listener.port !== port))
+    for (const one of server === 'plenum' ? [port] : [port, port + 1])
+      await requireFreePort(host, one, 'stop the program that uses the port, or choose another port')
+
+  // logrotate would also read a saved copy of its file, so an existing file stays.
+  const rotation = { path: `/etc/logrotate.d/${server}`, mode: 0o644, text: logRotation(cluster) }
+  const isRotated = existsSync(rotation.path)
+  // Readers of the log used to join the server's group.
+  const readers = server === 'plenum' && !existsSync(HOST_CLUSTER_FOLDER) ? await membersOfGroup(server) : []
+  const joined = await membersOfGroup(AUDIT_GROUP)
+  const members = readers.filter((user) => !joined.includes(user)).map((user) => ({ user, group: AUDIT_GROUP }))
+  const installation = {
+    ...layout,
+    members,
+    folders: [...layout.folders, ...(isRotated ? [] : [{ path: '/etc/logrotate.d', mode: 0o755 }])],
+    files: [...layout.files, ...(isRotated ? [] : [rotation])],
+  }
+  const unsealsItself =
+    cluster.seal.kind !== 'shamir' ||
+    [UNSEAL_SHARES_FILE, `/etc/systemd/system/${unit}.d/unseal.conf`].some((file) => existsSync(file))
+  const warn = (isSo: boolean, message: string, hint: string) => (isSo ? [{ message, hint }] : [])
+  return {
+    server,
+    address: node.address,
+    installation,
+    changes: [...(await describeInstallation(installation)), `let group ${AUDIT_GROUP} read ${settings.auditFolder}/`],
+    texts: installation.files.flatMap((file) => {
+      const { path, text } = file
+      const isShown = typeof text === 'string' && !/\.(?:pem|json)$/.test(path) && changeOf(file) !== 'keep'
+      return isShown ? { path, text: withoutSecrets(text) } : []
+    }),
+    warnings: [
+      ...warnings,
+      ...warn(
+        isRunning && !unsealsItself,
+        'the restart seals the server',
+        'it serves no secrets until the key holders run `plenum cluster unseal`',
+      ),
+      ...warn(
+        members.length > 0,
+        `the audit log moves from group ${server} to group ${AUDIT_GROUP}`,
+        'restart the services that read it, such as the monitor, and log in again',
+      ),
+      ...warn(
+        findProgram('logrotate', { PATH: SYSTEM_PATH }) === undefined,
+        'logrotate is not installed, so the audit log will grow without limit',
+        'install logrotate',
+      ),
+    ],
+  }
+}

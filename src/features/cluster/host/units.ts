@@ -1,0 +1,148 @@
+/** Generates the systemd units of an installed server. Pure. */
+import { checkSecondsOf } from '../../../core/cluster/certificate-lifetime.ts'
+import { nodeUnit } from '../../../core/cluster/deployment.ts'
+import { hostPathsOf, SINGLE_SERVER } from '../../../core/cluster/host-paths.ts'
+import { NODE_SANDBOX } from '../../../core/schedule/service.ts'
+import { unitText, unitWord } from '../../../core/schedule/timer.ts'
+import { SYSTEM_PROGRAM } from '../../../core/systemd/host.ts'
+import { type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
+import { AUDIT_GROUP, UNSEAL_SHARES_FILE } from '../../../core/systemd/installed-server.ts'
+import type { Bundle } from './bundle.ts'
+import type { HostSettings } from './settings.ts'
+
+export const CERTIFICATE_TIMER = 'plenum-certificate.timer'
+export const AUDIT_WATCH = 'plenum-audit.path'
+
+const PLENUM = SYSTEM_PROGRAM.join(' ')
+
+const SANDBOX = `# Keys in memory reach no disk.
+LimitCORE=0
+MemorySwapMax=0
+NoNewPrivileges=yes
+PrivateTmp=yes
+PrivateDevices=yes
+ProtectHome=yes
+ProtectSystem=strict
+${NODE_SANDBOX}`
+
+export function unitFiles({ cluster, node }: Pick<Bundle, 'cluster' | 'node'>, settings: HostSettings): SystemFile[] {
+  const { server } = cluster
+  const unit = `${server}.service`
+  const seconds = checkSecondsOf(cluster)
+  const logs = settings.auditFolder
+  return [
+    unitFile(unit, server === 'plenum' ? singleServerUnit(settings) : nodeUnit(cluster, node)),
+    unitFile(
+      `${unit}.d/plenum.conf`,
+      `[Unit]
+Wants=plenum-unseal.service
+
+[Service]
+# Renews a certificate that expired while the host was off. It runs as root, so it must not use the server's HOME.
+ExecStartPre=-+${SYSTEM_PROGRAM.toSpliced(1, 0, 'HOME=/root').join(' ')} cluster renew --installed --quiet
+`,
+    ),
+    unitFile(
+      'plenum-unseal.service',
+      `[Unit]
+Description=Unseal ${server} after it starts
+ConditionPathExists=${UNSEAL_SHARES_FILE}
+After=${unit}
+PartOf=${unit}
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=${PLENUM} cluster unseal --installed --wait 10m
+CapabilityBoundingSet=CAP_DAC_READ_SEARCH
+${SANDBOX}
+`,
+    ),
+    unitFile(
+      'plenum-certificate.service',
+      `[Unit]
+Description=Renew the certificate of ${server}
+
+[Service]
+Type=oneshot
+ExecStart=${PLENUM} cluster renew --installed
+CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER
+ReadWritePaths=${hostPathsOf(server).home}
+${SANDBOX}
+`,
+    ),
+    unitFile(
+      CERTIFICATE_TIMER,
+      `[Unit]
+Description=Renew the certificate of ${server}
+
+[Timer]
+OnActiveSec=${seconds}
+OnUnitActiveSec=${seconds}
+AccuracySec=1
+
+[Install]
+WantedBy=timers.target
+`,
+    ),
+    unitFile(
+      'plenum-audit.service',
+      `[Unit]
+Description=Let the group ${AUDIT_GROUP} read the audit log
+StartLimitIntervalSec=0
+
+[Service]
+Type=oneshot
+User=${server}
+# An audit device with mode 0600 sets that mode whenever it opens its file.
+ExecStart=/usr/bin/env find ${unitWord(`${logs}/`).replaceAll('$', () => '$$')} -maxdepth 1 -type f -name *.log* ! -perm -g+r -exec chmod g+r {} +
+`,
+    ),
+    unitFile(
+      AUDIT_WATCH,
+      `[Unit]
+Description=Let the group ${AUDIT_GROUP} read the audit log
+
+[Path]
+PathChanged=${unitText(logs)}
+
+[Install]
+WantedBy=paths.target
+`,
+    ),
+  ]
+}
+
+function singleServerUnit({ ports, writable }: HostSettings): string {
+  const capability = ports.some((port) => port < 1024) ? 'CAP_NET_BIND_SERVICE' : ''
+  const folders = [...new Set(writable)].map((folder) =>
+    folder.startsWith('/run/')
+      ? `RuntimeDirectory=${unitWord(folder.slice('/run/'.length))}\n`
+      : `ReadWritePaths=${unitWord(folder)}\n`,
+  )
+  return `[Unit]
+Description=Plenum, a Vault-compatible server
+Wants=network-online.target
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+User=plenum
+Group=plenum
+WorkingDirectory=${SINGLE_SERVER.home}
+ExecStart=${PLENUM} server -config=${SINGLE_SERVER.config}
+ExecReload=/bin/sh -c 'kill -HUP $MAINPID'
+Restart=always
+RestartSec=5
+# The server waits up to 10 s for running requests.
+TimeoutStopSec=20
+UMask=0077
+CapabilityBoundingSet=${capability}
+AmbientCapabilities=${capability}
+${folders.join('')}${SANDBOX}
+
+[Install]
+WantedBy=multi-user.target
+`
+}
