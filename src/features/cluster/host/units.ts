@@ -22,8 +22,7 @@ NoNewPrivileges=yes
 PrivateTmp=yes
 PrivateDevices=yes
 ProtectHome=yes
-ProtectSystem=strict
-${NODE_SANDBOX}`
+ProtectSystem=strict`
 
 export function unitFiles({ cluster, node }: Pick<Bundle, 'cluster' | 'node'>, settings: HostSettings): SystemFile[] {
   const { server } = cluster
@@ -141,6 +140,7 @@ UMask=0077
 CapabilityBoundingSet=${capability}
 AmbientCapabilities=${capability}
 ${folders.join('')}${SANDBOX}
+${NODE_SANDBOX}
 
 [Install]
 WantedBy=multi-user.target

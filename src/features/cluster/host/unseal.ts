@@ -27,11 +27,9 @@ export async function unsealInstalled({ waitMs = 120_000, signal, preview }: Uns
   const shares = readShares()
   return withClient(openLocalNode(local), async (client) => {
     const read = () => localSealStatus(client, signal)
-    // An empty node counts as initialised once it has found its cluster.
-    const seal = await waitUntil({ waitMs, signal }, read, (one) => !(one instanceof VaultError) && one.initialized)
+    const seal = await waitUntil({ waitMs, signal }, read, (one) => !(one instanceof VaultError))
     if (seal instanceof VaultError) throw seal
-    if (!seal.initialized) throw new CommandError('cluster-uninitialised', `${address} is not initialised`)
-    if (!seal.sealed || seal.type !== 'shamir') return []
+    if (!seal.initialized || !seal.sealed || seal.type !== 'shamir') return []
     if (shares.length < seal.threshold)
       throw unusable(
         `has ${shares.length} of the ${seal.threshold} key shares that are needed`,
