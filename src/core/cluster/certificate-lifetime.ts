@@ -45,3 +45,10 @@ export function checkSecondsOf(issuer: Issuer): number {
 export function isExpiring({ createdAt, expiresAt }: Validity, now: number, withinMs: number = 14 * DAY_MS): boolean {
   return expiresAt - now < Math.min(withinMs, (expiresAt - createdAt) / 6)
 }
+
+/** Follows the node's name in a certificate that its host issued, so that other machines leave the renewal to the host. */
+export const SELF_RENEWED = ' (renewed by its host)'
+
+export function isSelfRenewed(certificate: string | Buffer): boolean {
+  return new X509Certificate(certificate).subject.endsWith(SELF_RENEWED)
+}

@@ -1,8 +1,9 @@
 /**
- * Warns about credentials and certificates that expire within two weeks. Used by `plan`, `up` and `verify`. It only
- * reads files, so it needs no token and sends no requests. It never fails the command.
+ * Warns about credentials and certificates that expire within two weeks. Used by `plan`, `up` and `verify`. It
+ * needs no token and sends no requests, and it never fails the command.
  */
 import { type HubAccess, shortRoleName, TIMER } from '../../hub/index.ts'
+import { isExpiring, RENEWAL_HINT, type Validity } from '../cluster/certificate-lifetime.ts'
 import { SOON_MS } from './credentials.ts'
 import { warnOfManagedChanges } from './managed-files.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
@@ -42,12 +43,14 @@ export async function warnOfExpiringCredentials(
     }
     if (hub.target.kind !== 'remote' || !hub.target.address.startsWith('https:')) return
     const { certificateFiles } = await import('./certificates.ts')
-    for (const { file, expiresAt, isOfNode } of certificateFiles(hub))
-      check(
-        `the certificate ${shown(file)}`,
-        expiresAt,
-        isOfNode ? 'run `plenum cluster renew`' : 'replace the certificate',
-      )
+    const isFine = (one: Validity): boolean => !isExpiring(one, now, SOON_MS)
+    for (const { file, isOfNode, ...validity } of await certificateFiles(hub, isFine))
+      if (!isFine(validity))
+        check(
+          `the certificate ${file.startsWith('https://') ? `of ${file}` : shown(file)}`,
+          validity.expiresAt,
+          isOfNode ? RENEWAL_HINT : 'replace the certificate',
+        )
   } catch (error) {
     for (const { message, hint, code } of describeFailure(error).problems)
       warn(observer, `could not check for expiring credentials: ${message}`, hint, code)

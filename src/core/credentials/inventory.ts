@@ -6,6 +6,7 @@ import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { accessOf, AUTH_MOUNT, type HubRole, locationOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { listSecretIds, readRole, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
+import { isExpiring } from '../cluster/certificate-lifetime.ts'
 import { acceptedCertificate } from '../cluster/served-certificate.ts'
 import { SERIAL, SOON_MS, canKeepSecretId } from './credentials.ts'
 import { warnOfManagedChanges } from './managed-files.ts'
@@ -204,12 +205,14 @@ function secretIds(
 
 async function certificates(hub: OpenHub, { address, connection }: Endpoint, now: number): Promise<ListedCredential[]> {
   const one = (name: string, place: string, createdAt: number, expiresAt: number): ListedCredential => {
-    const state = expiresAt <= now ? 'ended' : expiresAt <= now + SOON_MS ? 'ending' : 'valid'
+    const state = expiresAt <= now ? 'ended' : isExpiring({ createdAt, expiresAt }, now, SOON_MS) ? 'ending' : 'valid'
     return { kind: 'certificate', name, owner: hub.hub.name, state, place, createdAt, expiresAt }
   }
   const served = await acceptedCertificate(connection, address)
   return [
-    ...certificateFiles(hub).map(({ owner, file, createdAt, expiresAt }) => one(owner, file, createdAt, expiresAt)),
+    ...(await certificateFiles(hub)).map(({ owner, file, createdAt, expiresAt }) =>
+      one(owner, file, createdAt, expiresAt),
+    ),
     ...(served === undefined
       ? []
       : [one('server', address, Date.parse(served.valid_from), Date.parse(served.valid_to))]),

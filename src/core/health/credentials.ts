@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { plural } from '../../base/text/plural.ts'
 import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
+import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
 import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
 import { managedChanges } from '../credentials/managed-files.ts'
@@ -40,10 +41,15 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   const ofCertificates = named('certificate').map(({ name, own }) =>
     sample('plenum_certificate_left_seconds', Math.min(...own.map(secondsLeftOf)), { certificate: name }),
   )
+  const ending = named('certificate').map(({ name, own }) => {
+    const due = own.filter(({ state }) => state !== 'valid').map(secondsLeftOf)
+    const notes = due.length === 0 ? [] : notesOf(sample('plenum_certificate_left_seconds', Math.min(...due)))
+    return sample('plenum_certificate_ending', due.length > 0, { certificate: name }, notes)
+  })
   const samples = [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates]
   const findings = [
     ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
-    ...ofCertificates.flatMap(certificateFindings),
+    ...ending.flatMap(certificateFindings),
   ]
   if (hidden.length > 0) findings.push(notChecked(`${plural(hidden.length, 'role')} that your token cannot see`))
   else if (credentials.every(({ kind }) => kind === 'role')) findings.push(note('no secret ID or certificate'))
@@ -52,7 +58,7 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   return {
     summary: findings.length === 0 ? summary : undefined,
     findings,
-    samples,
+    samples: [...samples, ...ending],
     gaps: hidden.map((role) => accessDeniedGap(`the secret IDs of role ${role}`)),
   }
 }
@@ -111,12 +117,11 @@ function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
   return [problem(text, hasEnded ? RENEW : RENEW + retire, { subject })]
 }
 
-function certificateFindings(left: Sample): Finding[] {
-  if (left.value >= LIMITS.certificateLeft) return []
-  const { certificate: subject = '' } = left.labels
-  const hint =
-    'run `plenum cluster renew` for certificates that Plenum issued; `plenum credentials` lists all certificates'
-  return [problem(`the certificate ${subject} must be replaced (${notesOf(left).join()})`, hint, { subject })]
+function certificateFindings({ value, labels, notes }: Sample): Finding[] {
+  if (value === 0) return []
+  const { certificate: subject = '' } = labels
+  const hint = `for certificates that Plenum issued, ${RENEWAL_HINT}; \`plenum credentials\` lists all certificates`
+  return [problem(`the certificate ${subject} must be replaced (${notes.join()})`, hint, { subject })]
 }
 
 function secondsLeftOf({ state, expiresAt = Infinity }: ListedCredential): number {

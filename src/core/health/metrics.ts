@@ -23,6 +23,7 @@ export const METRICS = {
   plenum_entries_expiring: 'Entries that Vault will delete because of delete_version_after',
   plenum_credential_left_seconds: 'Time until a secret ID expires',
   plenum_certificate_left_seconds: 'Time until a certificate expires',
+  plenum_certificate_ending: 'Whether a certificate has less than 14 days and less than a sixth of its lifetime left',
   plenum_rotation_left_seconds: 'Time until a rotation is due',
   plenum_rotation_stopped: 'Whether a rotation stopped halfway',
   plenum_login_stale: "Whether a database or service rejected a rotated entry's current value",
@@ -90,11 +91,8 @@ export function metricsText(scope: Scope, samples: readonly Sample[]): string {
 const DAY = 86_400
 
 /** The thresholds of the checks and of their alerts, in seconds. */
-export const LIMITS: Readonly<
-  Record<'secretIdLeft' | 'certificateLeft' | 'rotationLeft' | 'backupAge' | 'restoreTestAge', number>
-> = {
+export const LIMITS: Readonly<Record<'secretIdLeft' | 'rotationLeft' | 'backupAge' | 'restoreTestAge', number>> = {
   secretIdLeft: 12 * DAY,
-  certificateLeft: 14 * DAY,
   rotationLeft: -2 * DAY,
   backupAge: 2 * DAY,
   restoreTestAge: 8 * DAY,

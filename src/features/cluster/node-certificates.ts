@@ -1,7 +1,7 @@
 /** Issues node certificates with the cluster's own CA, and explains why clients would reject a certificate. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import { lifetimeOf, validityOf } from '../../core/cluster/certificate-lifetime.ts'
+import { lifetimeOf, SELF_RENEWED, validityOf } from '../../core/cluster/certificate-lifetime.ts'
 import { type ClusterDescription, type ClusterNode, namesOf } from '../../core/cluster/description.ts'
 import type { CertificateAuthority } from '../../base/system/issue-certificate.ts'
 
@@ -10,12 +10,14 @@ export async function issueForNode(
   node: ClusterNode,
   ca: CertificateAuthority,
   key: string,
+  isOnHost = false,
 ): Promise<string> {
   const { issueCertificate } = await import('../../base/system/issue-certificate.ts')
   // Include 127.0.0.1, so that the `bao` command works on the node's own machine without setting an address.
   const names = [...new Set([...namesOf(cluster, node), '127.0.0.1'])]
   const days = lifetimeOf(cluster) / 86_400_000
-  const order = { names, commonName: node.name, key, days, now: Date.now(), random: randomBytes }
+  const commonName = isOnHost ? node.name + SELF_RENEWED : node.name
+  const order = { names, commonName, key, days, now: Date.now(), random: randomBytes }
   return issueCertificate(ca, order)
 }
 

@@ -10,7 +10,13 @@ import { type ClusterNode, hostOf, isOnLoopback, namesOf } from '../../core/clus
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
-import { isExpiring, isRenewalDue, type Validity, validityOf } from '../../core/cluster/certificate-lifetime.ts'
+import {
+  isExpiring,
+  isRenewalDue,
+  isSelfRenewed,
+  type Validity,
+  validityOf,
+} from '../../core/cluster/certificate-lifetime.ts'
 import { type ClusterFolder, readIfExists } from '../../core/cluster/folder.ts'
 import { when } from '../../core/cluster/members.ts'
 import { readExistingKeyFile, requireUsable, tlsCommandOf } from './key-files.ts'
@@ -74,7 +80,7 @@ async function renewNode(
     return
   }
   const files = { certificate: file, key: join(home, 'node.key') }
-  const { stored, certificate } = await currentCertificate(folder, node, files, force)
+  const { stored, certificate } = await currentCertificate(folder, node, files, { force, isOnHost: false })
   if (certificate !== stored) {
     if (preview === undefined) {
       writePublicFile(`${file}.before`, stored)
@@ -97,7 +103,7 @@ async function renewNode(
       problems.push({
         code,
         message,
-        hint: 'copy the certificate to the node, or pass --deploy with a command that copies it',
+        hint: `run \`plenum cluster export ${name} | ssh root@${hostOf(address)} plenum server install --from - --yes\`, after which the node renews its certificate itself; or pass --deploy with a command that copies it`,
       })
       return
     }
@@ -117,12 +123,11 @@ async function renewNode(
   problems.push(...expiryProblems(folder, node, certificate))
 }
 
-/** Returns the validity of the served certificate, if it is newer than the one in `file` and far enough from expiry. */
+/** Returns the validity of the served certificate, if it is far from expiry and makes the copy in `file` obsolete. */
 function renewedByNode(served: Served, file: string): Validity | undefined {
   if (typeof served === 'string') return undefined
   const own = validityOf(served.raw)
-  const stored = readIfExists(file)
-  const isOwn = stored === undefined || isNewer(served.raw, stored)
+  const isOwn = isSelfRenewed(served.raw) || isNewer(served.raw, readIfExists(file) ?? '')
   return isOwn && !isExpiring(own, Date.now()) ? own : undefined
 }
 
@@ -147,7 +152,7 @@ export async function currentCertificate(
   folder: ClusterFolder,
   node: ClusterNode,
   files: { readonly certificate: string; readonly key: string },
-  force: boolean,
+  { force, isOnHost }: { readonly force: boolean; readonly isOnHost: boolean },
 ): Promise<{ stored: string; certificate: string }> {
   const key = readExistingKeyFile(files.key)
   const tls = { certificate: readExistingKeyFile(files.certificate), key, ca: readExistingKeyFile(folder.caFile) }
@@ -162,6 +167,7 @@ export async function currentCertificate(
           node,
           { certificate: tls.ca, key: readExistingKeyFile(join(folder.path, 'ca.key')) },
           key,
+          isOnHost,
         )
       : tls.certificate
   requireUsable(folder, node, { ...tls, certificate })

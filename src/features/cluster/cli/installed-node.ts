@@ -29,9 +29,9 @@ export async function renew(flags: RenewFlags, screen: Screen): Promise<number> 
 export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number> {
   rejectOptions(flags, ['shares', 'identity', 'keys', 'dir'])
   const dryRun = startDryRun(flags, screen)
-  const unsealed = await interruptible((signal) =>
-    unsealInstalled({ waitMs: flags.wait, signal, preview: dryRun?.preview }),
-  )
+  // Not interruptible: systemd stops this command whenever the server restarts, and exit status 1 would fail its unit.
+  const { signal } = new AbortController()
+  const unsealed = await unsealInstalled({ waitMs: flags.wait, signal, preview: dryRun?.preview })
   if (dryRun !== undefined) return dryRun.conclude()
   screen.document({ unsealed })
   screen.say(unsealed.length === 0 ? 'the server needs no key shares' : `unsealed ${unsealed.join()}`)

@@ -1,5 +1,5 @@
 /** Decides what an installation keeps of the files that a host already has. Nothing newer is replaced by something older. */
-import { isRenewalDue, lifetimeOf, validityOf } from '../../../core/cluster/certificate-lifetime.ts'
+import { isRenewalDue, isSelfRenewed, lifetimeOf, validityOf } from '../../../core/cluster/certificate-lifetime.ts'
 import { namesOf } from '../../../core/cluster/description.ts'
 import { hostPathsOf } from '../../../core/cluster/host-paths.ts'
 import { unfit } from '../../../core/systemd/host.ts'
@@ -69,7 +69,7 @@ function isCurrent({ cluster, file }: Bundle, certificate: string): boolean {
   if (cluster.tls === 'given') return isNewer(certificate, file('node.pem'))
   const validity = validityOf(certificate)
   const isAsLong = Math.abs(validity.expiresAt - validity.createdAt - lifetimeOf(cluster)) <= BACKDATING_MS
-  return isAsLong && !isRenewalDue(cluster, validity, Date.now())
+  return isSelfRenewed(certificate) && isAsLong && !isRenewalDue(cluster, validity, Date.now())
 }
 
 async function issue({ cluster, node, file }: Bundle): Promise<string> {
@@ -78,7 +78,7 @@ async function issue({ cluster, node, file }: Bundle): Promise<string> {
   const fix = "export the node again; if the CA's key is lost, run `plenum cluster config --new-ca`"
   if (fault !== undefined) throw unfit(`the CA's certificate ${fault}`, fix)
   try {
-    return await issueForNode(cluster, node, authority, file('node.key'))
+    return await issueForNode(cluster, node, authority, file('node.key'), true)
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
     throw unfit(`cannot issue a certificate with these keys (${String(error.code)})`, fix)

@@ -25,7 +25,7 @@ export async function renewInstalled(options: CertificateOptions): Promise<Renew
   const local = requireLocalNode()
   const { folder, node, unit } = local
   const files = folder.tls === 'own' ? hostPathsOf(folder.server) : local.settings.listener
-  const { stored, certificate } = await currentCertificate(folder, node, files, force)
+  const { stored, certificate } = await currentCertificate(folder, node, files, { force, isOnHost: true })
   if (certificate !== stored) {
     if (preview === undefined) writePublicFile(files.certificate, certificate)
     else preview(`renew the certificate in ${files.certificate}`)

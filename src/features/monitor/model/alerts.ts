@@ -88,12 +88,7 @@ export const ALERTS: readonly Alert[] = [
     0,
     'a secret ID expires in less than 12 days',
   ),
-  warning(
-    'PlenumCertificateEnding',
-    ['plenum_certificate_left_seconds', '<', LIMITS.certificateLeft],
-    0,
-    'a certificate expires in less than 14 days',
-  ),
+  warning('PlenumCertificateEnding', ['plenum_certificate_ending', '>', 0], 0, 'a certificate expires soon'),
   warning(
     'PlenumRotationOverdue',
     ['plenum_rotation_left_seconds', '<', LIMITS.rotationLeft],

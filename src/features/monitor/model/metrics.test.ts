@@ -15,7 +15,7 @@ it('escapes a label so that it stays on one line, and omits the notes', () => {
 
 it('shows durations in days', () => {
   const samples = [
-    sample('plenum_certificate_left_seconds', 129_600),
+    sample('plenum_credential_left_seconds', 129_600),
     sample('plenum_rotation_left_seconds', -259_200),
     sample('plenum_backup_age_seconds', 259_200),
     sample('plenum_access_review_left_seconds', -Infinity),
