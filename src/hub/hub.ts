@@ -3,6 +3,7 @@
  * describes the hub as users write it in plenum.yaml, and is not used after loading.
  */
 import type { AgentRule } from './agent-schema.ts'
+import type { MaintenanceSettings } from './maintenance-schema.ts'
 import type { AirflowLocation } from './location-schema.ts'
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import type { FileForm } from './file-text.ts'
@@ -151,6 +152,7 @@ export type VaultTarget =
       readonly kind: 'embedded'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly agent?: AgentRule | undefined
+      readonly maintenance?: MaintenanceSettings | undefined
       /** True if Airflow runs in containers, which mount a credential folder. */
       readonly containers?: boolean | undefined
       /** An additional, non-loopback address at which containers reach the server: `172.17.0.1:8200`. */
@@ -161,6 +163,7 @@ export type VaultTarget =
       readonly kind: 'service'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly agent?: AgentRule | undefined
+      readonly maintenance?: MaintenanceSettings | undefined
       readonly containers: true
       readonly listen?: undefined
     }
@@ -168,6 +171,7 @@ export type VaultTarget =
       readonly kind: 'remote'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly agent?: AgentRule | undefined
+      readonly maintenance?: MaintenanceSettings | undefined
       readonly containers?: boolean | undefined
       readonly address: string
       /** The addresses of the cluster's other nodes. */

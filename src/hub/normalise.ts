@@ -69,7 +69,7 @@ const TEXT_FIELDS = ['description', 'host', 'login', 'password', 'schema'] as co
 export function normalise(written: WrittenHub, document: HubDocument, file: string, environment: string): Draft {
   const folder = dirname(file)
   const environments = Object.entries(written.environments).map(
-    ([name, { vault, listen, containers, agent, airflow_location: airflowLocation }]) =>
+    ([name, { vault, listen, containers, agent, maintenance, airflow_location: airflowLocation }]) =>
       [
         name,
         {
@@ -80,6 +80,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
               : remote(name, vault, folder)),
           ...(containers && { containers }),
           ...(agent && { agent }),
+          ...(maintenance && { maintenance }),
           ...(airflowLocation && { airflowLocation }),
         },
       ] as const,

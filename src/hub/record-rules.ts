@@ -3,6 +3,7 @@
  *
  * Invariant: these rules are optional, and let no login read or write more entries. A login without them gets a warning.
  */
+import { heartbeatPath } from './heartbeat-format.ts'
 import type { Hub } from './hub.ts'
 import { OPTIONAL_RULE } from './index-rules.ts'
 import { ownFolder, projectFolder, vaultNameOf } from './layout.ts'
@@ -49,6 +50,7 @@ export function monitorRecordRules(hub: Hub): PolicyRule[] {
   return [
     activeRevocationsRule(hub),
     optional({ exact: dataAt(hub, statusPath(hub.name)) }, ['read'], 'the last probe of Airflow'),
+    optional({ exact: dataAt(hub, heartbeatPath(hub.name)) }, WRITE, "the maintenance service's heartbeat"),
     optional({ exact: dataAt(hub, leasePath(hub)) }, ['read'], why),
     optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, ['read'], why),
     optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),

@@ -8,6 +8,7 @@
 import * as z from 'zod'
 import type { Json } from '../base/sensitive/index.ts'
 import { AGENT, AGENT_KEYS } from './agent-schema.ts'
+import { MAINTENANCE, MAINTENANCE_KEYS } from './maintenance-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'
 import { DIFFERENCES } from './differences-schema.ts'
 import { ENV_VAR_KEYS, ENV_VARS } from './env-vars-schema.ts'
@@ -322,6 +323,9 @@ const environment = z
     agent: AGENT.optional().meta({
       description: 'Makes Airflow read through `plenum agent`, which keeps serving secrets during a Vault outage.',
     }),
+    maintenance: MAINTENANCE.optional().meta({
+      description: 'The settings of the maintenance service, which runs backups, rotations, renewals and the monitor.',
+    }),
     ...DIFFERENCES,
   })
   .meta({ description: 'An environment of this hub. Select it with -e.' })
@@ -453,6 +457,7 @@ export type MappingKind =
   | 'vault'
   | 'environment'
   | 'agent'
+  | keyof typeof MAINTENANCE_KEYS
   | keyof typeof LOCATION_KEYS
   | 'target'
   | 'auth'
@@ -471,6 +476,7 @@ export const KNOWN_KEYS: Readonly<Record<MappingKind, readonly string[]>> = {
   vault: Object.keys(VAULT_DEFAULTS),
   environment: Object.keys(environment.shape),
   agent: AGENT_KEYS,
+  ...MAINTENANCE_KEYS,
   ...LOCATION_KEYS,
   target: Object.keys(vaultTarget.shape),
   auth: Object.keys(auth.shape),

@@ -17,6 +17,7 @@ export const SECTIONS = [
   'credentials',
   'rotations',
   'backup',
+  'maintenance',
   'airflow',
 ] as const
 export type SectionName = (typeof SECTIONS)[number]
@@ -63,8 +64,14 @@ const FORMAT = 1
 /** After this time, a probe that passed no longer counts. A daily `plenum verify` stays within it. */
 export const MAX_PROBE_AGE_MS: number = 36 * 3_600_000
 
-export function statusText(sections: readonly DatedSection[], probes?: readonly object[]): string {
-  return JSON.stringify({ format: FORMAT, sections, probes })
+/** `maintenance` is the digest that the maintenance service's plenum.yaml must have. */
+export function statusText(sections: readonly DatedSection[], probes?: readonly object[], maintenance?: string): string {
+  return JSON.stringify({ format: FORMAT, sections, probes, maintenance })
+}
+
+export function parseMaintenanceDigest(json: unknown): string | undefined {
+  const digest = typeof json === 'string' ? parseRecord(json)?.['maintenance'] : undefined
+  return typeof digest === 'string' ? digest : undefined
 }
 
 /** Parses a stored status record and skips malformed sections. Returns an empty list if the format is unknown. */

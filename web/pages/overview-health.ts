@@ -37,7 +37,9 @@ export function shownSections(status: Status | undefined, items: readonly Item[]
   })
   const summary = status.source === 'denied' ? 'Requires a role in all projects' : 'Not published yet'
   const absent = { state: 'not-checked', summary, findings: [], at: undefined, isOutdated: false } as const
-  return isLive(status) ? found : PUBLISHED.map((name) => found.find((one) => one.name === name) ?? { name, ...absent })
+  if (isLive(status)) return found
+  const stored = PUBLISHED.map((name) => found.find((one) => one.name === name) ?? { name, ...absent })
+  return [...stored, ...found.filter(({ name }) => name === 'maintenance')]
 }
 
 interface Health {

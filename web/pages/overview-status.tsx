@@ -25,6 +25,7 @@ const TITLES: Readonly<Record<SectionName, string>> = {
   credentials: 'Credentials',
   rotations: 'Rotations',
   backup: 'Backup',
+  maintenance: 'Maintenance',
   airflow: 'Airflow',
 }
 

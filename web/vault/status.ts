@@ -2,7 +2,9 @@
  * Loads an environment's `plenum status` result. A local `plenum ui` can run the check live. Otherwise, the UI shows
  * the result that the last apply stored in Vault.
  */
-import { type DatedSection, parseStatus, statusPath } from '../../src/hub/status-format.ts'
+import { fieldsIn } from '../../src/base/json/record.ts'
+import { heartbeatPath, maintenanceSection, parseHeartbeat } from '../../src/hub/heartbeat-format.ts'
+import { type DatedSection, parseMaintenanceDigest, parseStatus, statusPath, withEnvironment } from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'
@@ -29,15 +31,25 @@ export async function checkStatus(env: string, source: 'live' | 'full', signal?:
 
 export async function readPublishedStatus(env: string): Promise<Status> {
   try {
-    const { data } = await requestVault<{ data: { json?: unknown } | null }>(
-      env,
-      'GET',
-      kv('data', statusPath(hubIn(env).hub)),
-    )
-    return { source: 'published', sections: parseStatus(data?.json) }
+    const { json } = await readStored(env, statusPath)
+    const applied = parseMaintenanceDigest(json)
+    if (applied === undefined) return { source: 'published', sections: parseStatus(json) }
+    const at = Date.now()
+    const service = maintenanceSection(parseHeartbeat(await readStored(env, heartbeatPath)), { applied }, at)
+    const current = withEnvironment([service], env).map((one) => ({ ...one, at }))
+    return { source: 'published', sections: [...parseStatus(json), ...current] }
   } catch (error) {
-    if (!isRequestFailure(error, 'absent', 'denied')) throw error
-    return { source: isRequestFailure(error, 'denied') ? 'denied' : 'published', sections: [] }
+    if (!isRequestFailure(error, 'denied')) throw error
+    return { source: 'denied', sections: [] }
+  }
+}
+
+async function readStored(env: string, pathOf: (hub: string) => string): Promise<Readonly<Record<string, unknown>>> {
+  try {
+    return fieldsIn((await requestVault<{ data: unknown }>(env, 'GET', kv('data', pathOf(hubIn(env).hub)))).data)
+  } catch (error) {
+    if (!isRequestFailure(error, 'absent')) throw error
+    return {}
   }
 }
 

@@ -21,6 +21,10 @@ export const HOSTS = {
     happened: 'the input of `plenum server install --from` is not a complete bundle. Nothing was changed',
     fix: 'check that `plenum cluster export` succeeded, and that both machines have the same version of Plenum',
   },
+  'maintenance-upgraded': {
+    happened: 'Node or Plenum was replaced on disk while the maintenance service was running, so the service exited',
+    fix: 'nothing under systemd, which starts the new version. Otherwise, start the service again',
+  },
   'install-failed': {
     happened: 'a step of an installation failed, or the installed service did not start. Plenum undid the installation',
     fix: 'fix the cause and run the command again. `journalctl -u UNIT` shows why a service did not start',

@@ -5,6 +5,10 @@ export const HUB = {
       'an address or path is invalid. A Vault address must be an http or https URL. `listen` must be an IPv4 address with a port, and is allowed only for a server that Plenum runs. `airflow_credentials_dir` must be an absolute path',
     fix: 'write the address like `https://host:8200` (without `/v1`, a query or a fragment), `listen` like `172.17.0.1:8200`, and `airflow_credentials_dir` like `/etc/plenum`',
   },
+  'hub-maintenance': {
+    happened: "the environment's `maintenance` settings are missing or invalid",
+    fix: 'see [maintenance.md](maintenance.md#settings) for the format',
+  },
   'hub-agent': {
     happened:
       'the `agent` setting is invalid. Durations must be valid, each port can be used only once, and only read-only roles can have a port',

@@ -135,7 +135,8 @@ async function putRole(mount: string, name: string, settings: TimerRole['setting
     preview(`${stored === undefined ? 'create' : 'update'} role auth/${mount}/role/${name}`)
 }
 
-async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): Promise<void> {
+/** Writes a job's policy and role, and issues no secret ID. @throws {CommandError | VaultError} */
+export async function writeTimerRole(open: OpenHub, role: TimerRole, access: Access): Promise<void> {
   const { client, signal } = access
   const stored = await readPolicy(client, role.name, signal)
   if (hasDenial(stored)) throw revokedError(role)

@@ -2,18 +2,21 @@
 import { type Dated, isInFuture } from '../backups/order.ts'
 import { readClusterFolder } from '../cluster/folder.ts'
 import type { CheckContext } from './context.ts'
-import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
+import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
+import { spanText } from '../../base/text/span.ts'
 import { type Finding, note, type Outcome, problem } from './outcome.ts'
 
 const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
+const DRILL = `a drill is due, because the maintenance service ran no test. Run ${BACK_UP} with the unseal shares`
 
 /**
- * Backups are required only for a cluster that Plenum set up. A hub on a laptop may not need backups, and a company that
+ * Backups are required only for a cluster that Plenum set up, or if plenum.yaml asks for them. A hub on a laptop may not need backups, and a company that
  * runs its own Vault takes its own.
  */
 export async function checkBackup({ session, backup }: CheckContext): Promise<Outcome> {
   const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await backup()
-  const isRequired = readClusterFolder({ hub: session.hub.file, environment: session.environment }) !== undefined
+  const planned = session.target.maintenance?.backup
+  const isRequired = (planned ?? readClusterFolder({ hub: session.hub.file, environment: session.environment })) !== undefined
   const age = backupAge('plenum_backup_age_seconds', last, lastLost)
   const testAge = backupAge('plenum_proven_backup_age_seconds', proven, provenLost)
   const failure = failed && `${failed.name}: ${failed.code}`
@@ -26,7 +29,7 @@ export async function checkBackup({ session, backup }: CheckContext): Promise<Ou
     findings.push((isRequired ? problem : note)('none recorded since Vault was created or restored', BACK_UP))
   else if (age.value > LIMITS.backupAge) findings.push(problem(`no recent backup: ${notesOf(age).join()}`, BACK_UP))
   if (isUntested ? isRequired && last !== undefined : testAge.value > LIMITS.restoreTestAge)
-    findings.push(problem(`no recent restore test: ${notesOf(testAge).join()}`, BACK_UP))
+    findings.push(problem(`no recent restore test: ${notesOf(testAge).join()}`, planned === undefined ? BACK_UP : DRILL))
   return {
     summary: findings.length > 0 ? undefined : `${spanText(age.value)} ago${isUntested ? ', restore not tested' : ''}`,
     findings,

@@ -13,6 +13,7 @@ import { isDenied } from './denied.ts'
 import { checkDrift } from './drift.ts'
 import { checkDagIds, checkEntries } from './entries.ts'
 import { checkLastProbe, isPassedProbe } from './last-probe.ts'
+import { checkMaintenance } from './maintenance.ts'
 import { checkMasking } from './masking.ts'
 import { DENIED, note, notChecked, type Outcome, problemsOf, resultOf } from './outcome.ts'
 import { checkRevocations } from './revocations.ts'
@@ -43,6 +44,7 @@ export type CheckName =
   | 'masking'
   | 'rotations'
   | 'backup'
+  | 'maintenance'
   | 'review'
   | 'sync'
   | 'audit'
@@ -54,6 +56,8 @@ interface Check {
   /** The checks to wait for, if they are selected. They come earlier in the list. */
   readonly after?: readonly CheckName[]
   readonly needsOperator?: true
+  /** The check has no result at all in a hub to which it does not apply. */
+  readonly appliesTo?: (hub: Session) => boolean
   /** A command that runs the check. Default: `status`. */
   readonly command?: string
 }
@@ -83,6 +87,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   masking: { title: 'log masking', run: checkMasking },
   rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
   backup: { title: 'backups', run: checkBackup, needsOperator: true },
+  maintenance: { title: 'the maintenance service', run: checkMaintenance, appliesTo: ({ target }) => !!target.maintenance },
   review: { title: 'access reviews', command: 'monitor --once' },
   sync: { title: 'sync', command: 'sync status' },
   audit: { title: 'audit logs', command: 'monitor --once' },
@@ -107,7 +112,7 @@ export async function runChecks(session: Session, selection: Selection): Promise
 export async function measure(session: Session, selection: Selection): Promise<Outcomes> {
   const context = createContext(session, selection)
   const running = new Map<CheckName, Promise<Outcome>>()
-  for (const name of NAMES.filter((one) => selection.checks.includes(one))) {
+  for (const name of NAMES.filter((one) => selection.checks.includes(one) && CHECKS[one].appliesTo?.(session) !== false)) {
     const earlier = Promise.all(CHECKS[name].after?.flatMap((one) => running.get(one) ?? []) ?? [])
     running.set(
       name,
@@ -135,10 +140,10 @@ async function runOne(
 
 export function resultsOf(outcomes: Outcomes, own: readonly CheckName[] = []): CheckResult[] {
   return NAMES.flatMap((name) => {
-    const { title, command = 'status' } = CHECKS[name]
+    const { title, command = 'status', appliesTo } = CHECKS[name]
     const outcome = outcomes.get(name)
     if (outcome === undefined)
-      return own.includes(name) ? [] : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
+      return own.includes(name) || appliesTo !== undefined ? [] : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
     const { findings, summary = `${title}: ok` } = outcome
     return (findings.length > 0 ? findings : [note(summary)]).map((one) => resultOf(name, one))
   })

@@ -5,7 +5,6 @@
  * create new time series by requesting arbitrary paths.
  */
 import { type Labels, metricText } from '../../base/text/exposition.ts'
-import { plural } from '../../base/text/plural.ts'
 import type { Hub } from '../../hub/index.ts'
 
 export const METRICS = {
@@ -35,6 +34,7 @@ export const METRICS = {
   plenum_restore_unfinished: 'Whether a backup restore undid revocations that still need to be reapplied',
   plenum_access_review_age_seconds: 'Age of the last access review',
   plenum_access_review_left_seconds: 'Time until an access review is due',
+  plenum_maintenance_problems: 'Failed jobs, a missing heartbeat or an outdated plenum.yaml',
   plenum_sync_age_seconds: 'Sync lag',
   plenum_sync_problems: 'Sync conflicts and failures',
 } as const
@@ -120,16 +120,4 @@ export function notesOf({ metric, value, notes }: Sample): readonly string[] {
   if (!Number.isFinite(value)) return ['none has ever been recorded']
   const word = metric.includes('_age_') ? 'old' : value < 0 ? 'overdue' : 'left'
   return [`${Math.abs(value / DAY).toFixed(1)} days ${word}`]
-}
-
-const UNITS = [
-  ['day', 86_400],
-  ['hour', 3600],
-  ['minute', 60],
-] as const
-
-/** Formats a duration in its largest unit, rounded down, such as `3 days`. */
-export function spanText(seconds: number): string {
-  const [unit, size] = UNITS.find(([, one]) => seconds >= one) ?? []
-  return unit === undefined ? 'less than a minute' : plural(Math.floor(seconds / size), unit)
 }

@@ -5,7 +5,8 @@ import { nameOf, type Session } from '../entries/find.ts'
 import { expiringFix, orphanFix, staleFix, untestedFix } from '../rotation/hints.ts'
 import type { Rotation } from '../rotation/list.ts'
 import type { CheckContext } from './context.ts'
-import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil, spanText } from './metrics.ts'
+import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
+import { spanText } from '../../base/text/span.ts'
 import { DENIED, type Finding, note, notChecked, type Outcome, problem } from './outcome.ts'
 
 export async function checkRotations({ session, rotations }: CheckContext): Promise<Outcome> {

@@ -194,7 +194,7 @@ export function jobName({ hub, environment }: OpenHub, command: string): string 
  * Returns a valid timer name. If the name must be altered or shortened, a digest is appended so that two hubs never
  * share a timer.
  */
-function timerName(wanted: string): string {
+export function timerName(wanted: string): string {
   const name = wanted.toLowerCase().replaceAll(/[^a-z\d]+/g, '-')
   if (name === wanted && name.length <= MAX_NAME_LENGTH) return name
   return `${name.slice(0, MAX_NAME_LENGTH - 7)}-${createHash('sha256').update(wanted).digest('hex').slice(0, 6)}`

@@ -7,7 +7,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Firing, firingOf } from './model/alerts.ts'
-import { type CheckName, CHECKS } from './model/checks.ts'
+import { MONITOR_CHECKS, type MonitorCheck as CheckName } from '../../hub/monitor-checks.ts'
 import { metricsText, type Sample, sample, type Checked } from '../../core/health/metrics.ts'
 import { lookupSelf } from '../../vault/index.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
@@ -37,11 +37,13 @@ export interface MonitorOptions {
   /** The URL where `plenum sync` listens. If omitted, sync is not checked. */
   readonly syncUrl?: string | undefined
   readonly skip?: readonly CheckName[] | undefined
+  /** Leaves out the checks that need the credentials of Airflow and of the projects on this machine. */
+  readonly lacksRoleFiles?: boolean | undefined
   readonly signal: AbortSignal
 }
 
 /** The checks that have the same name in `core/health`. */
-const SHARED = ['credentials', 'drift', 'rotations', 'backup', 'members'] as const
+const SHARED = ['credentials', 'drift', 'rotations', 'backup', 'members', 'maintenance'] as const
 const MAX_ROUND_MS = 600_000
 
 export class Monitor {
@@ -60,7 +62,8 @@ export class Monitor {
     this.#options = options
     this.#staleMs = Math.max(interval, fullEvery) + MAX_ROUND_MS
     this.#audit = auditCheck({ auditLog, windowMs, silenceMs: this.#staleMs })
-    const wanted = CHECKS.filter((name) => !skip.includes(name) && (name !== 'sync' || syncUrl !== undefined))
+    const unused = [...skip, syncUrl === undefined && 'sync', hub.target.maintenance === undefined && 'maintenance']
+    const wanted = MONITOR_CHECKS.filter((name) => !unused.includes(name))
     this.#results = new Map(wanted.map((name) => [name, { gaps: ['the check has not run yet'] }]))
   }
 
@@ -163,7 +166,7 @@ export class Monitor {
     return [
       ...SHARED.filter((name) => this.#results.has(name)),
       ...GROUPS.flatMap(({ name, checks }) => (this.#results.has(name) ? checks : [])),
-    ]
+    ].filter((name) => this.#options.lacksRoleFiles !== true || (name !== 'role-logins' && name !== 'role-files'))
   }
 
   async #healthChecks(session: Session): Promise<void> {

@@ -5,7 +5,8 @@ import type { Survey } from '../../core/entries/inventory.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { type CheckName, measure, type Outcomes, resultsOf } from '../../core/health/checks.ts'
 import { entriesWithoutStore } from '../../core/health/entries.ts'
-import { secondsUntil, spanText } from '../../core/health/metrics.ts'
+import { secondsUntil } from '../../core/health/metrics.ts'
+import { spanText } from '../../base/text/span.ts'
 import { note, notChecked, type Outcome, problem, problemsOf } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
@@ -37,7 +38,7 @@ interface StatusOptions extends Pick<OperationOptions, 'signal'> {
 }
 
 interface StatusReport {
-  /** Every section, in the order of `SECTIONS`. */
+  /** Every section that applies, in the order of `SECTIONS`. */
   readonly sections: StatusSection[]
   readonly checks: CheckResult[]
 }
@@ -53,17 +54,17 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
     const missing = isStopped ? findMissingStore(hub) : undefined
     if (missing !== undefined) {
       done.set('server', { findings: [problem(missing.message, missing.hint)] })
-      return reportOf(done, `${LOCAL_VAULT[isService ? 'service' : 'embedded']}'s data is missing`)
+      return reportOf(hub, done, `${LOCAL_VAULT[isService ? 'service' : 'embedded']}'s data is missing`)
     }
     if (isStopped && !isService && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
       const hint = 'start the server with `plenum run -- COMMAND` or `plenum up`'
       done.set('server', { findings: [note('embedded, never started on this machine', hint)] })
       done.set('login', { findings: [note('none')] })
       done.set('entries', entriesWithoutStore(hub))
-      return reportOf(done, 'nothing is stored yet')
+      return reportOf(hub, done, 'nothing is stored yet')
     }
     done.set('server', server)
-    if ((!isStopped || isService) && !server.isServing) return reportOf(done, AFTER_FAILURE.server)
+    if ((!isStopped || isService) && !server.isServing) return reportOf(hub, done, AFTER_FAILURE.server)
     // Choose the section that will show a connection error: `login` if Plenum has to log in, and `server` otherwise.
     // The CLI reads a stopped embedded server without logging in. The web UI, which sets `onlyToken`, always logs in.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
@@ -94,7 +95,7 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
     signal.throwIfAborted()
     done.set(step, { findings: problemsOf(error) })
   }
-  return reportOf(done, AFTER_FAILURE[step])
+  return reportOf(hub, done, AFTER_FAILURE[step])
 }
 
 /** Returns the sections that require the `operator` role, without what concerns only this machine. */
@@ -107,9 +108,9 @@ export async function readHubSections(session: Session, survey: Survey | undefin
 }
 
 /** `reason` says why the checks that are not `done` were skipped. */
-function reportOf(done: Outcomes, reason: string): StatusReport {
+function reportOf({ target }: OpenHub, done: Outcomes, reason: string): StatusReport {
   const filled = (names: readonly CheckName[]): Outcomes =>
-    new Map<CheckName, Outcome>([...names.map((name) => [name, { findings: [notChecked(reason)] }] as const), ...done])
+    new Map<CheckName, Outcome>([...names.filter((name) => name !== 'maintenance' || target.maintenance).map((name) => [name, { findings: [notChecked(reason)] }] as const), ...done])
   return { sections: sectionsOf(filled(SECTIONS), Date.now()), checks: resultsOf(filled([...SECTIONS, ...IN_SESSION])) }
 }
 

@@ -7,6 +7,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { mayPublish, REFRESH_MS } from '../../core/entry-index/index.ts'
 import { createContext } from '../../core/health/context.ts'
 import { publishedSection } from '../../core/health/last-probe.ts'
+import { declarationsDigest } from '../../core/health/maintenance.ts'
 import { changePublished } from '../../core/health/published.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
 import { type DatedSection, type StatusSection, withEnvironment } from '../../hub/status-format.ts'
@@ -18,10 +19,11 @@ export async function publishStatus(session: Session, survey: Survey | undefined
   if ((await mayPublish(session, [WHOLE_HUB])).length === 0) return
   const at = Date.now()
   const checked = withEnvironment(await readHubSections(session, survey), session.environment)
-  await changePublished(session, async ({ sections: stored, probes }) => {
+  await changePublished(session, async ({ sections: stored, probes, maintenance: before }) => {
     const airflow = await publishedSection(createContext(session, { survey }), probes)
     const sections = [...mergeStatus(stored, checked, at), ...airflow]
-    return isDeepStrictEqual(sections, stored) ? undefined : { sections, probes }
+    const maintenance = declarationsDigest(session)
+    return isDeepStrictEqual(sections, stored) && maintenance === before ? undefined : { sections, maintenance }
   })
 }
 

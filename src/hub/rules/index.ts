@@ -9,6 +9,7 @@ import { checkCollisions } from './collisions.ts'
 import { checkConnections } from './connections.ts'
 import { checkEnvironments } from './environments.ts'
 import { checkIds } from './ids.ts'
+import { checkMaintenance } from './maintenance.ts'
 import { checkNames } from './names.ts'
 import { checkUnexpandedVariables } from './unexpanded-variables.ts'
 import { checkOptions } from './options.ts'
@@ -28,6 +29,7 @@ const RULES: readonly Rule[] = [
   checkEnvironments,
   checkAirflowAuth,
   checkAgent,
+  checkMaintenance,
   checkPipelines,
   checkIds,
   checkCollisions,

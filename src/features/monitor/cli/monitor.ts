@@ -2,13 +2,19 @@
  * `plenum monitor`: either prints the alerts once, or keeps running and serves metrics. While it runs, it logs a line
  * when an alert fires or resolves.
  */
+import { setMaxListeners } from 'node:events'
+import { listenAddressOf } from '../../../hub/maintenance-schema.ts'
+import { findJobInputs } from '../job-inputs.ts'
+import { Maintenance, settingsOf } from '../maintenance.ts'
+import { msOf } from '../model/jobs.ts'
+import { ownRenewalOf } from '../own-login.ts'
 import { TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { Monitor } from '../monitor.ts'
 import { setUpMonitor, writeMonitoringFiles } from '../setup.ts'
-import { openHub, shown } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
 import type { Flags } from '../../../terminal/globals.ts'
@@ -32,6 +38,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
       '--window must be at least twice --interval, and --interval and --full-every must be at most 1d',
     )
   const hub = openHub(options, screen, 'unchecked')
+  if (options.jobs === true) return maintain(hub, options, screen)
   if (options.schedule !== undefined) {
     const login = { role: TIMER.monitor, fix: 'run `plenum monitor setup`' }
     const port = listen === 'none' ? undefined : listen.port
@@ -46,19 +53,56 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), watch.checks(), screen)
-    // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the
-    // hub.
-    const status = { health: () => ({ status: 'ok' as const }), metrics: () => watch.metrics() }
-    const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
-    if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
-    screen.document({ url: listener?.url ?? null })
-    try {
-      await watch.run(logChanges(screen))
-    } finally {
-      await listener?.close()
-    }
-    return 0
+    return serve(watch, listen, undefined, screen)
   })
+}
+
+function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<number> {
+  const settings = settingsOf(hub)
+  const { sync = 'none' } = options
+  const { auditLogs: auditLog } = findJobInputs(hub)
+  if (auditLog.length === 0)
+    screen.warn('failed lookups are not monitored, because no audit log is known', 'set `maintenance.audit_logs`')
+  return interruptible(async (interrupted) => {
+    // Stops the monitor too when the jobs end by themselves.
+    const ended = new AbortController()
+    const signal = AbortSignal.any([interrupted, ended.signal])
+    setMaxListeners(0, signal)
+    const log = (line: string): void => screen.sayAlways(`${new Date().toISOString()} ${visible(line)}`)
+    const flags = options.trust === true ? ['--trust'] : []
+    const jobs = new Maintenance(hub, { program: process.argv.slice(0, 2), flags, log, signal })
+    await jobs.renew()
+    const watch = new Monitor(hub, {
+      ...options,
+      interval: msOf(settings.interval),
+      auditLog,
+      skip: [...settings.skip, ...(auditLog.length === 0 ? (['audit'] as const) : [])],
+      syncUrl: sync === 'none' ? undefined : urlOf(sync),
+      lacksRoleFiles: ownRenewalOf(hub) !== undefined,
+      signal,
+    })
+    const run = (): Promise<void> => jobs.run().finally(() => ended.abort())
+    return serve(watch, listenAddressOf(settings) ?? 'none', { run, state: () => jobs.state() }, screen)
+  })
+}
+
+async function serve(
+  watch: Monitor,
+  listen: MonitorFlags['listen'],
+  jobs: Pick<Maintenance, 'run' | 'state'> | undefined,
+  screen: Screen,
+): Promise<number> {
+  // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the hub.
+  const status = { health: () => ({ status: 'ok' as const, maintenance: jobs?.state() }), metrics: () => watch.metrics() }
+  const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
+  if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
+  screen.document({ url: listener?.url ?? null })
+  try {
+    await Promise.all([watch.run(logChanges(screen)), jobs?.run()])
+  } finally {
+    await listener?.close()
+  }
+  return 0
 }
 
 function report(alerts: readonly Firing[], checks: readonly CheckResult[], screen: Screen): number {

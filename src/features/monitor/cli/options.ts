@@ -2,11 +2,15 @@
 import { parseDuration, parseHostAndPort } from '../../../terminal/arguments.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { SERVICE_DRY_RUN, SERVICE_OPTION } from '../../../terminal/schedule.ts'
-import { AUDIT_LOG, DRY_RUN } from '../../../terminal/shared-options.ts'
-import { CHECKS } from '../model/checks.ts'
+import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
+import { MONITOR_CHECKS } from '../../../hub/monitor-checks.ts'
 
 export const MONITOR_OPTIONS = {
   '--once': 'check once and print the alerts; exit with status 1 if any fire',
+  '--jobs': {
+    help: 'run as the maintenance service, with the jobs and settings under `maintenance` in plenum.yaml',
+    conflicts: ['once', 'schedule', 'listen', 'skip', 'auditLog', 'interval'],
+  },
   '--listen <address>': {
     help: 'serve /healthz and /metrics at HOST:PORT, or none to disable',
     default: '127.0.0.1:9466',
@@ -14,7 +18,7 @@ export const MONITOR_OPTIONS = {
   },
   ...AUDIT_LOG,
   '--sync <address>': { help: 'also monitor the `plenum sync` listening at HOST:PORT', parse: parseHostAndPort },
-  '--skip <check...>': { help: 'checks to skip', choices: CHECKS },
+  '--skip <check...>': { help: 'checks to skip', choices: MONITOR_CHECKS },
   '--interval <duration>': {
     help: 'how often to check seal status, sync and the audit logs',
     default: '30s',
@@ -47,3 +51,20 @@ export const CONFIG_OPTIONS = {
   ...DRY_RUN,
 } as const
 export type ConfigFlags = Flags<typeof CONFIG_OPTIONS>
+
+export const INVITE_OPTIONS = {
+  '--host <name>': { help: 'name of the host that will run the service', required: true },
+  '--lifetime <duration>': {
+    help: "how long the host's login lasts without renewal",
+    default: '90d',
+    parse: parseDuration,
+  },
+  '--variables <file>': 'file of NAME=VALUE lines for the service, such as the keys of an S3 bucket',
+  '--auto-unseal': "DANGER: store unseal shares on the host, for restarts and restore tests; its disk then opens Vault's data",
+  '--identity <file>': { help: 'private age or PGP key that decrypts a share from `cluster init`', repeat: true },
+  '--shares <file>': { help: 'file with one encrypted key share, or with one plaintext share per line', repeat: true },
+} as const
+export type InviteFlags = Flags<typeof INVITE_OPTIONS>
+
+export const JOIN_OPTIONS = { ...YES, ...DRY_RUN } as const
+export type JoinFlags = Flags<typeof JOIN_OPTIONS>

@@ -1,7 +1,7 @@
 /** Defines `plenum status` and `plenum monitor`. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { DRY_RUN, STRICT } from '../../../terminal/shared-options.ts'
-import { CONFIG_OPTIONS, MONITOR_OPTIONS } from './options.ts'
+import { CONFIG_OPTIONS, INVITE_OPTIONS, JOIN_OPTIONS, MONITOR_OPTIONS } from './options.ts'
 
 const commands = () => import('./monitor.ts')
 
@@ -19,11 +19,29 @@ export const MONITOR_COMMAND = defineCommand({
   name: 'monitor',
   summary: 'Monitor the hub, with metrics and alerts for Prometheus or cron',
   description:
-    'Monitors lookups, seal status, drift, credentials, certificates, rotations, backups, access reviews and sync, and serves the results as Prometheus metrics until stopped. A check that cannot run also raises an alert.',
+    'Monitors lookups, seal status, drift, credentials, certificates, rotations, backups, access reviews and sync, and serves the results as Prometheus metrics until stopped. A check that cannot run also raises an alert. With --jobs, it is the maintenance service, which also runs backups, restore tests, rotations, renewals and sync.',
   options: MONITOR_OPTIONS,
   examples: ['plenum monitor -e prod --sync 9464', 'plenum monitor --once -q --window 1h --skip backup review'],
   run: async (options, screen) => (await commands()).monitor(options, screen),
   commands: [
+    defineCommand({
+      name: 'invite',
+      summary: 'Print a single-use invitation for the maintenance service',
+      description:
+        "Creates the roles of the service's jobs and a login for the host. The invitation delivers that login and a copy of plenum.yaml. Run it again to update the copy.",
+      options: INVITE_OPTIONS,
+      examples: ['plenum monitor invite -e prod --host ops-1 | ssh root@ops-1 plenum monitor join --yes'],
+      run: async (options, screen) => (await import('./maintenance.ts')).invite(options, screen),
+    }),
+    defineCommand({
+      name: 'join',
+      summary: 'Install the maintenance service on this host',
+      description:
+        'Reads an invitation from stdin or a prompt, installs a systemd service, and reports its first jobs. Run it as root.',
+      options: JOIN_OPTIONS,
+      examples: ['sudo plenum monitor join'],
+      run: async (options, screen) => (await import('./maintenance.ts')).join(options, screen),
+    }),
     defineCommand({
       name: 'setup',
       summary: 'Create a Vault role and credentials for the monitor',

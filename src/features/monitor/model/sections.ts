@@ -5,7 +5,7 @@
  */
 import type { CheckName, Outcomes } from '../../../core/health/checks.ts'
 import { isPassedProbe } from '../../../core/health/last-probe.ts'
-import { spanText } from '../../../core/health/metrics.ts'
+import { spanText } from '../../../base/text/span.ts'
 import { DENIED, type Finding, notChecked } from '../../../core/health/outcome.ts'
 import { section, type SectionName, SECTIONS, type StatusSection } from '../../../hub/status-format.ts'
 
@@ -18,6 +18,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   credentials: ['credentials', 'role-files', 'role-secret-id', 'managed-settings'],
   rotations: ['rotations'],
   backup: ['backup'],
+  maintenance: ['maintenance'],
   airflow: ['airflow', 'airflow-address', 'masking'],
 }
 
@@ -33,7 +34,7 @@ export function sectionsOf(outcomes: Outcomes, now: number): StatusSection[] {
       .flatMap((check) => outcomes.get(check)?.findings ?? [])
       .map((one) => ({ ...one, message: datedMessage(one, now), place: SECTION_OF_CODE[one.code ?? ''] ?? name })),
   )
-  return SECTIONS.map((name) => {
+  return SECTIONS.filter((name) => name !== 'maintenance' || outcomes.has(name)).map((name) => {
     const own = placed.filter(({ place }) => place === name)
     const passed = own.find(isPassedProbe)
     // Checks that share a request fail with the same message.

@@ -1,5 +1,5 @@
 /** The names of the monitor's checks. */
-export const CHECKS = [
+export const MONITOR_CHECKS = [
   'hub',
   'credentials',
   'verify',
@@ -12,6 +12,7 @@ export const CHECKS = [
   'seal',
   'sync',
   'audit',
+  'maintenance',
 ] as const
 
-export type CheckName = (typeof CHECKS)[number]
+export type MonitorCheck = (typeof MONITOR_CHECKS)[number]

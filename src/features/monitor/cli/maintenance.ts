@@ -1,0 +1,63 @@
+/** `plenum monitor invite` and `plenum monitor join`. */
+import { usageError } from '../../../base/findings/failure.ts'
+import { visible } from '../../../base/sensitive/index.ts'
+import { isoMinute } from '../../../base/text/time.ts'
+import { parseInvitation } from '../../../core/hosts/invitation.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { requireSystemdHost } from '../../../core/systemd/host.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { enterValue, readTextFile } from '../../../terminal/input.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { sharesFromFiles } from '../../../terminal/unseal-shares.ts'
+import { identitiesOf } from '../../cluster/cli/index.ts'
+import { inviteMaintenanceHost } from '../invite.ts'
+import { type JoinedService, joinMaintenance, previewJoin } from '../join.ts'
+import type { InviteFlags, JoinFlags } from './options.ts'
+
+export async function invite(flags: InviteFlags, screen: Screen): Promise<number> {
+  const { host, lifetime: lifetimeMs } = flags
+  if (flags.autoUnseal !== true && (flags.identity ?? flags.shares) !== undefined)
+    throw usageError('--identity and --shares need --auto-unseal')
+  const hub = openHub(flags, screen, 'unchecked')
+  const identities = identitiesOf(flags, screen)
+  const shares = flags.shares && (await sharesFromFiles(flags.shares, identities, screen.io))
+  const autoUnseal = flags.autoUnseal === true ? { shares, identities } : undefined
+  const variables = flags.variables === undefined ? undefined : readTextFile(flags.variables)
+  const { token, expiresAt } = await interruptible((signal) =>
+    inviteMaintenanceHost(hub, { host, lifetimeMs, autoUnseal, variables, observer: screen, signal }),
+  )
+  if (autoUnseal !== undefined)
+    screen.warn(`${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`)
+  screen.say(`pass this invitation to \`plenum monitor join\` on ${host}; it works once, until ${isoMinute(expiresAt)}`)
+  if (screen.json) screen.document({ host, invitation: token.reveal(), expiresAt })
+  else screen.verbatim(`${token.reveal()}\n`)
+  return 0
+}
+
+export async function join(flags: JoinFlags, screen: Screen): Promise<number> {
+  await requireSystemdHost()
+  return interruptible(async (signal) => {
+    const invitation = parseInvitation((await enterValue('Invitation', true, screen, signal)).reveal(), 'maintenance')
+    const changes = await previewJoin(invitation, signal)
+    if (flags.dryRun === true) return concludeDryRun(screen, changes)
+    screen.say(`for ${invitation.hub} (${invitation.environment}) at ${visible(invitation.vault.addresses[0])}:`)
+    for (const change of changes) screen.say(`  ${change}`)
+    if (!(await confirmOrFail('install the maintenance service', flags, screen))) return 1
+    const joined = await joinMaintenance(invitation, { observer: screen, signal })
+    screen.document(joined)
+    return report(joined, screen)
+  })
+}
+
+function report({ unit, role, detail, jobs, unsealsServer }: JoinedService, screen: Screen): number {
+  screen.print(`${unit} is installed and ${role === 'standby' ? 'on standby' : role}${detail ? `: ${detail}` : ''}`)
+  const results = role === 'active' ? Object.entries(jobs) : []
+  for (const [name, result] of results)
+    screen.print(`  ${name.padEnd(8)}${result === null ? 'still running' : result.error ? `FAILED: ${result.error}` : 'ok'}`)
+  if (unsealsServer) screen.say('the server on this host now unseals itself at every start')
+  if (role !== 'failing' && results.every(([, result]) => !result?.failures)) return 0
+  screen.say(`the service keeps retrying: fix the cause, or see \`journalctl -u ${unit}\``)
+  return 1
+}

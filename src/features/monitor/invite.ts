@@ -1,0 +1,108 @@
+/** `plenum monitor invite`: sets up the roles of the maintenance service, and wraps what its host needs. */
+import { statSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { isAgeRecipient } from '../../base/encryption/encrypt.ts'
+import { type Identities, kindOf, readRecipients } from '../../base/encryption/index.ts'
+import { usageError } from '../../base/findings/failure.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { isExecutable, isInside } from '../../base/system/programs.ts'
+import { readStoredFile } from '../../base/text/index.ts'
+import { clusterPath } from '../../core/cluster/folder.ts'
+import { writeTimerRole } from '../../core/credentials/timer-login.ts'
+import { backupTimerRole, monitorRole, rotateRole } from '../../core/credentials/timer-roles.ts'
+import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
+import { declarationsDigest } from '../../core/health/maintenance.ts'
+import { changePublished } from '../../core/health/published.ts'
+import { type CreatedInvitation, createInvitation, requireInvitable } from '../../core/hosts/invite.ts'
+import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { declaredFiles } from '../../core/schedule/hub-copy.ts'
+import { accessOf, roleOf } from '../../hub/index.ts'
+import { listenAddressOf } from '../../hub/maintenance-schema.ts'
+import { sealStatus } from '../../vault/index.ts'
+import { openKeyFiles } from '../cluster/index.ts'
+import { settingsOf } from './maintenance.ts'
+import { type Delivery, isDeliverable } from './model/delivery.ts'
+
+export interface InviteOptions extends EntryOptions {
+  readonly host: string
+  readonly lifetimeMs: number
+  /** The contents of the service's environment file. Default: the host keeps the file that it has. */
+  readonly variables?: Sensitive<string> | undefined
+  /** Sends unseal shares: these, or else those that the identities decrypt. Default: the host keeps any that it has. */
+  readonly autoUnseal?:
+    | { readonly shares: readonly Sensitive<string>[] | undefined; readonly identities: Identities }
+    | undefined
+}
+
+/** @throws {CommandError | VaultError} */
+export async function inviteMaintenanceHost(open: OpenHub, options: InviteOptions): Promise<CreatedInvitation> {
+  const { hub, target } = open
+  const { host, lifetimeMs, variables, autoUnseal } = options
+  const settings = settingsOf(open)
+  const { backup } = settings
+  requireInvitable(open, options)
+  const recipients = (backup?.recipients ?? []).map((one) => (isAgeRecipient(one) ? one : resolve(hub.folder, one)))
+  if (recipients.length > 0) kindOf((await Promise.all(recipients.map(readRecipients))).flat())
+  const files = filesToSend(open, recipients, options.observer)
+  return inChangeSession(open, options, async (session) => {
+    const shares = autoUnseal && (await unsealShares(session, autoUnseal))
+    const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
+    for (const role of timers) await writeTimerRole(open, role, session)
+    const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []
+    const delivery: Partial<Delivery> = {
+      files,
+      hubFile: relative(hub.folder, hub.file),
+      ...{ listen: listenAddressOf(settings) },
+      backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
+      variables: variables?.reveal(),
+      shares,
+    }
+    const details = sensitive(JSON.parse(JSON.stringify(delivery)))
+    const order = { purpose: 'maintenance', host, lifetimeMs, roles: [...timers, ...sync], details } as const
+    const invitation = await createInvitation(session, order)
+    await changePublished(session, async () => ({ maintenance: declarationsDigest(open) }))
+    return invitation
+  })
+}
+
+/** Returns the declarations, the recipients' key files and the scripts of rotation rules. No value is sent. */
+function filesToSend({ hub, environment }: OpenHub, recipients: readonly string[], observer: Observer): Delivery['files'] {
+  const commands = hub.entries.flatMap(({ rotate }) => (rotate?.by === 'command' ? [rotate.command] : []))
+  const scripts = commands.flat().map((word) => resolve(hub.folder, word))
+  const needed = [
+    ...declaredFiles(hub).values(),
+    ...[hub.overrides?.get(environment)?.file ?? []].flat(),
+    ...recipients.filter((one) => !isAgeRecipient(one)),
+    ...scripts.filter((file) => isInside(hub.folder, file) && isScript(file)),
+  ]
+  if (commands.length > 0)
+    warn(
+      observer,
+      "a rotation rule runs a command: only scripts in the hub's folder that start with #! are sent to the host",
+      'install everything else that the command needs there',
+    )
+  return [...new Set(needed)].map((file) => {
+    const path = relative(hub.folder, file)
+    if (!isDeliverable(path))
+      throw usageError(`the maintenance service needs ${shown(file)}, which cannot be sent`, "move it into the hub's folder")
+    return { path, text: readStoredFile(file).toString(), isProgram: isExecutable(file) }
+  })
+}
+
+function isScript(file: string): boolean {
+  return statSync(file, { throwIfNoEntry: false })?.isFile() === true && readStoredFile(file).subarray(0, 2).toString() === '#!'
+}
+
+async function unsealShares(session: Session, given: NonNullable<InviteOptions['autoUnseal']>): Promise<string[]> {
+  const { type, threshold } = await sealStatus(session.client, session.signal)
+  if (type !== 'shamir') throw usageError(`this Vault unseals itself with its ${type} seal`, 'omit --auto-unseal')
+  const keys = join(clusterPath({ hub: session.hub.file, environment: session.environment }), 'keys')
+  const found = given.shares ?? (given.identities.files.length > 0 ? await openKeyFiles(keys, 'share', given.identities) : [])
+  const shares = [...new Set(found.map((share) => share.reveal().trim()))]
+  if (shares.length >= threshold) return shares.slice(0, threshold)
+  throw usageError(
+    `--auto-unseal needs ${threshold} of the unseal shares, but got ${shares.length}`,
+    'pass --identity or --shares for each holder',
+  )
+}

@@ -1,0 +1,29 @@
+/** Finds what the maintenance service's jobs need on its host. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { readCredentials } from '../../core/runtime/credential-files.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { runPath } from '../../core/runtime/run-folder.ts'
+import { readInstalledServer } from '../../core/systemd/installed-server.ts'
+import { TIMER } from '../../hub/index.ts'
+import type { JobInputs } from './model/jobs.ts'
+
+/** The files that `plenum monitor join` adds to the service's copy of the hub. */
+export function serviceFiles(hubFolder: string): Readonly<Record<'login' | 'ca' | 'seal' | 'shares', string>> {
+  const at = (name: string): string => join(runPath(hubFolder), name)
+  return { login: at('host.json'), ca: at('ca.pem'), seal: at('seal'), shares: at('unseal.shares') }
+}
+
+export function findJobInputs({ hub, target, run, environment }: OpenHub): JobInputs {
+  const { seal, shares } = serviceFiles(hub.folder)
+  // One node's log would show only part of a cluster's requests.
+  const isSingle = target.kind === 'remote' && target.otherAddresses.length === 0
+  const server = isSingle ? readInstalledServer() : undefined
+  const ownLog = target.kind === 'remote' && server?.address === target.address ? [server.auditFolder] : []
+  return {
+    auditLogs: target.maintenance?.audit_logs ?? ownLog,
+    shares: existsSync(shares) ? shares : undefined,
+    clusterFolder: existsSync(seal) ? seal : undefined,
+    canRenew: readCredentials(run.credentials(environment, TIMER.renew)) !== undefined,
+  }
+}

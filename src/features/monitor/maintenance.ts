@@ -1,0 +1,239 @@
+/**
+ * Runs the maintenance service's jobs, and writes its heartbeat. Each job is a Plenum command in a process of its own, so
+ * a large backup cannot delay the heartbeat.
+ *
+ * Invariant: a job starts only right after this instance has written the heartbeat with check-and-set, and is stopped as
+ * soon as another instance has taken over.
+ */
+import { randomUUID } from 'node:crypto'
+import { statSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
+import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { run } from '../../base/system/run.ts'
+import { declarationsDigest, HEARTBEAT } from '../../core/health/maintenance.ts'
+import { isLostRace, readRecord, type RecordTarget, writeRecord } from '../../core/records/vault-record.ts'
+import { connect } from '../../core/runtime/connect.ts'
+import { readCredentials } from '../../core/runtime/credential-files.ts'
+import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
+import type { Heartbeat, JobName, JobResult } from '../../hub/heartbeat-format.ts'
+import type { MaintenanceSettings } from '../../hub/maintenance-schema.ts'
+import { withClient } from '../../vault/with-client.ts'
+import { findJobInputs } from './job-inputs.ts'
+import { firstErrorIn, inheritedResults, isDue, type Job, jobsOf, mayLead, msOf, resultAfter } from './model/jobs.ts'
+import { ownRenewalOf } from './own-login.ts'
+
+export interface MaintenanceOptions {
+  /** The command that starts Plenum. */
+  readonly program: readonly string[]
+  /** Global options for every job. */
+  readonly flags: readonly string[]
+  readonly log: (line: string) => void
+  readonly signal: AbortSignal
+}
+
+/** What /healthz says about this instance. */
+export interface MaintenanceState {
+  readonly role: 'starting' | 'active' | 'standby' | 'failing'
+  /** Why this instance is failing, or which host is active. */
+  readonly detail?: string | undefined
+  readonly jobs: Heartbeat['jobs']
+}
+
+const JOB_TIMEOUT_MS = 3_600_000
+const RETRY_MS = 5000
+
+/** @throws {CommandError} */
+export function settingsOf({ target, environment }: OpenHub): MaintenanceSettings {
+  if (target.maintenance !== undefined) return target.maintenance
+  throw new CommandError('hub-maintenance', `environment ${environment} has no maintenance settings`, {
+    hint: 'add  maintenance: { backup: { to: FOLDER, recipients: [KEY] } }  to the environment in plenum.yaml',
+    status: 2,
+  })
+}
+
+export class Maintenance {
+  #hub: OpenHub
+  readonly #options: MaintenanceOptions
+  readonly #instance = randomUUID()
+  readonly #running = new Map<JobName, { readonly stop: AbortController; readonly ended: Promise<void> }>()
+  #state: MaintenanceState = { role: 'starting', jobs: {} }
+  /** The last heartbeat that this instance wrote, unless another instance has taken over. */
+  #written: Heartbeat | undefined
+  #seen: { readonly cas: number; readonly since: number } | undefined
+  #renewed: JobResult | undefined
+  #renewAt = Infinity
+  #wake = new AbortController()
+
+  constructor(hub: OpenHub, options: MaintenanceOptions) {
+    this.#hub = hub
+    this.#options = options
+  }
+
+  state(): MaintenanceState {
+    return this.#state
+  }
+
+  /** Renews this host's credentials once. The first renewal creates them, so it must come before any login. */
+  async renew(): Promise<void> {
+    const { log, signal } = this.#options
+    const renewal = ownRenewalOf(this.#hub)
+    if (renewal === undefined) return
+    const error = await renewal.run(signal).then(() => undefined, reasonOf)
+    if (signal.aborted) return
+    if (error !== this.#renewed?.error) log(error === undefined ? 'renew succeeded' : `renew failed: ${error}`)
+    this.#renewed = resultAfter(this.#renewed, error, Date.now())
+    this.#renewAt = performance.now() + (error === undefined ? renewal.everyMs : 0)
+  }
+
+  /** Runs until the signal aborts. @throws {CommandError} after an upgrade of Node or Plenum, to be restarted */
+  async run(): Promise<void> {
+    const { program, signal } = this.#options
+    const installed = identityOf(program)
+    try {
+      while (!signal.aborted) {
+        if (this.#running.size === 0 && identityOf(program) !== installed)
+          throw new CommandError('maintenance-upgraded', 'Node or Plenum was upgraded, so the service must restart')
+        this.#wake = new AbortController()
+        const intervalMs = msOf(settingsOf(this.#hub).interval)
+        if (performance.now() >= this.#renewAt) await this.renew()
+        const isOk = await this.#beat().then(
+          () => true,
+          (error: unknown) => this.#fail(error),
+        )
+        const untilRenewal = Math.max(this.#renewAt - performance.now(), RETRY_MS)
+        await pause(Math.min(intervalMs, isOk ? untilRenewal : RETRY_MS), signal, this.#wake)
+      }
+    } finally {
+      await this.#resign()
+    }
+  }
+
+  #fail(error: unknown): false {
+    // While Vault is unavailable, the active instance cannot write either.
+    this.#seen = undefined
+    if (!this.#options.signal.aborted) this.#become('failing', reasonOf(error))
+    return false
+  }
+
+  #become(role: MaintenanceState['role'], detail?: string): void {
+    if (role !== this.#state.role || detail !== this.#state.detail)
+      this.#options.log(`maintenance is ${role}${detail === undefined ? '' : `: ${detail}`}`)
+    this.#state = { ...this.#state, role, detail }
+  }
+
+  async #beat(): Promise<void> {
+    const hub = reopenHub(this.#hub, 'unchecked')
+    const settings = settingsOf(hub)
+    this.#hub = hub
+    const jobs = jobsOf(hub.hub, settings, findJobInputs(hub))
+    const intervalMs = msOf(settings.interval)
+    const declarations = declarationsDigest(hub) ?? ''
+    const leader = await this.#inVault(this.#options.signal, async (at) => {
+      const { content: stored, cas } = await readRecord(HEARTBEAT, at)
+      if (this.#seen?.cas !== cas) this.#seen = { cas, since: performance.now() }
+      if (!mayLead(stored, this.#instance, performance.now() - this.#seen.since)) return stored?.host
+      const earlier = stored?.instance === this.#instance ? this.#state.jobs : inheritedResults(stored, declarations)
+      const results = Object.fromEntries(jobs.map(({ name }) => [name, earlier[name] ?? null]))
+      this.#state = { ...this.#state, jobs: { ...results, ...(this.#renewed && { renew: this.#renewed }) } }
+      const own = { instance: this.#instance, host: hostname(), isStopped: false, intervalMs, declarations }
+      const content = { ...own, at: Date.now(), jobs: this.#state.jobs }
+      try {
+        await writeRecord(HEARTBEAT, at, { content, cas })
+      } catch (error) {
+        if (isLostRace(error)) return 'another host'
+        throw error
+      }
+      this.#written = content
+      return undefined
+    })
+    if (leader !== undefined) {
+      this.#written = undefined
+      await this.#stopJobs()
+      return this.#become('standby', `${leader} runs the jobs`)
+    }
+    this.#become('active')
+    for (const job of jobs)
+      if (!this.#running.has(job.name) && isDue(job.everyMs, this.#state.jobs[job.name], intervalMs, Date.now())) this.#start(job)
+  }
+
+  async #inVault<T>(signal: AbortSignal, work: (at: RecordTarget) => Promise<T>): Promise<T> {
+    const hub = this.#hub
+    const monitor = connect(hub, { as: 'monitor', endpoint: await endpointOf(hub) })
+    return withClient(monitor, (client) => work({ client, hub: hub.hub, signal }))
+  }
+
+  #start(job: Job): void {
+    const stop = new AbortController()
+    const { name } = job
+    const ended = this.#runJob(job, stop.signal)
+      .catch(reasonOf)
+      .then((error) => {
+        this.#running.delete(name)
+        if (stop.signal.aborted || this.#options.signal.aborted) return
+        const last = this.#state.jobs[name]
+        this.#state = { ...this.#state, jobs: { ...this.#state.jobs, [name]: resultAfter(last, error, Date.now()) } }
+        if (error !== undefined) this.#options.log(`${name} failed: ${error}`)
+        else if (last?.failures !== 0 || name === 'backup') this.#options.log(`${name} succeeded`)
+        if (error !== undefined || last?.failures !== 0) this.#wake.abort()
+      })
+    this.#running.set(name, { stop, ended })
+  }
+
+  /** Returns why the job failed, or undefined if it succeeded. */
+  async #runJob({ name, args }: Job, signal: AbortSignal): Promise<string | undefined> {
+    const { hub, environment, run: folder, env: variables } = this.#hub
+    // Without its own login, the command would use a person's.
+    if (readCredentials(folder.credentials(environment, name)) === undefined)
+      return `this host has no credentials for the ${name} role`
+    const [program = '', ...first] = this.#options.program
+    const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, ...env } = variables.all()
+    const line = [...first, ...args, `--hub=${hub.file}`, `--env=${environment}`, '--json', '-q', ...this.#options.flags]
+    const options = { env, cwd: hub.folder, stderr: 'inherit', timeoutMs: JOB_TIMEOUT_MS, signal } as const
+    const { failure, stdout } = await run(program, line, options)
+    return failure && (firstErrorIn(stdout) ?? `\`plenum ${args[0]}\` ${failure}`)
+  }
+
+  async #stopJobs(): Promise<void> {
+    const running = [...this.#running.values()]
+    for (const { stop } of running) stop.abort()
+    await Promise.all(running.map(({ ended }) => ended))
+  }
+
+  /** Tells `status` at once that the service has stopped, and lets another instance take over. */
+  async #resign(): Promise<void> {
+    await this.#stopJobs()
+    const written = this.#written
+    if (written === undefined) return
+    await this.#inVault(AbortSignal.timeout(RETRY_MS), async (at) => {
+      const { content: stored, cas } = await readRecord(HEARTBEAT, at)
+      const content = { ...written, at: Date.now(), isStopped: true, jobs: this.#state.jobs }
+      if (stored?.instance === this.#instance) await writeRecord(HEARTBEAT, at, { content, cas })
+    }).catch((error: unknown) => this.#options.log(`could not record the stop in Vault: ${reasonOf(error)}`))
+  }
+}
+
+function reasonOf(error: unknown): string {
+  return describeFailure(error)
+    .problems.map(({ message }) => message)
+    .join('; ')
+}
+
+/** Changes when one of the program's files is replaced or moved. */
+function identityOf(program: readonly string[]): string {
+  return program.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs).join()
+}
+
+/** Waits until the time is up, or until `signal` or `wake` aborts. */
+async function pause(ms: number, signal: AbortSignal, wake: AbortController): Promise<void> {
+  const end = (): void => wake.abort()
+  signal.addEventListener('abort', end)
+  try {
+    if (!signal.aborted) await wait(ms, undefined, { signal: wake.signal })
+  } catch (error) {
+    if (!wake.signal.aborted) throw error
+  } finally {
+    signal.removeEventListener('abort', end)
+  }
+}

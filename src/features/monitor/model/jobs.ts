@@ -1,0 +1,94 @@
+/** Decides which commands the maintenance service runs and when, and which instance of the service runs them. Pure. */
+import { fieldsIn, parseRecord } from '../../../base/json/record.ts'
+import { durationMs } from '../../../base/text/index.ts'
+import { type Heartbeat, type JobName, type JobResult, MISSED_BEATS } from '../../../hub/heartbeat-format.ts'
+import type { Hub } from '../../../hub/index.ts'
+import type { MaintenanceSettings } from '../../../hub/maintenance-schema.ts'
+
+/** The job logs in with the role of the same name. */
+export interface Job {
+  readonly name: JobName
+  readonly everyMs: number
+  readonly args: readonly string[]
+}
+
+/** What the service's host provides. */
+export interface JobInputs {
+  readonly auditLogs: readonly string[]
+  /** A file of unseal shares, and a cluster's folder with the seal key, for restore tests. */
+  readonly shares: string | undefined
+  readonly clusterFolder: string | undefined
+  /** Whether the host has the credentials of the `renew` role. */
+  readonly canRenew: boolean
+}
+
+const HOUR_MS = 3_600_000
+const MAX_ERROR_LENGTH = 500
+
+export const msOf = (duration: string): number => durationMs(duration) ?? 0
+
+export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceSettings, inputs: JobInputs): Job[] {
+  // The `=` form keeps a value that starts with a dash from being read as an option.
+  const flag = (name: string, ...values: readonly (string | number | undefined)[]): string[] =>
+    values.flatMap((value) => (value === undefined ? [] : `--${name}=${value}`))
+  const { backup } = settings
+  const jobs: Job[] = []
+  if (backup !== undefined)
+    jobs.push({
+      name: 'backup',
+      everyMs: msOf(backup.every),
+      args: [
+        'backup',
+        ...flag('to', backup.to),
+        ...flag('recipient', ...backup.recipients),
+        ...flag('keep', backup.keep),
+        ...flag('prove-every', backup.test_every),
+        ...flag('shares', inputs.shares),
+        ...flag('dir', inputs.clusterFolder),
+      ],
+    })
+  if (entries.some(({ rotate }) => rotate !== undefined))
+    jobs.push({
+      name: 'rotate',
+      everyMs: msOf(settings.rotate_every),
+      args: ['rotate', '--due', '--yes', ...flag('after', settings.retire_after), ...flag('audit-log', ...inputs.auditLogs)],
+    })
+  if (settings.sync) jobs.push({ name: 'sync', everyMs: msOf(settings.interval), args: ['sync', '--once'] })
+  if (inputs.canRenew) jobs.push({ name: 'renew', everyMs: 24 * HOUR_MS, args: ['cluster', 'renew'] })
+  return jobs
+}
+
+/** A failed job is retried after 2, 8, 32 … intervals, and at least hourly. That is too slow to lock its role. */
+export function isDue(everyMs: number, last: JobResult | null | undefined, intervalMs: number, now: number): boolean {
+  if (!last || last.at > now) return true
+  const retryMs = last.failures === 0 ? Infinity : Math.min(2 * intervalMs * 4 ** (last.failures - 1), HOUR_MS)
+  return now - last.at >= Math.min(everyMs, retryMs)
+}
+
+export function resultAfter(last: JobResult | null | undefined, error: string | undefined, now: number): JobResult {
+  if (error === undefined) return { at: now, failures: 0 }
+  return { at: now, failures: (last?.failures ?? 0) + 1, error: error.slice(0, MAX_ERROR_LENGTH) }
+}
+
+/** Returns the first error in a command's `--json` output, which is one document or one event per line. */
+export function firstErrorIn(output: string): string | undefined {
+  const { errors, problems } = parseRecord(output) ?? parseRecord(output.trim().split('\n').at(-1) ?? '') ?? {}
+  const [first] = [errors, problems].flatMap((list) => (Array.isArray(list) ? list : []))
+  const { message } = fieldsIn(first)
+  return typeof message === 'string' ? message : undefined
+}
+
+/**
+ * Whether `instance` may write the heartbeat and run the jobs. `unchangedMs` is how long it has seen the same heartbeat,
+ * so the clocks of two hosts are never compared.
+ */
+export function mayLead(stored: Heartbeat | undefined, instance: string, unchangedMs: number): boolean {
+  if (stored === undefined || stored.isStopped || stored.instance === instance) return true
+  return unchangedMs >= (MISSED_BEATS - 1) * stored.intervalMs
+}
+
+/** Returns the results that a new leader continues from. A failed job runs again, and with another plenum.yaml every job does. */
+export function inheritedResults(stored: Heartbeat | undefined, declarations: string): Heartbeat['jobs'] {
+  const results = stored?.declarations === declarations ? Object.entries(stored.jobs) : []
+  return Object.fromEntries(results.filter(([, result]) => result?.failures === 0))
+}

@@ -1,0 +1,30 @@
+/** Keeps the credentials of an installed maintenance service fresh. Every instance does this, also a standby. */
+import { existsSync } from 'node:fs'
+import { readHostLogin } from '../../core/hosts/login-file.ts'
+import { renewalPeriodMs, renewHost } from '../../core/hosts/renew.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { serviceFiles } from './job-inputs.ts'
+
+export interface OwnRenewal {
+  readonly everyMs: number
+  /** @throws {CommandError | VaultError} */
+  readonly run: (signal: AbortSignal) => Promise<void>
+}
+
+/** A job reads its credentials at each login, so it needs a replaced secret ID only for a moment. */
+const IN_FLIGHT_MS = 30_000
+
+/** Returns undefined unless `plenum monitor join` installed this copy of the hub. */
+export function ownRenewalOf({ hub, run, environment }: OpenHub): OwnRenewal | undefined {
+  const loginFile = serviceFiles(hub.folder).login
+  if (!existsSync(loginFile)) return undefined
+  const folderOf = (role: string): string => run.credentials(environment, role).folder
+  const mayRetire = (replacedAt: number): boolean => Date.now() - replacedAt > IN_FLIGHT_MS
+  return {
+    everyMs: renewalPeriodMs(readHostLogin(loginFile).lifetimeMs),
+    async run(signal) {
+      const [denied] = (await renewHost({ loginFile, folderOf, mayRetire }, signal)).denied
+      if (denied !== undefined) throw denied.error
+    },
+  }
+}

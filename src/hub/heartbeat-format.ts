@@ -1,0 +1,112 @@
+/**
+ * The record in which the maintenance service keeps its heartbeat and the result of each job, and what that record says
+ * about the service. Pure, and also runs in the browser.
+ */
+import { fieldsIn } from '../base/json/record.ts'
+import { spanText } from '../base/text/span.ts'
+import { catalogFolder } from './catalog-format.ts'
+import { WHOLE_HUB } from './entry-index.ts'
+import { section, type StatusFinding, type StatusSection } from './status-format.ts'
+
+export const JOBS = ['backup', 'rotate', 'sync', 'renew'] as const
+export type JobName = (typeof JOBS)[number]
+
+export interface JobResult {
+  /** When the last run ended, in Unix ms. */
+  readonly at: number
+  /** The number of failed runs since the last success. */
+  readonly failures: number
+  readonly error?: string | undefined
+}
+
+export interface Heartbeat {
+  /** Identifies the process that runs the jobs. */
+  readonly instance: string
+  readonly host: string
+  readonly at: number
+  readonly intervalMs: number
+  readonly isStopped: boolean
+  /** The digest of the service's plenum.yaml. */
+  readonly declarations: string
+  /** Null if the job has not finished its first run. */
+  readonly jobs: Readonly<Partial<Record<JobName, JobResult | null>>>
+}
+
+/** A service counts as dead after this many intervals without a heartbeat. */
+export const MISSED_BEATS = 4
+const MAX_CLOCK_SKEW_MS = 300_000
+
+export const INSTALL_MAINTENANCE = 'run `plenum monitor invite --host HOST`, and pass the token to `plenum monitor join` there'
+
+export function heartbeatPath(hub: string): string {
+  return `${catalogFolder(hub)}/${WHOLE_HUB}/maintenance`
+}
+
+/** Returns undefined if the record is damaged or has another version. */
+export function parseHeartbeat(stored: unknown): Heartbeat | undefined {
+  const { version, instance, host, at, intervalMs, isStopped, declarations, jobs } = fieldsIn(stored)
+  if (version !== 1 || typeof instance !== 'string' || typeof host !== 'string') return undefined
+  if (typeof at !== 'number' || typeof intervalMs !== 'number' || typeof declarations !== 'string') return undefined
+  const known = Object.entries(fieldsIn(jobs)).filter(([name]) => JOBS.some((job) => job === name))
+  if (typeof isStopped !== 'boolean' || !known.every(([, result]) => result === null || isResult(result))) return undefined
+  return { instance, host, at, intervalMs, isStopped, declarations, jobs: Object.fromEntries(known) }
+}
+
+function isResult(value: unknown): value is JobResult {
+  const { at, failures, error } = fieldsIn(value)
+  return typeof at === 'number' && typeof failures === 'number' && ['string', 'undefined'].includes(typeof error)
+}
+
+/** The digests that the service's plenum.yaml must match. */
+export interface ExpectedDeclarations {
+  readonly applied: string | undefined
+  readonly checkout?: string | undefined
+}
+
+export function maintenanceSection(beat: Heartbeat | undefined, expected: ExpectedDeclarations, now: number): StatusSection {
+  if (beat === undefined)
+    return section('maintenance', null, [problem('no maintenance service has reported to Vault', INSTALL_MAINTENANCE)])
+  const jobs = JOBS.filter((job) => beat.jobs[job] !== undefined)
+  const findings = [
+    ...silenceOf(beat, now),
+    ...outdatedOf(beat, expected),
+    ...jobs.flatMap((job) => findingsOfJob(job, beat, now)),
+  ]
+  return section('maintenance', `running on ${beat.host}: ${['monitor', ...jobs].join(', ')}`, findings)
+}
+
+const problem = (message: string, hint: string): StatusFinding => ({ state: 'problem', message, hint })
+const journalOn = (host: string): string => `on ${host}, run \`journalctl -u 'plenum-maintenance-*'\``
+const ago = (at: number, now: number): string => `${spanText((now - at) / 1000)} ago`
+
+function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number): StatusFinding[] {
+  if (isStopped) return [problem(`the service on ${host} stopped ${ago(at, now)}, so no job runs`, journalOn(host))]
+  if (now - at > MISSED_BEATS * intervalMs)
+    return [problem(`the last heartbeat came from ${host} ${ago(at, now)}, so no job runs`, journalOn(host))]
+  if (at - now > MAX_CLOCK_SKEW_MS)
+    return [problem(`the heartbeat from ${host} is dated in the future`, 'compare the clocks of both machines')]
+  return []
+}
+
+function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: ExpectedDeclarations): StatusFinding[] {
+  if (declarations !== (applied ?? declarations) && declarations !== checkout)
+    return [problem(`the service on ${host} has an outdated plenum.yaml`, INSTALL_MAINTENANCE)]
+  if (declarations !== (applied ?? declarations))
+    return [problem(`the plenum.yaml on ${host} and in this checkout is not the one that was last applied`, 'run `plenum plan`')]
+  if (declarations !== (checkout ?? declarations))
+    return [
+      problem(
+        `the plenum.yaml on ${host} differs from this checkout's`,
+        `update this checkout, or apply it and then ${INSTALL_MAINTENANCE}`,
+      ),
+    ]
+  return []
+}
+
+function findingsOfJob(job: JobName, { host, jobs }: Heartbeat, now: number): StatusFinding[] {
+  const result = jobs[job]
+  if (!result) return [{ state: 'not-checked', message: `the first ${job} job has not finished`, hint: null }]
+  if (result.failures === 0) return []
+  const times = result.failures === 1 ? '' : ` ${result.failures} times, last`
+  return [problem(`${job} failed${times} ${ago(result.at, now)}: ${result.error}`, journalOn(host))]
+}
