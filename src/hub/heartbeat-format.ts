@@ -36,7 +36,8 @@ export interface Heartbeat {
 export const MISSED_BEATS = 4
 const MAX_CLOCK_SKEW_MS = 300_000
 
-export const INSTALL_MAINTENANCE = 'run `plenum monitor invite --host HOST`, and pass the token to `plenum monitor join` there'
+export const INSTALL_MAINTENANCE =
+  'run `plenum monitor invite --host HOST`, and pass the token to `plenum monitor join` there'
 
 export function heartbeatPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/maintenance`
@@ -48,7 +49,8 @@ export function parseHeartbeat(stored: unknown): Heartbeat | undefined {
   if (version !== 1 || typeof instance !== 'string' || typeof host !== 'string') return undefined
   if (typeof at !== 'number' || typeof intervalMs !== 'number' || typeof declarations !== 'string') return undefined
   const known = Object.entries(fieldsIn(jobs)).filter(([name]) => JOBS.some((job) => job === name))
-  if (typeof isStopped !== 'boolean' || !known.every(([, result]) => result === null || isResult(result))) return undefined
+  if (typeof isStopped !== 'boolean' || !known.every(([, result]) => result === null || isResult(result)))
+    return undefined
   return { instance, host, at, intervalMs, isStopped, declarations, jobs: Object.fromEntries(known) }
 }
 
@@ -63,7 +65,11 @@ export interface ExpectedDeclarations {
   readonly checkout?: string | undefined
 }
 
-export function maintenanceSection(beat: Heartbeat | undefined, expected: ExpectedDeclarations, now: number): StatusSection {
+export function maintenanceSection(
+  beat: Heartbeat | undefined,
+  expected: ExpectedDeclarations,
+  now: number,
+): StatusSection {
   if (beat === undefined)
     return section('maintenance', null, [problem('no maintenance service has reported to Vault', INSTALL_MAINTENANCE)])
   const jobs = JOBS.filter((job) => beat.jobs[job] !== undefined)
@@ -89,10 +95,8 @@ function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number):
 }
 
 function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: ExpectedDeclarations): StatusFinding[] {
-  if (declarations !== (applied ?? declarations) && declarations !== checkout)
-    return [problem(`the service on ${host} has an outdated plenum.yaml`, INSTALL_MAINTENANCE)]
   if (declarations !== (applied ?? declarations))
-    return [problem(`the plenum.yaml on ${host} and in this checkout is not the one that was last applied`, 'run `plenum plan`')]
+    return [problem(`the service on ${host} has an outdated plenum.yaml`, INSTALL_MAINTENANCE)]
   if (declarations !== (checkout ?? declarations))
     return [
       problem(

@@ -31,7 +31,12 @@ const backup = z.strictObject({
     description: "The public keys to encrypt for: age1…, or files of age or PGP keys in the hub's folder.",
   }),
   every: text.default('1d').meta({ description: 'How often to take a backup. Default and maximum: 1d.' }),
-  keep: z.int().min(0).max(999_999).default(30).meta({ description: 'How many backups to keep; 0 keeps all. Default: 30.' }),
+  keep: z
+    .int()
+    .min(0)
+    .max(999_999)
+    .default(30)
+    .meta({ description: 'How many backups to keep; 0 keeps all. Default: 30.' }),
   test_every: z.int().min(0).max(999_999).default(7).meta({
     description: 'Run a restore test on every Nth backup; 0 runs none. Default: 7.',
   }),
@@ -48,7 +53,8 @@ const maintenance = z.strictObject({
     description: "Copy Airflow's database to Vault at each interval, as `plenum sync --once` does. Default: false.",
   }),
   audit_logs: z.array(text).optional().meta({
-    description: "The absolute paths of the audit logs on the service's host. Default: the log of a single server there.",
+    description:
+      "The absolute paths of the audit logs on the service's host. Default: the log of a single server there.",
   }),
   skip: z.array(z.enum(MONITOR_CHECKS)).default([]).meta({ description: "The monitor's checks to skip." }),
   listen: text.default('127.0.0.1:9466').meta({

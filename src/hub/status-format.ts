@@ -65,7 +65,11 @@ const FORMAT = 1
 export const MAX_PROBE_AGE_MS: number = 36 * 3_600_000
 
 /** `maintenance` is the digest that the maintenance service's plenum.yaml must have. */
-export function statusText(sections: readonly DatedSection[], probes?: readonly object[], maintenance?: string): string {
+export function statusText(
+  sections: readonly DatedSection[],
+  probes?: readonly object[],
+  maintenance?: string,
+): string {
   return JSON.stringify({ format: FORMAT, sections, probes, maintenance })
 }
 

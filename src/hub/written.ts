@@ -3,6 +3,7 @@
  * them to a `Hub`, and no later step uses them.
  */
 import type { AgentRule } from './agent-schema.ts'
+import type { MaintenanceSettings } from './maintenance-schema.ts'
 import type { WrittenEnvVar } from './env-vars-schema.ts'
 import type { AirflowLocation } from './location-schema.ts'
 import type { AllowList, Hub, Pipeline } from './hub.ts'
@@ -117,6 +118,7 @@ export interface WrittenEnvironment {
   readonly containers?: boolean | undefined
   readonly airflow_location?: AirflowLocation | undefined
   readonly agent?: AgentRule | undefined
+  readonly maintenance?: MaintenanceSettings | undefined
   readonly env_files?: readonly string[] | undefined
   /** Validated by `overrides.ts`. */
   readonly overrides?: unknown

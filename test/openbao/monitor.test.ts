@@ -62,7 +62,7 @@ const watch = (more: Partial<MonitorOptions> = {}) =>
   new Monitor(hub, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
 
 const watchSync = () =>
-  watch({ skip: CHECKS.filter((name) => name !== 'sync'), syncUrl: `http://127.0.0.1:${syncPort}` })
+  watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'sync'), syncUrl: `http://127.0.0.1:${syncPort}` })
 const lacks = (name: string): boolean => spawnSync(name, ['--version']).status !== 0
 
 function launch(command: string, ...args: string[]) {
@@ -160,7 +160,7 @@ it('detects expiries as the days pass', async () => {
 })
 
 it('detects a stopped rotation, and a login that is untested or stale', async () => {
-  const monitor = () => watch({ skip: CHECKS.filter((name) => name !== 'rotations') })
+  const monitor = () => watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'rotations') })
   const failAt = (stage: string) => writeFileSync(c.at('provider.sh'), `test "$1" != ${stage}`)
   const rotate = () => plenum.rotateEntry(hub, 'tide', { ...c.how(), afterMs: 0 })
   for (const [stage, alert] of [

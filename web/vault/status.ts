@@ -4,7 +4,13 @@
  */
 import { fieldsIn } from '../../src/base/json/record.ts'
 import { heartbeatPath, maintenanceSection, parseHeartbeat } from '../../src/hub/heartbeat-format.ts'
-import { type DatedSection, parseMaintenanceDigest, parseStatus, statusPath, withEnvironment } from '../../src/hub/status-format.ts'
+import {
+  type DatedSection,
+  parseMaintenanceDigest,
+  parseStatus,
+  statusPath,
+  withEnvironment,
+} from '../../src/hub/status-format.ts'
 import { kv } from './kv.ts'
 import { runLocally } from './local.ts'
 import { isRequestFailure } from './request.ts'

@@ -16,7 +16,8 @@ const DRILL = `a drill is due, because the maintenance service ran no test. Run 
 export async function checkBackup({ session, backup }: CheckContext): Promise<Outcome> {
   const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await backup()
   const planned = session.target.maintenance?.backup
-  const isRequired = (planned ?? readClusterFolder({ hub: session.hub.file, environment: session.environment })) !== undefined
+  const isRequired =
+    (planned ?? readClusterFolder({ hub: session.hub.file, environment: session.environment })) !== undefined
   const age = backupAge('plenum_backup_age_seconds', last, lastLost)
   const testAge = backupAge('plenum_proven_backup_age_seconds', proven, provenLost)
   const failure = failed && `${failed.name}: ${failed.code}`
@@ -29,7 +30,9 @@ export async function checkBackup({ session, backup }: CheckContext): Promise<Ou
     findings.push((isRequired ? problem : note)('none recorded since Vault was created or restored', BACK_UP))
   else if (age.value > LIMITS.backupAge) findings.push(problem(`no recent backup: ${notesOf(age).join()}`, BACK_UP))
   if (isUntested ? isRequired && last !== undefined : testAge.value > LIMITS.restoreTestAge)
-    findings.push(problem(`no recent restore test: ${notesOf(testAge).join()}`, planned === undefined ? BACK_UP : DRILL))
+    findings.push(
+      problem(`no recent restore test: ${notesOf(testAge).join()}`, planned === undefined ? BACK_UP : DRILL),
+    )
   return {
     summary: findings.length > 0 ? undefined : `${spanText(age.value)} ago${isUntested ? ', restore not tested' : ''}`,
     findings,

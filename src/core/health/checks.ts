@@ -87,7 +87,11 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   masking: { title: 'log masking', run: checkMasking },
   rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
   backup: { title: 'backups', run: checkBackup, needsOperator: true },
-  maintenance: { title: 'the maintenance service', run: checkMaintenance, appliesTo: ({ target }) => !!target.maintenance },
+  maintenance: {
+    title: 'the maintenance service',
+    run: checkMaintenance,
+    appliesTo: ({ target }) => !!target.maintenance,
+  },
   review: { title: 'access reviews', command: 'monitor --once' },
   sync: { title: 'sync', command: 'sync status' },
   audit: { title: 'audit logs', command: 'monitor --once' },
@@ -112,7 +116,9 @@ export async function runChecks(session: Session, selection: Selection): Promise
 export async function measure(session: Session, selection: Selection): Promise<Outcomes> {
   const context = createContext(session, selection)
   const running = new Map<CheckName, Promise<Outcome>>()
-  for (const name of NAMES.filter((one) => selection.checks.includes(one) && CHECKS[one].appliesTo?.(session) !== false)) {
+  for (const name of NAMES.filter(
+    (one) => selection.checks.includes(one) && CHECKS[one].appliesTo?.(session) !== false,
+  )) {
     const earlier = Promise.all(CHECKS[name].after?.flatMap((one) => running.get(one) ?? []) ?? [])
     running.set(
       name,
@@ -143,7 +149,9 @@ export function resultsOf(outcomes: Outcomes, own: readonly CheckName[] = []): C
     const { title, command = 'status', appliesTo } = CHECKS[name]
     const outcome = outcomes.get(name)
     if (outcome === undefined)
-      return own.includes(name) || appliesTo !== undefined ? [] : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
+      return own.includes(name) || appliesTo !== undefined
+        ? []
+        : resultOf(name, notChecked(title, `run \`plenum ${command}\``, { omitted: true }))
     const { findings, summary = `${title}: ok` } = outcome
     return (findings.length > 0 ? findings : [note(summary)]).map((one) => resultOf(name, one))
   })

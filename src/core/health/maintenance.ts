@@ -24,7 +24,11 @@ export const HEARTBEAT: VaultRecord<Heartbeat | undefined> = {
 export function declarationsDigest({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): string | undefined {
   if (target.maintenance === undefined) return undefined
   const entries = hub.entries.map(({ path, copies = [], rotate: rule }) =>
-    JSON.stringify([path, copies, rule && [rule.by, rule.everyMs, rule.graceMs, rule.field, rule.admin, rule.users, rule.command]]),
+    JSON.stringify([
+      path,
+      copies,
+      rule && [rule.by, rule.everyMs, rule.graceMs, rule.field, rule.admin, rule.users, rule.command],
+    ]),
   )
   const addresses = target.kind === 'remote' ? [target.address, ...target.otherAddresses] : []
   const roles = accessOf(hub, target).roles.map(({ name }) => name)
@@ -43,5 +47,9 @@ export async function checkMaintenance({ session }: CheckContext): Promise<Outco
   const expected = { applied: published.maintenance, checkout: declarationsDigest(session) }
   const { summary, findings } = maintenanceSection(content, expected, Date.now())
   const problems = findings.flatMap(({ state, message }) => (state === 'problem' ? message : []))
-  return { summary: summary ?? undefined, findings, samples: [sample('plenum_maintenance_problems', problems.length, {}, problems)] }
+  return {
+    summary: summary ?? undefined,
+    findings,
+    samples: [sample('plenum_maintenance_problems', problems.length, {}, problems)],
+  }
 }

@@ -1,7 +1,13 @@
 /** The status record in Vault, which teammates, the monitor and the web UI read. */
 import { parseRecord } from '../../base/json/record.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
-import { type DatedSection, parseMaintenanceDigest, parseStatus, statusPath, statusText } from '../../hub/status-format.ts'
+import {
+  type DatedSection,
+  parseMaintenanceDigest,
+  parseStatus,
+  statusPath,
+  statusText,
+} from '../../hub/status-format.ts'
 import { readSecret, writeSecret } from '../../vault/index.ts'
 import type { Session } from '../entries/find.ts'
 import { isLostRace } from '../records/vault-record.ts'

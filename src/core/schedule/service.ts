@@ -12,6 +12,10 @@ export interface Service extends Invocation {
   readonly port?: number | undefined
   /** If true, the service starts only if its environment file exists. That file holds the secret variables. */
   readonly needsVariables?: boolean | undefined
+  /** Additional groups of the service's user. */
+  readonly groups?: readonly string[] | undefined
+  /** The units that start before this one and stop after it. */
+  readonly after?: readonly string[] | undefined
 }
 
 /** The restrictions under which Node still runs, as lines of a `[Service]` section. */
@@ -49,12 +53,12 @@ export function serviceUnit(service: Service): string {
   return `[Unit]
 Description=${unitText(summary)}
 Wants=network-online.target
-After=network-online.target
+After=${['network-online.target', ...(service.after ?? [])].join(' ')}
 StartLimitIntervalSec=0
 
 [Service]
 Type=exec
-${unitBody(service, needsVariables)}Restart=on-failure
+${unitBody(service, needsVariables)}${lines('SupplementaryGroups', service.groups ?? [])}Restart=on-failure
 RestartSec=10
 RestartPreventExitStatus=2
 UMask=0077

@@ -50,10 +50,10 @@ export async function inviteMaintenanceHost(open: OpenHub, options: InviteOption
     const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
     for (const role of timers) await writeTimerRole(open, role, session)
     const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []
-    const delivery: Partial<Delivery> = {
+    const delivery = {
       files,
       hubFile: relative(hub.folder, hub.file),
-      ...{ listen: listenAddressOf(settings) },
+      listen: listenAddressOf(settings),
       backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
       variables: variables?.reveal(),
       shares,
@@ -67,7 +67,11 @@ export async function inviteMaintenanceHost(open: OpenHub, options: InviteOption
 }
 
 /** Returns the declarations, the recipients' key files and the scripts of rotation rules. No value is sent. */
-function filesToSend({ hub, environment }: OpenHub, recipients: readonly string[], observer: Observer): Delivery['files'] {
+function filesToSend(
+  { hub, environment }: OpenHub,
+  recipients: readonly string[],
+  observer: Observer,
+): Delivery['files'] {
   const commands = hub.entries.flatMap(({ rotate }) => (rotate?.by === 'command' ? [rotate.command] : []))
   const scripts = commands.flat().map((word) => resolve(hub.folder, word))
   const needed = [
@@ -85,20 +89,27 @@ function filesToSend({ hub, environment }: OpenHub, recipients: readonly string[
   return [...new Set(needed)].map((file) => {
     const path = relative(hub.folder, file)
     if (!isDeliverable(path))
-      throw usageError(`the maintenance service needs ${shown(file)}, which cannot be sent`, "move it into the hub's folder")
+      throw usageError(
+        `the maintenance service needs ${shown(file)}, which cannot be sent`,
+        "move it into the hub's folder",
+      )
     return { path, text: readStoredFile(file).toString(), isProgram: isExecutable(file) }
   })
 }
 
 function isScript(file: string): boolean {
-  return statSync(file, { throwIfNoEntry: false })?.isFile() === true && readStoredFile(file).subarray(0, 2).toString() === '#!'
+  return (
+    statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
+    readStoredFile(file).subarray(0, 2).toString() === '#!'
+  )
 }
 
 async function unsealShares(session: Session, given: NonNullable<InviteOptions['autoUnseal']>): Promise<string[]> {
   const { type, threshold } = await sealStatus(session.client, session.signal)
   if (type !== 'shamir') throw usageError(`this Vault unseals itself with its ${type} seal`, 'omit --auto-unseal')
   const keys = join(clusterPath({ hub: session.hub.file, environment: session.environment }), 'keys')
-  const found = given.shares ?? (given.identities.files.length > 0 ? await openKeyFiles(keys, 'share', given.identities) : [])
+  const found =
+    given.shares ?? (given.identities.files.length > 0 ? await openKeyFiles(keys, 'share', given.identities) : [])
   const shares = [...new Set(found.map((share) => share.reveal().trim()))]
   if (shares.length >= threshold) return shares.slice(0, threshold)
   throw usageError(

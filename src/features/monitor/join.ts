@@ -35,14 +35,19 @@ export async function previewJoin(invitation: Invitation, signal: AbortSignal): 
 }
 
 /** @throws {CommandError | ProblemsError | VaultError} */
-export async function joinMaintenance(invitation: Invitation, { observer, signal }: OperationOptions): Promise<JoinedService> {
+export async function joinMaintenance(
+  invitation: Invitation,
+  { observer, signal }: OperationOptions,
+): Promise<JoinedService> {
   const { unit, hubFolder } = placeOf(invitation)
   const installed = readInstalledServer()
-  const server = installed !== undefined && invitation.vault.addresses.includes(installed.address) ? installed : undefined
+  const server =
+    installed !== undefined && invitation.vault.addresses.includes(installed.address) ? installed : undefined
   const { login, details } = await redeemInvitation(invitation, signal, serviceFiles(hubFolder).login)
   const { delivery, started } = await orUsedUp(invitation, async () => {
     const { data } = DELIVERY.safeParse(details.reveal())
-    if (data === undefined) throw new CommandError('invitation-invalid', 'the invitation needs another version of Plenum')
+    if (data === undefined)
+      throw new CommandError('invitation-invalid', 'the invitation needs another version of Plenum')
     const { host, port } = data.listen
     if (!(await isUnitActive(unit)))
       await requireFreePort(host, port, 'stop an earlier `plenum monitor`, or set `maintenance.listen` in plenum.yaml')
@@ -87,14 +92,13 @@ async function requireBackupFolder({ backupFolder: folder }: Delivery): Promise<
 }
 
 async function awaitStart(unit: string, delivery: Delivery, signal: AbortSignal): Promise<MaintenanceState> {
-  const isUp = (state: MaintenanceState | undefined): state is MaintenanceState =>
-    state?.role === 'active' || state?.role === 'standby'
+  const isUp = (state: MaintenanceState | undefined): boolean => state?.role === 'active' || state?.role === 'standby'
   const { state } = await waitUntil(
     { waitMs: START_MS, intervalMs: 500, signal },
     async () => ({ state: await fetchState(delivery), isActive: await isUnitActive(unit) }),
     (seen) => isUp(seen.state) || !seen.isActive,
   )
-  if (isUp(state)) return state
+  if (state !== undefined && isUp(state)) return state
   throw new CommandError('install-failed', `${unit} did not start${state?.detail ? `: ${state.detail}` : ''}`, {
     hint: `see \`journalctl -u ${unit}\``,
   })

@@ -155,7 +155,8 @@ export class Maintenance {
     }
     this.#become('active')
     for (const job of jobs)
-      if (!this.#running.has(job.name) && isDue(job.everyMs, this.#state.jobs[job.name], intervalMs, Date.now())) this.#start(job)
+      if (!this.#running.has(job.name) && isDue(job.everyMs, this.#state.jobs[job.name], intervalMs, Date.now()))
+        this.#start(job)
   }
 
   async #inVault<T>(signal: AbortSignal, work: (at: RecordTarget) => Promise<T>): Promise<T> {
@@ -166,19 +167,21 @@ export class Maintenance {
 
   #start(job: Job): void {
     const stop = new AbortController()
-    const { name } = job
     const ended = this.#runJob(job, stop.signal)
       .catch(reasonOf)
-      .then((error) => {
-        this.#running.delete(name)
-        if (stop.signal.aborted || this.#options.signal.aborted) return
-        const last = this.#state.jobs[name]
-        this.#state = { ...this.#state, jobs: { ...this.#state.jobs, [name]: resultAfter(last, error, Date.now()) } }
-        if (error !== undefined) this.#options.log(`${name} failed: ${error}`)
-        else if (last?.failures !== 0 || name === 'backup') this.#options.log(`${name} succeeded`)
-        if (error !== undefined || last?.failures !== 0) this.#wake.abort()
-      })
-    this.#running.set(name, { stop, ended })
+      .then((error) => this.#finish(job.name, error, stop.signal.aborted))
+    this.#running.set(job.name, { stop, ended })
+  }
+
+  #finish(name: JobName, error: string | undefined, wasStopped: boolean): void {
+    const { log, signal } = this.#options
+    this.#running.delete(name)
+    if (wasStopped || signal.aborted) return
+    const last = this.#state.jobs[name]
+    this.#state = { ...this.#state, jobs: { ...this.#state.jobs, [name]: resultAfter(last, error, Date.now()) } }
+    const isNews = error !== undefined || last?.failures !== 0
+    if (isNews || name === 'backup') log(error === undefined ? `${name} succeeded` : `${name} failed: ${error}`)
+    if (isNews) this.#wake.abort()
   }
 
   /** Returns why the job failed, or undefined if it succeeded. */
@@ -189,7 +192,15 @@ export class Maintenance {
       return `this host has no credentials for the ${name} role`
     const [program = '', ...first] = this.#options.program
     const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, ...env } = variables.all()
-    const line = [...first, ...args, `--hub=${hub.file}`, `--env=${environment}`, '--json', '-q', ...this.#options.flags]
+    const line = [
+      ...first,
+      ...args,
+      `--hub=${hub.file}`,
+      `--env=${environment}`,
+      '--json',
+      '-q',
+      ...this.#options.flags,
+    ]
     const options = { env, cwd: hub.folder, stderr: 'inherit', timeoutMs: JOB_TIMEOUT_MS, signal } as const
     const { failure, stdout } = await run(program, line, options)
     return failure && (firstErrorIn(stdout) ?? `\`plenum ${args[0]}\` ${failure}`)

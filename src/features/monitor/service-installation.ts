@@ -28,7 +28,11 @@ export function placeOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environme
 }
 
 /** `server` is the node of the hub's Vault on this host, if there is one. */
-export function serviceInstallation(login: HostLogin, delivery: Delivery, server: InstalledServer | undefined): Installation {
+export function serviceInstallation(
+  login: HostLogin,
+  delivery: Delivery,
+  server: InstalledServer | undefined,
+): Installation {
   const { name, unit, home, hubFolder } = placeOf(login)
   const { backupFolder, variables } = delivery
   const at = serviceFiles(hubFolder)
@@ -36,7 +40,11 @@ export function serviceInstallation(login: HostLogin, delivery: Delivery, server
   const shares = delivery.shares && sensitive(`${delivery.shares.join('\n')}\n`)
   const { caCert } = login.vault
   const files: SystemFile[] = [
-    ...delivery.files.map(({ path, text, isProgram }) => ({ path: join(hubFolder, path), text, mode: isProgram ? 0o700 : 0o600 })),
+    ...delivery.files.map(({ path, text, isProgram }) => ({
+      path: join(hubFolder, path),
+      text,
+      mode: isProgram ? 0o700 : 0o600,
+    })),
     { path: at.login, text: hostLoginText(login), mode: 0o600 },
     ...(caCert === undefined ? [] : [{ path: at.ca, text: caCert, mode: 0o600 }]),
     ...(shares === undefined ? [] : [{ path: at.shares, text: shares, mode: 0o600 }]),
@@ -92,6 +100,8 @@ function sealFiles({ clusterFolder, address }: InstalledServer, folder: string):
   return [
     ...[join(clusterFolder, 'cluster.json'), ...keys].flatMap((file) => copy(file, basename(file))),
     // A restore test looks for these in the first node's folder.
-    ...['seal.env', 'transit-ca.pem'].flatMap((file) => copy(join(clusterFolder, node, file), join(nodes[0]?.name ?? '', file))),
+    ...['seal.env', 'transit-ca.pem'].flatMap((file) =>
+      copy(join(clusterFolder, node, file), join(nodes[0]?.name ?? '', file)),
+    ),
   ]
 }

@@ -110,7 +110,12 @@ export async function readHubSections(session: Session, survey: Survey | undefin
 /** `reason` says why the checks that are not `done` were skipped. */
 function reportOf({ target }: OpenHub, done: Outcomes, reason: string): StatusReport {
   const filled = (names: readonly CheckName[]): Outcomes =>
-    new Map<CheckName, Outcome>([...names.filter((name) => name !== 'maintenance' || target.maintenance).map((name) => [name, { findings: [notChecked(reason)] }] as const), ...done])
+    new Map<CheckName, Outcome>([
+      ...names
+        .filter((name) => name !== 'maintenance' || target.maintenance)
+        .map((name) => [name, { findings: [notChecked(reason)] }] as const),
+      ...done,
+    ])
   return { sections: sectionsOf(filled(SECTIONS), Date.now()), checks: resultsOf(filled([...SECTIONS, ...IN_SESSION])) }
 }
 

@@ -17,9 +17,19 @@ export function checkMaintenance({ draft: { hub }, document, findings }: RuleCon
       if (ms < 1000 || ms > (durationMs(max) ?? 0))
         complain(keys, `${keys.at(-1)} must be a duration from 1s to ${max}`, `for example  ${keys.at(-1)}: ${max}`)
     }
-    const { backup, interval, rotate_every: rotateEvery, retire_after: retireAfter, audit_logs: logs = [] } = maintenance
+    const {
+      backup,
+      interval,
+      rotate_every: rotateEvery,
+      retire_after: retireAfter,
+      audit_logs: logs = [],
+    } = maintenance
     if (kind !== 'remote')
-      complain([], 'the maintenance service needs a Vault with an address', 'for a Vault on this machine, use --schedule')
+      complain(
+        [],
+        'the maintenance service needs a Vault with an address',
+        'for a Vault on this machine, use --schedule',
+      )
     requireDuration(['interval'], interval, '5m')
     requireDuration(['rotate_every'], rotateEvery, '1d')
     requireDuration(['retire_after'], retireAfter, '365d')
@@ -27,7 +37,11 @@ export function checkMaintenance({ draft: { hub }, document, findings }: RuleCon
     if (listenAddressOf(maintenance) === undefined)
       complain(['listen'], 'listen must be HOST:PORT', 'for example  listen: 127.0.0.1:9466')
     if (backup !== undefined && !isHostPath(backup.to) && !/^s3:\/\/\S+$/.test(backup.to))
-      complain(['backup', 'to'], 'expected an absolute path or s3://BUCKET/FOLDER', 'for example  to: /var/backups/plenum')
+      complain(
+        ['backup', 'to'],
+        'expected an absolute path or s3://BUCKET/FOLDER',
+        'for example  to: /var/backups/plenum',
+      )
     if (!logs.every(isHostPath))
       complain(['audit_logs'], 'expected absolute paths', 'for example  audit_logs: [/var/log/plenum]')
   }

@@ -26,7 +26,7 @@ const ONCE = '--once -q --skip backup review'
 const BROKER = 'airflow/connections/trading/broker'
 
 function following(log: string): Monitor {
-  const skip = CHECKS.filter((name) => name !== 'audit')
+  const skip = MONITOR_CHECKS.filter((name) => name !== 'audit')
   return new Monitor(open(), {
     interval: 1000,
     fullEvery: 1000,

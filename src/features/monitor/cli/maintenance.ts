@@ -29,7 +29,9 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
     inviteMaintenanceHost(hub, { host, lifetimeMs, autoUnseal, variables, observer: screen, signal }),
   )
   if (autoUnseal !== undefined)
-    screen.warn(`${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`)
+    screen.warn(
+      `${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`,
+    )
   screen.say(`pass this invitation to \`plenum monitor join\` on ${host}; it works once, until ${isoMinute(expiresAt)}`)
   if (screen.json) screen.document({ host, invitation: token.reveal(), expiresAt })
   else screen.verbatim(`${token.reveal()}\n`)
@@ -55,7 +57,9 @@ function report({ unit, role, detail, jobs, unsealsServer }: JoinedService, scre
   screen.print(`${unit} is installed and ${role === 'standby' ? 'on standby' : role}${detail ? `: ${detail}` : ''}`)
   const results = role === 'active' ? Object.entries(jobs) : []
   for (const [name, result] of results)
-    screen.print(`  ${name.padEnd(8)}${result === null ? 'still running' : result.error ? `FAILED: ${result.error}` : 'ok'}`)
+    screen.print(
+      `  ${name.padEnd(8)}${result === null ? 'still running' : result.error ? `FAILED: ${result.error}` : 'ok'}`,
+    )
   if (unsealsServer) screen.say('the server on this host now unseals itself at every start')
   if (role !== 'failing' && results.every(([, result]) => !result?.failures)) return 0
   screen.say(`the service keeps retrying: fix the cause, or see \`journalctl -u ${unit}\``)

@@ -93,7 +93,10 @@ async function serve(
   screen: Screen,
 ): Promise<number> {
   // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the hub.
-  const status = { health: () => ({ status: 'ok' as const, maintenance: jobs?.state() }), metrics: () => watch.metrics() }
+  const status = {
+    health: () => ({ status: 'ok' as const, maintenance: jobs?.state() }),
+    metrics: () => watch.metrics(),
+  }
   const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
   if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
   screen.document({ url: listener?.url ?? null })

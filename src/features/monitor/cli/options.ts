@@ -60,7 +60,8 @@ export const INVITE_OPTIONS = {
     parse: parseDuration,
   },
   '--variables <file>': 'file of NAME=VALUE lines for the service, such as the keys of an S3 bucket',
-  '--auto-unseal': "DANGER: store unseal shares on the host, for restarts and restore tests; its disk then opens Vault's data",
+  '--auto-unseal':
+    "DANGER: store unseal shares on the host, for restarts and restore tests; its disk then opens Vault's data",
   '--identity <file>': { help: 'private age or PGP key that decrypts a share from `cluster init`', repeat: true },
   '--shares <file>': { help: 'file with one encrypted key share, or with one plaintext share per line', repeat: true },
 } as const

@@ -121,7 +121,12 @@ export const ALERTS: readonly Alert[] = [
     'no backup from the last 8 days has passed a restore test',
   ),
   warning('PlenumAccessReviewDue', ['plenum_access_review_left_seconds', '<', 0], 0, 'an access review is due'),
-  warning('PlenumMaintenanceFailing', ['plenum_maintenance_problems', '>', 0], 10, 'a job fails, or the maintenance service is stopped or outdated'),
+  warning(
+    'PlenumMaintenanceFailing',
+    ['plenum_maintenance_problems', '>', 0],
+    10,
+    'a job fails, or the maintenance service is stopped or outdated',
+  ),
   warning('PlenumSyncFailing', ['plenum_sync_problems', '>', 0], 5, 'plenum sync is lagging or needs manual action'),
 ]
 

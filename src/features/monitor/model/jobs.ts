@@ -51,7 +51,13 @@ export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceS
     jobs.push({
       name: 'rotate',
       everyMs: msOf(settings.rotate_every),
-      args: ['rotate', '--due', '--yes', ...flag('after', settings.retire_after), ...flag('audit-log', ...inputs.auditLogs)],
+      args: [
+        'rotate',
+        '--due',
+        '--yes',
+        ...flag('after', settings.retire_after),
+        ...flag('audit-log', ...inputs.auditLogs),
+      ],
     })
   if (settings.sync) jobs.push({ name: 'sync', everyMs: msOf(settings.interval), args: ['sync', '--once'] })
   if (inputs.canRenew) jobs.push({ name: 'renew', everyMs: 24 * HOUR_MS, args: ['cluster', 'renew'] })

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest'
+import { firstErrorIn, isDue, mayLead } from './jobs.ts'
+
+const [MINUTE, DAY] = [60_000, 86_400_000]
+
+it.each([
+  [0, DAY],
+  [1, MINUTE],
+  [2, 4 * MINUTE],
+  [3, 16 * MINUTE],
+  [900, 60 * MINUTE],
+])('after %i failures, runs a daily job again after %i ms', (failures, delay) => {
+  expect([delay - 1, delay].map((now) => isDue(DAY, { at: 0, failures }, 30_000, now))).toEqual([false, true])
+})
+
+it('does not wait for a result that is dated in the future', () => {
+  expect(isDue(DAY, { at: 5 * DAY, failures: 0 }, 30_000, DAY)).toBe(true)
+})
+
+it("takes over only after a silence or a stop, whatever the other host's clock says", () => {
+  const other = { instance: 'a', host: 'h', at: 0, intervalMs: 1000, isStopped: false, declarations: '', jobs: {} }
+  expect([mayLead(other, 'b', 2999), mayLead(other, 'b', 3000)]).toEqual([false, true])
+  expect([mayLead({ ...other, isStopped: true }, 'b', 0), mayLead(other, 'a', 0)]).toEqual([true, true])
+})
+
+it('finds the error in a document and in a stream of events', () => {
+  expect(firstErrorIn('{\n  "errors": [{ "message": "disk full" }]\n}\n')).toBe('disk full')
+  expect(firstErrorIn('{"event":"pass"}\n{"event":"failed","errors":[{"message":"no database"}]}\n')).toBe(
+    'no database',
+  )
+  expect(firstErrorIn('')).toBeUndefined()
+})

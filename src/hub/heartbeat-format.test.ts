@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import { maintenanceSection, parseHeartbeat } from './heartbeat-format.ts'
+
+/** Version 1, as stored in Vault. */
+const STORED = JSON.parse(
+  '{"version":1,"instance":"0b0e","host":"ops-1","isStopped":false,"intervalMs":30000,"declarations":"d1","at":1000000,"jobs":{"backup":{"at":900000,"failures":0},"renew":{"at":900000,"failures":0}}}',
+)
+
+const stateOf = (changes, now = 1_000_000, applied = 'd1') => {
+  const { state, findings } = maintenanceSection(parseHeartbeat({ ...STORED, ...changes }), { applied }, now)
+  return [state, ...findings.map(({ message }) => message)].join(': ')
+}
+
+it('is ok for four intervals after a heartbeat, and no longer', () => {
+  expect(stateOf({}, 1_120_000)).toBe('ok')
+  expect(stateOf({}, 1_120_001)).toBe('problem: the last heartbeat came from ops-1 2 minutes ago, so no job runs')
+})
+
+it.each([
+  [{ at: 2_000_000 }, /^problem: .*dated in the future/],
+  [{ isStopped: true }, /^problem: .*stopped/],
+  [{ declarations: 'd0' }, /^problem: .*outdated plenum.yaml/],
+  [{ jobs: { backup: null } }, /^not-checked: the first backup job/],
+  [{ jobs: { backup: { at: 0, failures: 3, error: 'disk full' } } }, /^problem: backup failed 3 times.*disk full$/],
+  [{ jobs: { backup: { at: 0 } } }, /^problem: no maintenance service/],
+  [{ version: 2 }, /^problem: no maintenance service/],
+])('is not ok with %j', (changes, expected) => {
+  expect(stateOf(changes)).toMatch(expected)
+})

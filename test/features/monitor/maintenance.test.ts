@@ -1,0 +1,201 @@
+/**
+ * Runs the maintenance service against a real `plenum server`. The hosts are folders with the files that `monitor join`
+ * would install; test/containers runs the same under systemd.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { stringify } from 'yaml'
+import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
+import { DELIVERY } from '../../../src/features/monitor/model/delivery.ts'
+import { placeOf, serviceInstallation } from '../../../src/features/monitor/service-installation.ts'
+import { freePort } from '../../ports.helper.ts'
+import { runPlenum, type Started, startPlenum } from '../../support/plenum.helper.ts'
+import { launchServer, stopServers } from '../../support/plenum-server.helper.ts'
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 })
+
+const work = mkdtempSync(join(tmpdir(), 'plenum-maintenance-'))
+const at = (...path: string[]) => join(work, ...path)
+const started: Started[] = []
+const CANARY = 'canary-7c1f0b9e-value'
+let address: string, root: string, share: string, recipient: string
+
+const api = (path: string, body?: object, token = root) =>
+  fetch(`${address}/v1/${path}`, {
+    method: body === undefined ? 'GET' : 'POST',
+    headers: { 'X-Vault-Token': token },
+    body: body && JSON.stringify(body),
+  })
+const plenum = (...args: string[]) =>
+  runPlenum([...args, '-e', 'prod', '--trust'], {
+    cwd: at('hub'),
+    env: { HOME: at('home'), VAULT_TOKEN: root, CANARY },
+  })
+const eventually = <T>(check: () => T | Promise<T>) => vi.waitFor(check, { timeout: 90_000, interval: 400 })
+
+async function section(name: string) {
+  const { sections } = JSON.parse((await plenum('status', '--json')).stdout)
+  const { state, summary, findings } = sections.find((one) => one.name === name)
+  return `${state}: ${findings.length === 0 ? summary : findings.map(({ message, hint }) => `${message} > ${hint}`).join('\n')}`
+}
+
+function declare({ listen = '127.0.0.1:9', to = at('backups'), variables = {} } = {}) {
+  const maintenance = {
+    backup: { to, recipients: ['backup.pub'], every: '1h' },
+    interval: '1s',
+    rotate_every: '1s',
+    listen,
+  }
+  const token = { key: { generate: {} }, rotate: { by: 'generate', every: '2s', grace: '0s' } }
+  const projects = { cranes: { variables: { shift: { env: 'CANARY' }, ...variables }, secrets: { token } } }
+  const hub = { version: 1, hub: 'harbour', airflow: { version: '3.3', provider: '4.8' }, projects }
+  writeFileSync(
+    at('hub/plenum.yaml'),
+    stringify({ ...hub, environments: { prod: { vault: { address }, maintenance } } }),
+  )
+}
+
+/** Invites a host, and returns a function that starts its service. */
+async function enroll(host: string, ...flags: string[]) {
+  const invited = await plenum('monitor', 'invite', '--host', host, ...flags)
+  expect(invited).toMatchObject({ status: 0 })
+  expect(Buffer.from(invited.stdout.split('.')[1], 'base64url').toString()).not.toContain(share)
+  const { login, details } = await redeemInvitation(
+    parseInvitation(invited.stdout, 'maintenance'),
+    AbortSignal.timeout(30_000),
+  )
+  expect(JSON.stringify(details.reveal())).not.toContain(CANARY)
+  for (const { path, text, mode } of serviceInstallation(login, DELIVERY.parse(details.reveal()), undefined).files) {
+    mkdirSync(dirname(at(host, path)), { recursive: true })
+    writeFileSync(at(host, path), typeof text === 'string' ? text : text.reveal(), { mode })
+  }
+  const cwd = at(host, placeOf(login).hubFolder)
+  const start = () => {
+    // The jobs must not use this token.
+    const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token' }
+    const service = startPlenum(['monitor', '--jobs', '--trust', '-e', 'prod'], { cwd, env })
+    started.push(service)
+    return service
+  }
+  return { cwd, start }
+}
+
+async function stop(service: Started) {
+  service.child.kill()
+  expect((await service.ended).status).toBe(0)
+}
+
+const backups = () =>
+  existsSync(at('backups')) ? readdirSync(at('backups')).filter((name) => name.endsWith('.age')) : []
+
+beforeAll(async () => {
+  for (const folder of ['hub', 'home']) mkdirSync(at(folder))
+  const port = await freePort()
+  writeFileSync(
+    at('server.hcl'),
+    `storage "file" { path = "${at('data')}" }\nlistener "tcp" {\n address = "127.0.0.1:${port}"\n tls_disable = true\n}\n`,
+  )
+  await launchServer([`-config=${at('server.hcl')}`], { folder: work })
+  address = `http://127.0.0.1:${port}`
+  const keys = await (await api('sys/init', { secret_shares: 1, secret_threshold: 1 }, '')).json()
+  ;[root, share] = [keys.root_token, keys.keys_base64[0]]
+  await api('sys/unseal', { key: share })
+  recipient = await identityToRecipient(await generateIdentity())
+  writeFileSync(at('hub/backup.pub'), `${recipient}\n`)
+  writeFileSync(at('shares'), `${share}\n`, { mode: 0o600 })
+  declare()
+  expect(await plenum('up', '--yes')).toMatchObject({ status: 0 })
+})
+
+afterAll(async () => {
+  for (const { child } of started) child.kill('SIGKILL')
+  await Promise.all(started.map(({ ended }) => ended))
+  await stopServers()
+  rmSync(work, { recursive: true, force: true })
+})
+
+let first: Awaited<ReturnType<typeof enroll>>
+
+it('reports a service that is declared but has never run', async () => {
+  expect(await section('maintenance')).toMatch(/^problem: no maintenance service has reported/)
+})
+
+it('retries a failed backup, and asks for a drill if it has no unseal shares', async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  writeFileSync(at('backups'), 'a file where the folder should be')
+  first = await enroll('one')
+  const service = first.start()
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^problem: backup failed.*backups/))
+  rmSync(at('backups'))
+  await eventually(async () =>
+    expect(await section('maintenance')).toMatch(/^ok: running on .*: monitor, backup, rotate, renew$/),
+  )
+  expect(await section('backup')).toMatch(/^problem: no recent restore test.*a drill is due/)
+  await stop(service)
+  expect(await section('maintenance')).toMatch(/^problem: the service on \S+ stopped/)
+  expect((await plenum('status')).status).toBe(1)
+})
+
+it('tests restores and rotates unattended, with one instance at a time', async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  first = await enroll('one', '--auto-unseal', '--shares', at('shares'))
+  const active = first.start()
+  await eventually(async () => expect(await section('backup')).toMatch(/^ok: less than a minute ago$/))
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+  const version = async () => (await (await api('secret/metadata/projects/cranes/token')).json()).data.current_version
+  const before = await version()
+  await eventually(async () => expect(await version()).toBeGreaterThan(before))
+
+  const taken = backups()
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  const standby = (await enroll('two')).start()
+  await eventually(() => expect(standby.stderr()).toContain('maintenance is standby'))
+  // The second instance has other settings, so it would take a backup at once.
+  await eventually(async () =>
+    expect(await section('maintenance')).toMatch(/^problem: the service on \S+ has an outdated plenum.yaml/),
+  )
+  expect(backups()).toEqual(taken)
+
+  active.child.kill('SIGKILL')
+  await eventually(() => expect(standby.stderr()).toContain('backup succeeded'))
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+  standby.child.kill('SIGKILL')
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^problem: the last heartbeat came from/))
+  for (const output of [
+    active.stderr(),
+    standby.stderr(),
+    await (await api('secret/data/plenum/harbour/catalog/_hub/maintenance')).text(),
+  ]) {
+    expect(output).toMatch(/rotate/)
+    for (const secret of [CANARY, share]) expect(output).not.toContain(secret)
+  }
+})
+
+it('notices a new entry in plenum.yaml, but not a new comment', async () => {
+  const text = readFileSync(at('hub/plenum.yaml'), 'utf8')
+  writeFileSync(at('hub/plenum.yaml'), `# A comment\n${text}`)
+  expect(await section('maintenance')).not.toContain('plenum.yaml')
+  writeFileSync(at('hub/plenum.yaml'), text.replace('variables:\n', 'variables:\n      berth: north\n'))
+  expect(await section('maintenance')).toContain("differs from this checkout's")
+  await plenum('apply', '--yes')
+  expect(await section('maintenance')).toContain('has an outdated plenum.yaml')
+})
+
+it('refuses to unseal automatically without enough shares, or to send a file from outside the hub', async () => {
+  expect(await plenum('monitor', 'invite', '--host', 'three', '--auto-unseal')).toMatchObject({
+    status: 2,
+    stdout: '',
+    stderr: expect.stringContaining('needs 1 of the unseal shares, but got 0'),
+  })
+  writeFileSync(at('backup.pub'), `${recipient}\n`)
+  writeFileSync(
+    at('hub/plenum.yaml'),
+    readFileSync(at('hub/plenum.yaml'), 'utf8').replace('backup.pub', '../backup.pub'),
+  )
+  expect((await plenum('monitor', 'invite', '--host', 'three')).stderr).toContain('which cannot be sent')
+  for (const path of ['../x', '/etc/x', 'a/../../x', '.plenum/host.json'])
+    expect(DELIVERY.safeParse({ files: [], hubFile: path, listen: { host: 'h', port: 1 } }).success).toBe(false)
+})
