@@ -50,6 +50,7 @@ const ALSO_ON_VAULT = [
   'cubbyhole',
   'entries',
   'export',
+  'host-logins',
   'hubs-at-once',
   'import-numbers',
   'kv1',
@@ -145,6 +146,7 @@ const ALSO_ON_OPENBAO = [
   'test/vault/answers.test.ts',
   'test/core/connect.test.ts',
   'test/features/entries/changes.test.ts',
+  'test/features/credentials/host-logins.test.ts',
   'test/server/{approle,audit,key-rotation,kv-listing,kv1,leases,security-requests,security-tokens,sys-facts,tools,vault-api}.test.ts',
 ]
 

@@ -78,7 +78,8 @@ const TABLE = parseTable({
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/health':
     'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/store core/verify core/workloads hub vault node:crypto node:fs node:path zod',
-  'core/hosts': 'base/system core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path zod',
+  'core/hosts':
+    'base/system core/apply core/credentials core/records core/runtime hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub vault node:crypto node:fs node:path yaml zod',
   'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',

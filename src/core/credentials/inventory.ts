@@ -15,6 +15,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
 import { certificateFiles } from './certificates.ts'
 import { type CredentialOptions, type HeldCredential, type Holding, readHoldings, unlessRoleGone } from './holdings.ts'
+import { hostLogins } from './host-logins.ts'
 import { type LockedRole, readLocks } from './locked-roles.ts'
 import { readRecord } from '../runtime/issue-record.ts'
 import { timerRoles } from './timer-roles.ts'
@@ -24,7 +25,7 @@ import { readUses, type Uses } from './uses.ts'
 /** A role, secret ID or certificate. Times are in Unix ms, and are absent if they do not apply or are unknown. */
 export interface ListedCredential extends Partial<Issuer> {
   readonly kind: 'role' | 'secret-id' | 'certificate'
-  /** A role's short name. For a certificate: `authority`, `client`, `server` or a node's name. */
+  /** A role's short name, or `host.PURPOSE.NAME` for a host's login. For a certificate: `authority`, `client`, `server` or a node's name. */
   readonly name: string
   /** The project that owns the credential, or the hub's name if no project does. */
   readonly owner: string
@@ -125,9 +126,11 @@ export async function credentialsIn(
   const found = await mapBounded(roles, ROLES_AT_ONCE, (role) =>
     ofRole(role, held.get(role.name), { client, uses, now, signal }),
   )
+  const ofRoles = found.flatMap(({ credentials }) => credentials)
+  const hosts = await hostLogins(hub.hub, ofRoles, { client, signal, now })
   return {
-    credentials: [...found.flatMap(({ credentials }) => credentials), ...(await certificates(hub, endpoint, now))],
-    hidden: found.flatMap(({ hidden }) => hidden),
+    credentials: [...ofRoles, ...hosts.credentials, ...(await certificates(hub, endpoint, now))],
+    hidden: [...found, hosts].flatMap(({ hidden }) => hidden),
     logsSince: uses?.since,
   }
 }

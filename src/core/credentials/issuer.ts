@@ -46,5 +46,5 @@ export function issuerIn({ issuer, machine }: Readonly<Record<string, string>>):
 }
 
 export function describeIssuer({ issuer = 'unknown', machine }: Partial<Issuer>): string {
-  return visible(machine === undefined ? issuer : `${issuer} on ${machine}`)
+  return visible(machine === undefined || issuer === `host:${machine}` ? issuer : `${issuer} on ${machine}`)
 }

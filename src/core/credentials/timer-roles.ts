@@ -25,6 +25,7 @@ import {
 } from '../../hub/index.ts'
 import { layoutPolicies } from '../../hub/access.ts'
 import { confine, pendingRevocationsRule } from '../../hub/confinement.ts'
+import { hostExpiryRules } from '../../hub/host-roles.ts'
 import { indexRules } from '../../hub/index-rules.ts'
 import { monitorRecordRules, writerRecordRules } from '../../hub/record-rules.ts'
 import {
@@ -117,6 +118,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     },
     { path: { startingWith: `${POLICIES}/${prefix}` }, capabilities: ['read'], why: "compare the hub's policies" },
     ...platformRoleRules(hub, [...methods], 'read'),
+    ...(access.confinedTo === undefined ? hostExpiryRules(hub) : []),
     ...[...appRoles, backupRole(hub), timerRoleName(hub, TIMER.renew), timerRoleName(hub, TIMER.rotate), name].flatMap(
       (role): PolicyRule[] => [
         mayRead(`${ROLES}/${role}`, 'compare its settings'),

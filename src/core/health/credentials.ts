@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { plural } from '../../base/text/plural.ts'
 import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
+import { type HostName, hostOfShortRole, inviteCommand, shortHostRole } from '../../hub/host-roles.ts'
 import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
 import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
@@ -28,7 +29,7 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   }
   const { roles } = accessOf(session.hub, session.target)
   const idle = new Set(roles.filter((role) => isIdle(session.hub, role)).map(shortRoleName))
-  const used = named('secret-id').filter(({ name }) => !idle.has(name))
+  const used = named('secret-id').filter(({ name }) => !idle.has(name) && hostOfShortRole(name) === undefined)
   const ofRoles = used.map(({ name, own }) => {
     const project = session.hub.projects.find((one) => one.name === own[0]?.owner)?.name ?? ''
     // A pipeline may still use a secret ID that has been replaced, so its expiry matters too. The scheduled renewal job
@@ -47,8 +48,19 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
     const notes = due.length === 0 ? [] : notesOf(sample('plenum_certificate_left_seconds', Math.min(...due)))
     return sample('plenum_certificate_ending', due.length > 0, { certificate: name }, notes)
   })
-  const samples = [...ofRoles.filter(({ value }) => value < Infinity), ...ofCertificates]
+  // A host that still renews its login needs nobody, however short the login's lifetime is.
+  const stalled = credentials.flatMap((one) => {
+    const host = hostOfShortRole(one.name)
+    const left = sample('plenum_credential_left_seconds', secondsLeftOf(one), { role: one.name, project: '' })
+    return host !== undefined && ['ending', 'ended'].includes(one.state) ? { ...host, left } : []
+  })
+  const samples = [
+    ...ofRoles.filter(({ value }) => value < Infinity),
+    ...stalled.map(({ left }) => left),
+    ...ofCertificates,
+  ]
   const findings = [
+    ...stalled.map((one) => stalledHost(session, one, one.left)),
     ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
     ...ending.flatMap(certificateFindings),
   ]
@@ -116,6 +128,20 @@ function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
     return [note(text, 'run `plenum run` or `plenum up` to renew it', { subject })]
   const retire = `; once all clients have the new ID, run \`plenum credentials retire ${subject}\``
   return [problem(text, hasEnded ? RENEW : RENEW + retire, { subject })]
+}
+
+function stalledHost({ hub, environment }: CheckContext['session'], login: HostName, left: Sample): Finding {
+  const { host, purpose } = login
+  const unit = `plenum-${purpose === 'airflow' ? 'credentials' : purpose}-${hub.name}-${environment}`
+  const hint =
+    left.value < 1
+      ? `invite it again with \`${inviteCommand({ ...login, environment })}\``
+      : `run \`journalctl -u ${unit}\` there to see why`
+  return problem(
+    `host ${host} has stopped renewing its ${purpose} login, which ${left.value < 1 ? 'has expired' : `expires in ${spanText(left.value)}`}`,
+    `${hint}; if the host is gone, run \`plenum revoke host:${host}\``,
+    { subject: shortHostRole(login) },
+  )
 }
 
 function certificateFindings({ value, labels, notes }: Sample): Finding[] {

@@ -4,19 +4,11 @@ import * as z from 'zod'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import type { HostPurpose } from '../../hub/host-roles.ts'
+import { type HostPurpose, inviteCommand } from '../../hub/host-roles.ts'
 import { type JsonRecord, noToken, staticToken, VaultClient, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { lookupWrapped, unwrapData } from '../../vault/wrapping.ts'
-import {
-  HOST_IDENTITY,
-  HOST_ROLES,
-  HOST_VAULT,
-  type HostLogin,
-  inviteCommand,
-  parseHostLogin,
-  readHostLogin,
-} from './login-file.ts'
+import { HOST_IDENTITY, HOST_ROLES, HOST_VAULT, type HostLogin, parseHostLogin, readHostLogin } from './login-file.ts'
 import { hostConnection } from './session.ts'
 
 /** Everything but `token` can be read without redeeming the invitation, so a host can check and preview first. */

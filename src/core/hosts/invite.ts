@@ -1,7 +1,7 @@
 /** Creates a host's login in Vault, and the single-use invitation that delivers it. */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type Json, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
-import { HOST_NAME, type HostName, type HostPurpose, hostRoleName } from '../../hub/host-roles.ts'
+import { HOST_NAME, type HostName, type HostPurpose, hostRoleName, purposeOfRole } from '../../hub/host-roles.ts'
 import { AUTH_MOUNT, isConfined } from '../../hub/index.ts'
 import { readClusterId } from '../../vault/cluster-id.ts'
 import {
@@ -30,12 +30,6 @@ const MINUTE_MS = 60_000
 export const DEFAULT_LIFETIME_MS: number = 90 * 24 * 60 * MINUTE_MS
 const MIN_LIFETIME_MS = 3 * MINUTE_MS
 const INVITATION_MS = 15 * MINUTE_MS
-
-/** The short names of the roles that a host may obtain. */
-const OBTAINABLE: Readonly<Record<HostPurpose, RegExp>> = {
-  airflow: /^(?:airflow|airflow-shared|airflow-page|team-.+)$/,
-  maintenance: /^(?:backup|monitor|rotate|sync)$/,
-}
 
 export interface InvitingSession extends OpenHub {
   readonly endpoint: Endpoint
@@ -91,7 +85,7 @@ export async function createInvitation(session: InvitingSession, order: Invitati
   const vault = vaultOf(session, purpose)
   await requireOwnServer(session, endpoint)
   for (const role of roles) {
-    if (!OBTAINABLE[purpose].test(role.short)) throw new RangeError(`a host cannot obtain role ${role.short}`)
+    if (purposeOfRole(role.short) !== purpose) throw new RangeError(`a host cannot obtain role ${role.short}`)
     const found = await readIssuable(session, role)
     if (found instanceof CommandError) throw found
   }
@@ -101,7 +95,8 @@ export async function createInvitation(session: InvitingSession, order: Invitati
     .filter((one) => one.issuer === metadata['issuer'] && one.metadata[SERIAL] === metadata[SERIAL])
     .map(({ name: role, accessor }) => ({ role, accessor }))
   const name = hostRoleName(hub, order)
-  await changePolicies(session, (edit) => edit(name, () => hostPolicy({ ...identity, roles, inherited })))
+  const { mount } = hub.vault
+  await changePolicies(session, (edit) => edit(name, () => hostPolicy({ ...identity, mount, roles, inherited })))
   await writeRole(client, AUTH_MOUNT, name, { ...hostRoleSettings(name, lifetimeMs) }, signal)
   const roleId = await readIssuable(session, { name, short: host })
   if (roleId instanceof CommandError) throw roleId
@@ -113,7 +108,7 @@ export async function createInvitation(session: InvitingSession, order: Invitati
     signal,
   })
   const clusterId = await readClusterId(endpoint.connection)
-  const login = { ...identity, vault, clusterId, roles, lifetimeMs, roleId, secretId, tracked: [], inherited }
+  const login = { ...identity, vault, clusterId, mount, roles, lifetimeMs, roleId, secretId, tracked: [], inherited }
   // As text, because Vault would change large numbers.
   const content = { login: hostLoginText(login).reveal(), details: JSON.stringify(order.details.reveal()) }
   const seconds = Math.floor(Math.min(lifetimeMs / 2, INVITATION_MS) / 1000)

@@ -43,6 +43,8 @@ export interface HostLogin extends HostName {
   readonly environment: string
   readonly vault: HostVault
   readonly clusterId?: string | undefined
+  /** The hub's KV mount. */
+  readonly mount: string
   readonly roles: readonly HostRole[]
   readonly lifetimeMs: number
   readonly roleId: string
@@ -80,6 +82,7 @@ const STORED = z.intersection(
     version: z.literal(1),
     vault: HOST_VAULT,
     clusterId: z.string().optional(),
+    mount: z.string(),
     roles: HOST_ROLES,
     lifetimeMs: z.number().positive(),
     roleId: z.string(),
@@ -117,9 +120,4 @@ export function readHostLogin(file: string): HostLogin {
   throw new CommandError('host-login', `${file} is damaged or was written by a newer version of Plenum`, {
     hint: 'upgrade Plenum, or delete the file and invite this host again',
   })
-}
-
-/** Returns the command that gives a host a new login. */
-export function inviteCommand({ purpose, host, environment }: HostName & Pick<HostLogin, 'environment'>): string {
-  return `plenum ${purpose === 'airflow' ? 'credentials' : 'monitor'} invite -e ${environment} --host ${host}`
 }

@@ -8,7 +8,7 @@
  */
 import { createHash } from 'node:crypto'
 import { mayRead, POLICIES, ROLES } from '../../hub/access-policies.ts'
-import { type HostName, hostRoleName } from '../../hub/host-roles.ts'
+import { type HostName, hostRecordPath, hostRoleName } from '../../hub/host-roles.ts'
 import { type PolicyRule, policyText } from '../../hub/index.ts'
 import { type RoleSettings, roleSettings } from '../../hub/role-settings.ts'
 import { SERIAL } from '../credentials/credentials.ts'
@@ -35,7 +35,9 @@ export function hostRoleSettings(name: string, lifetimeMs: number): RoleSettings
   return { ...roleSettings('ci', [name]), ...tokens, secret_id_ttl: Math.ceil(lifetimeMs / 1000) }
 }
 
-export function hostPolicy(login: Pick<HostLogin, 'hub' | 'purpose' | 'host' | 'roles' | 'inherited'>): string {
+export function hostPolicy(
+  login: Pick<HostLogin, 'hub' | 'purpose' | 'host' | 'mount' | 'roles' | 'inherited'>,
+): string {
   const metadata = JSON.stringify(hostMetadata(login))
   const own = hostRoleName({ name: login.hub }, login)
   const update = (role: string, below: string, why: string): PolicyRule => ({
@@ -68,6 +70,11 @@ export function hostPolicy(login: Pick<HostLogin, 'hub' | 'purpose' | 'host' | '
       { path: { exact: `${ROLES}/${own}/secret-id` }, capabilities: ['list'], why: "find this host's earlier logins" },
       update(own, 'secret-id-accessor/lookup', 'see how old they are'),
       update(own, 'secret-id-accessor/destroy', 'end them'),
+      {
+        path: { exact: `${login.mount}/data/${hostRecordPath({ name: login.hub }, login)}` },
+        capabilities: ['create', 'read', 'update'],
+        why: 'record when this login expires',
+      },
       ...login.roles.flatMap(({ name }) => [
         mayRead(`${POLICIES}/${name}`, 'see whether the role is revoked'),
         mayRead(`${ROLES}/${name}/role-id`, 'read the role ID'),

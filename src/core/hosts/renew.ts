@@ -15,6 +15,8 @@ import { destroySecretIdByValue, lookupSecretIdAccessor } from '../../vault/appr
 import { destroySecretId, listSecretIds, lookupSecretId, type SecretIdInfo, serverTime } from '../../vault/index.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
+import { hostExpiry } from '../records/host-expiry.ts'
+import { changeRecord as changeVaultRecord } from '../records/vault-record.ts'
 import { credentialFiles, type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import { changeRecord } from '../runtime/issue-record.ts'
 import { tryLock } from '../runtime/turn.ts'
@@ -59,24 +61,31 @@ export function renewalPeriodMs(lifetimeMs: number): number {
   return Math.min(lifetimeMs / 12, 600_000)
 }
 
-/** @throws {CommandError | VaultError} */
-export async function renewHost(options: RenewHostOptions, signal: AbortSignal): Promise<RenewedHost> {
-  const { loginFile } = options
+/** Keeps renewals from running while `work` replaces the login. The file's folder must exist. @throws {CommandError} */
+export async function withLoginLock<T>(loginFile: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   const lock = await waitUntil({ waitMs: LOCK_WAIT_MS, intervalMs: 100, signal }, () => tryLock(`${loginFile}.lock`))
-  if (lock === undefined) throw new CommandError('store-locked', `another renewal is still using ${loginFile}`)
+  if (lock === undefined) throw new CommandError('store-locked', `another command is still using ${loginFile}`)
   try {
-    const login = readHostLogin(loginFile)
-    return await asHost(login, { signal, refusalFolder: dirname(loginFile) }, async (session) =>
-      renewAll({ ...options, ...session, login, now: await serverTime(session.client, signal) }),
-    )
+    return await work()
   } finally {
     lock.release()
   }
 }
 
+/** @throws {CommandError | VaultError} */
+export function renewHost(options: RenewHostOptions, signal: AbortSignal): Promise<RenewedHost> {
+  const { loginFile } = options
+  return withLoginLock(loginFile, signal, () => {
+    const login = readHostLogin(loginFile)
+    return asHost(login, { signal, refusalFolder: dirname(loginFile) }, async (session) =>
+      renewAll({ ...options, ...session, login, now: await serverTime(session.client, signal) }),
+    )
+  })
+}
+
 async function renewAll(at: Renewal): Promise<RenewedHost> {
   const { roles } = at.login
-  const { expiresAt } = await renewLogin(at)
+  const info = await renewLogin(at)
   const result = { issued: [] as string[], kept: [] as string[], denied: [] as RenewedHost['denied'][number][] }
   for (const role of roles) {
     const outcome = await renewRole(at, role)
@@ -86,8 +95,9 @@ async function renewAll(at: Renewal): Promise<RenewedHost> {
   at.deliver?.()
   const retired = [...(await retireTracked(at)), ...(await retireInherited(at))]
   const shortNames = (test: (name: string) => boolean) => roles.flatMap(({ name, short }) => (test(name) ? short : []))
+  if (info !== undefined) await recordExpiry(at, info)
   return {
-    expiresAt,
+    expiresAt: info?.expiresAt,
     ...result,
     retired: shortNames((name) => retired.includes(name)),
     waiting: shortNames((name) => isWaiting(at.login, name)),
@@ -113,7 +123,7 @@ function heldBy(at: Renewal, name: string): Credentials | undefined {
 }
 
 /** Replaces the login's secret ID after a third of its lifetime, and ends the host's earlier logins. */
-async function renewLogin(at: Renewal): Promise<Pick<SecretIdInfo, 'expiresAt'>> {
+async function renewLogin(at: Renewal): Promise<SecretIdInfo | undefined> {
   const { client, signal, login, now } = at
   const name = hostRoleName({ name: login.hub }, login)
   let info = await lookUp(at, name, at.secretId)
@@ -132,7 +142,15 @@ async function renewLogin(at: Renewal): Promise<Pick<SecretIdInfo, 'expiresAt'>>
     if (isEarlier || other.accessor === previous?.accessor)
       await destroySecretId(client, AUTH_MOUNT, name, other.accessor, signal)
   }
-  return { expiresAt: info?.expiresAt }
+  return info
+}
+
+function recordExpiry({ login, client, signal }: Renewal, info: SecretIdInfo): Promise<void> {
+  const { accessor, createdAt, expiresAt = 0 } = info
+  const hub = { name: login.hub, vault: { mount: login.mount } }
+  return changeVaultRecord(hostExpiry(login), { client, hub, signal }, (stored) =>
+    stored.accessor === accessor ? undefined : { accessor, createdAt, expiresAt },
+  )
 }
 
 function isWaiting({ tracked, inherited }: HostLogin, name: string): boolean {

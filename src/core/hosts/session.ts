@@ -2,8 +2,9 @@
 import { randomUUID } from 'node:crypto'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { inviteCommand } from '../../hub/host-roles.ts'
 import { AUTH_MOUNT, denialsIn } from '../../hub/index.ts'
-import { registerSecretId } from '../../vault/approle.ts'
+import { destroySecretIdByValue, registerSecretId } from '../../vault/approle.ts'
 import {
   appRoleToken,
   Cluster,
@@ -17,7 +18,7 @@ import {
 } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import type { Credentials } from '../runtime/credential-files.ts'
-import { type HostLogin, type HostRole, type HostVault, inviteCommand } from './login-file.ts'
+import { type HostLogin, type HostRole, type HostVault } from './login-file.ts'
 import { hostMetadata } from './policy.ts'
 
 export function hostConnection({ addresses, ...rest }: HostVault): Omit<VaultClientOptions, 'tokens'> {
@@ -97,5 +98,20 @@ export function issueRoleCredentials(login: HostLogin, role: HostRole, signal: A
     const secretId = newSecretId()
     await register(session, login, role.name, secretId)
     return { roleId, secretId }
+  })
+}
+
+/** Destroys credentials from `issueRoleCredentials` that could not be installed. The keys are short role names. */
+export async function withdrawRoleCredentials(
+  login: HostLogin,
+  issued: ReadonlyMap<string, Credentials>,
+): Promise<void> {
+  if (issued.size === 0) return
+  // Its own signal, because Ctrl-C may be why the installation failed.
+  await asHost(login, { signal: AbortSignal.timeout(30_000) }, async ({ client, signal }) => {
+    for (const { name, short } of login.roles) {
+      const secretId = issued.get(short)?.secretId
+      if (secretId !== undefined) await destroySecretIdByValue(client, AUTH_MOUNT, name, secretId, signal)
+    }
   })
 }

@@ -37,10 +37,12 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
   })
 }
 
-/**
- * Lists all PIDs, or none if the list would be incomplete. If PID 1 is not visible, /proc is hiding other users'
- * processes.
- */
+/** If PID 1 is not visible, /proc is hiding other users' processes. */
+export function seesAllProcesses(): boolean {
+  return existsSync('/proc/1/stat')
+}
+
+/** Lists all PIDs, or none if the list would be incomplete. */
 function allPids(): number[] {
-  return existsSync('/proc/1/stat') ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
+  return seesAllProcesses() ? readdirSync('/proc').map(Number).filter(Number.isInteger) : []
 }

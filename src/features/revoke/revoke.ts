@@ -21,6 +21,7 @@ import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
 import { type RevocationStart, isInPlace, revocationScript } from './for-administrator.ts'
 import { deny, recordRevocation } from './deny.ts'
+import { hostLoginsCalled, hostsThatRenew, revokeHost } from './hosts.ts'
 import { blocksOf, readHubPolicies } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
 import { type Replacement, replaceValues, rotatesAutomatically } from './replace.ts'
@@ -74,6 +75,8 @@ export interface Revoked extends BlockResult, ReadsFound {
   /** When a person is revoked, lists the secret IDs that they may have copied. These secret IDs remain valid. */
   readonly issued: readonly SuspectSecretId[]
   readonly since: number
+  /** Only for a host: the commands that invite it again. Its tokens are revoked without being counted. */
+  readonly next?: readonly string[]
 }
 
 export const VALUES_NOT_RECORDED =
@@ -90,7 +93,7 @@ const DRILL_FACTOR = 3
 const MARGIN_MS = 60_000
 
 /**
- * Revokes the project, role, person or entry called `name`. Returns undefined if the user did not approve.
+ * Revokes the project, role, person, host or entry called `name`. Returns undefined if the user did not approve.
  * @throws {CommandError | VaultError}
  */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
@@ -102,6 +105,8 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const purpose = options.isDrill === true ? 'look' : 'change'
   const done = await inSession(hub, { ...options, isDryRun: isDrill }, purpose, async (session) => {
+    const [login, ...others] = await hostLoginsCalled(session, name)
+    if (login !== undefined) return revokeHost(session, [login, ...others], { ...options, isDrill, since })
     const scope = await readScope(session, name, auditLogs)
     const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
     const changes = stepsOf(session, scope)
@@ -124,6 +129,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
       const further = [
         ...(recordGap === undefined ? [] : [recordGap]),
         ...unlisted,
+        ...(await hostsThatRenew(session, roles)),
         ...(isDrill ? [] : await gapsOfValues(session, scope)),
       ]
       for (const gap of further) warn(observer, gap)
@@ -132,7 +138,7 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     }
     return isDrill ? block() : withLease(session, { neverWaits: true }, block)
   })
-  if (done === undefined) return undefined
+  if (done === undefined || 'outcome' in done) return done
   const { session, scope, result } = done
   const [, revokedProject] = /^project:(.+)/.exec(scope.of) ?? []
   const isPending = result.commands !== undefined

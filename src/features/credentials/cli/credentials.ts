@@ -41,7 +41,7 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
   else if (has('ended'))
     screen.fail(
       'a credential has expired or is no longer valid',
-      'to replace a secret ID, run `plenum credentials renew`',
+      "to replace a secret ID, run `plenum credentials renew`; to replace a host's login, invite the host again",
       'credentials-ending',
     )
   for (const { message, hint, code } of locked.map(lockedProblem)) screen.fail(message, hint, code)
@@ -60,6 +60,8 @@ export async function list(options: ListFlags, screen: Screen): Promise<number> 
 }
 
 export async function renew(options: RenewFlags, screen: Screen, roles: readonly string[]): Promise<number> {
+  if (options.hostLogin !== undefined)
+    return (await import('./hosts.ts')).renewOnHost(options.hostLogin, options, screen, roles)
   if (options.schedule !== undefined)
     return writeSchedule(
       { name: 'credentials', summary: 'Renew credentials', login: hardenedLogin('renew'), pod: RENEWS_IN_FOLDER },

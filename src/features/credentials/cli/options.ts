@@ -13,6 +13,7 @@ export const RENEW_OPTIONS = {
     help: 'also renew secret IDs older than this, even if they never expire',
     parse: parseDuration,
   },
+  '--host-login <file>': 'renew with the login that `join` stored, as its timer does',
   ...AUDIT_LOG,
   ...DRY_RUN,
   ...scheduleOptions(),
@@ -28,3 +29,21 @@ export const RETIRE_OPTIONS = {
   ...YES,
 } as const
 export type RetireFlags = Flags<typeof RETIRE_OPTIONS>
+
+export const INVITE_OPTIONS = {
+  '--host <name>': "the host's name, as `plenum credentials` and `plenum revoke` will show it (required)",
+  '--lifetime <duration>': {
+    help: "how long the host's login lasts without renewal, and how often Airflow's secret ID is replaced (default: 90d)",
+    parse: parseDuration,
+  },
+} as const
+export type InviteFlags = Flags<typeof INVITE_OPTIONS>
+
+export const JOIN_OPTIONS = {
+  '--user <name>': 'the user that Airflow runs as (default: airflow)',
+  '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
+  '--replace': 'override a secrets backend that was set up in another way',
+  ...DRY_RUN,
+  ...YES,
+} as const
+export type JoinFlags = Flags<typeof JOIN_OPTIONS>

@@ -1,6 +1,6 @@
 /** Defines `plenum credentials`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { LIST_OPTIONS, RENEW_OPTIONS, RETIRE_OPTIONS } from './options.ts'
+import { INVITE_OPTIONS, JOIN_OPTIONS, LIST_OPTIONS, RENEW_OPTIONS, RETIRE_OPTIONS } from './options.ts'
 
 const commands = () => import('./credentials.ts')
 
@@ -13,6 +13,25 @@ export const CREDENTIALS_COMMAND = defineCommand({
   examples: ['plenum credentials', 'plenum credentials -e prod --json'],
   run: async (options, screen) => (await commands()).list(options, screen),
   commands: [
+    defineCommand({
+      name: 'invite',
+      summary: "Print a single-use invitation for Airflow's host",
+      description:
+        "Creates a login with which one host obtains and renews the credentials of one of Airflow's roles. Prints an invitation for `plenum credentials join`, which works once and for 15 minutes at most. If the host has joined before, its old login works until it joins again.",
+      arguments: { '[role]': "one of Airflow's roles (default: airflow, or airflow-shared with `teams: apart`)" },
+      options: INVITE_OPTIONS,
+      examples: ['plenum credentials invite -e prod --host airflow.example.com'],
+      run: async (options, screen, { role }) => (await import('./hosts.ts')).invite(options, screen, role),
+    }),
+    defineCommand({
+      name: 'join',
+      summary: "Connect this host's Airflow to Vault with an invitation",
+      description:
+        "Run it as root on Airflow's host, which needs no plenum.yaml. Reads the invitation from standard input or a prompt. Writes Airflow's settings, connects the systemd services of Airflow's user, checks that Airflow reads from Vault, and installs a timer that renews the credentials. Does not restart Airflow.",
+      options: JOIN_OPTIONS,
+      examples: ['plenum credentials join', 'plenum credentials join --user etl --yes'],
+      run: async (options, screen) => (await import('./hosts.ts')).join(options, screen),
+    }),
     defineCommand({
       name: 'renew',
       summary: 'Issue new secret IDs; the old ones keep working',

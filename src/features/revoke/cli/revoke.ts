@@ -52,7 +52,7 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
     }
     const revoked = await revoke(hub, name, { ...how, isDrill: drill, since, auditLogs: auditLog })
     if (revoked === undefined) return declined()
-    if (dryRun === undefined) return printRevoked(revoked, screen)
+    if (dryRun === undefined) return (revoked.next === undefined ? printRevoked : printRevokedHost)(revoked, screen)
     for (const what of revoked.notEnded) screen.warn(`this token is not allowed to revoke ${what}`)
     return dryRun.conclude({ ...revoked, readers: revoked.readers ?? null })
   }).catch((error: unknown) => {
@@ -169,4 +169,17 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
     )
   if (!isDrill) screen.say(liftHint(of))
   return notEnded.length > 0 || reach.some(({ state }) => state === 'failed') ? 1 : 0
+}
+
+function printRevokedHost(revoked: Revoked, screen: Screen): number {
+  const { outcome, of, steps, secretIds, batchTokensEndAt, next = [] } = revoked
+  screen.document({ ...revoked, readers: null })
+  screen.print(
+    outcome === 'drill'
+      ? ['drill: nothing was changed. Without --drill, this command would:', ...steps].join('\n  ')
+      : `${of} was revoked, with the ${plural(secretIds, 'secret ID')} that it issued`,
+  )
+  if (batchTokensEndAt !== undefined) screen.print(`its last batch token expires by ${isoSecond(batchTokensEndAt)}`)
+  if (outcome !== 'drill') screen.say(`to connect the host again, run ${next.map((one) => `\`${one}\``).join(' and ')}`)
+  return 0
 }

@@ -6,10 +6,10 @@ export const REVOKE_COMMAND = defineCommand({
   name: 'revoke',
   summary: 'Block a project, role, person or entry in an emergency',
   description:
-    'Shows what will stop working and asks for confirmation. Then denies access in the policies, revokes credentials and tokens, rotates the exposed secrets, and reports who read them. Access stays blocked until you run this command with --lift. Without a name, lists the active revocations.',
+    'Shows what will stop working and asks for confirmation. Then denies access in the policies, revokes credentials and tokens, rotates the exposed secrets, and reports who read them. Access stays blocked until you run this command with --lift. A host loses its logins and secret IDs instead, and returns with a new invitation. Without a name, lists the active revocations.',
   arguments: {
     '[name]':
-      'a project, role, person, administrator or entry; prefix the kind if the name is ambiguous, as in person:ci',
+      'a project, role, person, administrator, host or entry; prefix the kind if the name is ambiguous, as in person:ci',
   },
   options: REVOKE_OPTIONS,
   examples: [

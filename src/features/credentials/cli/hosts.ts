@@ -1,0 +1,90 @@
+/** `plenum credentials invite` and `join`, and the renewal on a host that has joined. */
+import { resolve } from 'node:path'
+import { shellQuote } from '../../../airflow/index.ts'
+import { usageError } from '../../../base/findings/failure.ts'
+import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
+import { parseInvitation } from '../../../core/hosts/invitation.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { confirmOrFail } from '../../../terminal/confirm.ts'
+import { concludeDryRun } from '../../../terminal/dry-run.ts'
+import { readValueFile } from '../../../terminal/input.ts'
+import { interruptible } from '../../../terminal/interrupt.ts'
+import { askSecret } from '../../../terminal/question.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { inviteAirflowHost } from '../host/invite.ts'
+import { type Joined, joinHost, planJoin } from '../host/join.ts'
+import { renewAirflowHost } from '../host/renew.ts'
+import type { InviteFlags, JoinFlags, RenewFlags } from './options.ts'
+
+export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
+  const { host, lifetime: lifetimeMs } = options
+  if (host === undefined) throw usageError('missing --host <name>', 'for example, --host airflow.example.com')
+  const hub = openHub(options, screen, 'unchecked')
+  const { token, expiresAt, role } = await interruptible((signal) =>
+    inviteAirflowHost(hub, { host, role: name, lifetimeMs, observer: screen, signal }),
+  )
+  screen.print(token.reveal())
+  screen.say(`invited ${host} for role ${role}: the invitation works once, until ${isoSecond(expiresAt)}`)
+  if (screen.io.stdout.isTTY === true) screen.say('run `plenum credentials join` on that host as root, and paste it')
+  screen.document({ host, role, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
+  return 0
+}
+
+export async function join(options: JoinFlags, screen: Screen): Promise<number> {
+  const { io } = screen
+  const text =
+    io.stdin.isTTY === true
+      ? await askSecret('invitation', io, { hint: 'nothing was changed' })
+      : await interruptible((signal) => readValueFile('-', io, signal))
+  const invitation = parseInvitation(text.reveal(), 'airflow')
+  const python = options.python === undefined ? undefined : resolve(options.python)
+  const how = { user: options.user ?? 'airflow', python, replace: options.replace, observer: screen }
+  const plan = await interruptible((signal) => planJoin(invitation, { ...how, signal }))
+  if (options.dryRun === true) return concludeDryRun(screen, plan.changes)
+  for (const change of plan.changes) screen.say(change)
+  if (!(await confirmOrFail(`connect this host to ${invitation.hub} (${invitation.environment})`, options, screen))) {
+    screen.say('nothing was changed')
+    return 1
+  }
+  return printJoined(await interruptible((signal) => joinHost(plan, { ...how, signal })), screen)
+}
+
+function printJoined(joined: Joined, screen: Screen): number {
+  const { services, settings, timer, checks } = joined
+  for (const { name, state, message, hint } of checks)
+    if (state === 'ok') screen.print(`${name}: ${message}`)
+    else if (state === 'problem') screen.fail(`${name}: ${message}`, hint, 'install-failed')
+    else screen.warn(`${name} was not checked: ${message}`, hint)
+  if (checks.some(({ state }) => state === 'ok'))
+    screen.say('the check used a new process, and did not compare values: `plenum verify` does')
+  if (checks.every(({ name }) => name !== timer)) screen.say(`${timer} keeps the credentials fresh`)
+  screen.print(
+    services.length > 0
+      ? `restart Airflow to use the new settings: systemctl restart ${services.map(shellQuote).join(' ')}`
+      : `no systemd service runs as Airflow's user, so set these variables for Airflow and restart it:\n${settings.replaceAll(/^#.*\n/gm, '').trimEnd()}`,
+  )
+  screen.document(joined)
+  return checks.some(({ state }) => state === 'problem') ? 1 : 0
+}
+
+export async function renewOnHost(
+  loginFile: string,
+  { due, olderThan, dryRun, schedule }: RenewFlags,
+  screen: Screen,
+  roles: readonly string[],
+): Promise<number> {
+  if (roles.length > 0 || (due ?? olderThan ?? dryRun ?? schedule) !== undefined)
+    throw usageError(
+      '--host-login cannot be combined with a role, --due, --older-than, --dry-run or --schedule',
+      'to replace the secret IDs of a host now, invite it again',
+    )
+  const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal }))
+  const { expiresAt, issued, retired, waiting, denied } = renewed
+  for (const role of issued) screen.say(`issued a new secret ID for role ${role}: Airflow uses it after a restart`)
+  for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
+  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
+  for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
+  if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
+  screen.document({ ...renewed, expiresAt: isoOrNull(expiresAt), denied: denied.map(({ role }) => role) })
+  return denied.length === 0 ? 0 : 1
+}

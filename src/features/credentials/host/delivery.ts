@@ -1,0 +1,112 @@
+/**
+ * The files that Airflow reads on a host. They are computed where plenum.yaml is, without credentials, and the host
+ * fills in its own.
+ */
+import { chmodSync, chownSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import * as z from 'zod'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { parseRecord } from '../../../base/json/record.ts'
+import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { writeAtomically } from '../../../base/system/atomic-write.ts'
+import { flush } from '../../../base/system/flush.ts'
+import { readStoredFile } from '../../../base/text/index.ts'
+import type { ProbedId } from '../../../core/probe/answer.ts'
+import type { Credentials } from '../../../core/runtime/credential-files.ts'
+
+export interface FileTemplate {
+  /** Relative to Airflow's folder. */
+  readonly name: string
+  /** Null if nothing may exist under this name. */
+  readonly text: string | null
+  /** If set, `text` is a JSON object that gets this role's `role_id` and `secret_id`. */
+  readonly role?: string | undefined
+}
+
+/** The details of an invitation. They contain no value of an entry, and no digest of one. */
+export interface AirflowDetails {
+  readonly files: readonly FileTemplate[]
+  readonly lookups: readonly ProbedId[]
+}
+
+/** What renewal needs to rewrite the files that have credentials. */
+export interface Delivery {
+  readonly folder: string
+  /** Airflow's user. */
+  readonly uid: number
+  readonly files: readonly FileTemplate[]
+}
+
+const FILES = z.array(
+  z.object({
+    name: z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)?$/),
+    text: z.string().nullable(),
+    role: z.string().optional(),
+  }),
+)
+const DETAILS = z.object({
+  files: FILES,
+  lookups: z.array(z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })),
+})
+const DELIVERY = z.object({ version: z.literal(1), folder: z.string().startsWith('/'), uid: z.int(), files: FILES })
+
+export const SECRET_MODE = 0o400
+
+/** @throws {CommandError} */
+export function parseDetails(details: unknown): AirflowDetails {
+  const { data } = DETAILS.safeParse(details)
+  if (data !== undefined) return data
+  throw new CommandError('invitation-invalid', 'this version of Plenum cannot read the settings in the invitation', {
+    hint: 'upgrade Plenum on this host, and create a new invitation',
+  })
+}
+
+export const deliveryFile = (loginFile: string): string => join(dirname(loginFile), 'delivery.json')
+
+export function deliveryText({ files, ...rest }: Delivery): string {
+  const changing = files.filter(({ text, role }) => text === null || role !== undefined)
+  return `${JSON.stringify({ version: 1, ...rest, files: changing }, undefined, 2)}\n`
+}
+
+/** @throws {CommandError}, or a system error */
+export function readDelivery(loginFile: string): Delivery {
+  const file = deliveryFile(loginFile)
+  const { data } = DELIVERY.safeParse(parseRecord(readStoredFile(file).toString()))
+  if (data !== undefined) return data
+  throw new CommandError('host-login', `${file} is damaged or was written by a newer version of Plenum`, {
+    hint: 'upgrade Plenum, or invite this host again',
+  })
+}
+
+export function withCredentials(template: string, { roleId, secretId }: Credentials): Sensitive<string> {
+  return secretId.map(
+    (clear) => `${JSON.stringify({ ...parseRecord(template), role_id: roleId, secret_id: clear }, undefined, 2)}\n`,
+  )
+}
+
+/** A role without credentials keeps its file. */
+export function deliver({ folder, uid, files }: Delivery, heldBy: (role: string) => Credentials | undefined): void {
+  for (const { name, text, role = '' } of files) {
+    const path = join(folder, name)
+    if (text === null) rmSync(path, { recursive: true, force: true })
+    const credentials = text === null ? undefined : heldBy(role)
+    if (text !== null && credentials !== undefined) writeFor(uid, path, withCredentials(text, credentials))
+  }
+}
+
+function writeFor(uid: number, path: string, text: Sensitive<string>): void {
+  const wanted = Buffer.from(text.reveal())
+  const found = lstatSync(path, { throwIfNoEntry: false })
+  const isIntact = found?.uid === uid && (found.mode & 0o777) === SECRET_MODE && found.size === wanted.length
+  if (isIntact && readFileSync(path).equals(wanted)) return
+  writeAtomically(path, (temporary) => {
+    writeFileSync(temporary, wanted, { mode: 0o600, flag: 'wx', flush: true })
+    chmodSync(temporary, SECRET_MODE)
+    chownSync(temporary, uid, -1)
+    renameSync(temporary, path)
+  })
+  flush(dirname(path), 'folder')
+}
+
+/** Stands for a secret ID while the templates are computed. */
+export const PLACEHOLDER: Credentials = { roleId: 'ROLE_ID', secretId: sensitive('SECRET_ID') }

@@ -1,0 +1,113 @@
+/** `plenum credentials invite`: creates the invitation with which a host sets up Airflow's access to Vault. */
+import { relative } from 'node:path'
+import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
+import { usageError } from '../../../base/findings/failure.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
+import { listedVariables } from '../../../core/credentials/env-vars-files.ts'
+import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
+import { filesOfRole } from '../../../core/credentials/role-folder.ts'
+import { inSession } from '../../../core/entries/find.ts'
+import {
+  type CreatedInvitation,
+  createInvitation,
+  DEFAULT_LIFETIME_MS,
+  requireInvitable,
+} from '../../../core/hosts/invite.ts'
+import { credentialFiles } from '../../../core/runtime/credential-files.ts'
+import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { lookupsOf } from '../../../core/verify/lookup.ts'
+import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName } from '../../../hub/index.ts'
+import { type FileTemplate, PLACEHOLDER } from './delivery.ts'
+import { layoutOf } from './layout.ts'
+
+export interface InviteOptions extends OperationOptions {
+  readonly host: string
+  /** One of Airflow's roles, by short name. Default: the role of the scheduler and the API server. */
+  readonly role?: string | undefined
+  readonly lifetimeMs?: number | undefined
+}
+
+/** @throws {CommandError | VaultError} */
+export async function inviteAirflowHost(
+  hub: OpenHub,
+  options: InviteOptions,
+): Promise<CreatedInvitation & { readonly role: string }> {
+  const { host, lifetimeMs = DEFAULT_LIFETIME_MS } = options
+  requireInvitable(hub, { host, lifetimeMs })
+  const reader = readerCalled(hub, options.role)
+  const hasPage = hub.hub.airflow.page === true && servesPage(reader)
+  const page = hasPage ? roleOf(accessOf(hub.hub, hub.target), { kind: 'page' }) : undefined
+  const roles = [reader, page ?? []].flat().map((role) => ({ name: role.name, short: shortRoleName(role) }))
+  // An external entry may be missing without anything being wrong with this host.
+  const lookups = lookupsOf(hub.hub, reader).flatMap(({ kind, id, external }) => (external ? [] : { kind, id }))
+  return inSession(hub, options, 'change', async (session) => {
+    const files = templatesOf(hub, { reader, page }, endpointForClients(hub, session.endpoint), options)
+    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups })))
+    const created = await createInvitation(session, { purpose: 'airflow', host, roles, lifetimeMs, details })
+    return { ...created, role: shortRoleName(reader) }
+  })
+}
+
+function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRole {
+  const readers = readersOf(accessOf(hub, target))
+  const short = name ?? shortRoleName({ purpose: centralReader(hub) })
+  const role = readers.find((one) => shortRoleName(one) === short)
+  if (role === undefined)
+    throw usageError(
+      "a host can be invited only for one of Airflow's roles",
+      `specify ${readers.map(shortRoleName).join(', ')}`,
+    )
+  if (role.login !== undefined)
+    throw usageError(
+      `role ${short} logs in with ${role.login.kind} auth, so it has no secret ID to deliver`,
+      'run `plenum airflow config` for its settings',
+    )
+  if (target.agent?.ports[short] !== undefined)
+    throw usageError(
+      `role ${short} reads through \`plenum agent\`, which an invitation does not set up`,
+      'see docs/operate/credentials.md for how to install the agent',
+    )
+  if (!readsKwargsCommand(hub.airflow.version))
+    throw usageError(
+      `Airflow ${hub.airflow.version} cannot read its credentials from a file, so a host cannot renew them`,
+      'upgrade to Airflow 2.6.2 or later, or run `plenum airflow config` and set it up by hand',
+    )
+  return role
+}
+
+function templatesOf(
+  hub: OpenHub,
+  { reader, page }: { readonly reader: HubRole; readonly page: HubRole | undefined },
+  endpoint: AirflowEndpoint,
+  { observer }: OperationOptions,
+): FileTemplate[] {
+  const files = credentialFiles(layoutOf({ hub: hub.hub.name, environment: hub.environment }).airflowFolder)
+  const loginOf = (role: HubRole) => ({ role: shortRoleName(role), ...PLACEHOLDER })
+  const caCert = endpoint.connection.caCert === undefined ? undefined : files.caFile
+  // This machine's VAULT_SKIP_VERIFY is not passed on.
+  const options = { ...settingsOptions(hub, reader, endpoint, files), caCert, skipVerify: false }
+  for (const warning of secretsSettings(options).warnings) warn(observer, warning)
+  return filesOfRole({
+    role: reader,
+    files,
+    environment: hub.environment,
+    // Only the files for Airflow itself, and none for an agent or a container.
+    target: { kind: 'embedded' },
+    mount: hub.hub.vault.mount,
+    endpoint,
+    login: loginOf(reader),
+    service: undefined,
+    options,
+    envVars: listedVariables(hub.hub, reader.purpose),
+    settingsFiles: [files.settings],
+    pageLogin: page && loginOf(page),
+    hasPod: false,
+    services: [],
+  }).map(({ path, text, login }) => ({
+    name: relative(files.folder, path),
+    text: text?.reveal() ?? null,
+    role: login?.role,
+  }))
+}

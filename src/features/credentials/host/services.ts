@@ -1,0 +1,120 @@
+/**
+ * Finds the systemd services of Airflow's user, and runs a program the way that such a service would.
+ *
+ * Invariant: systemd sets the environment, after it has switched users. Root never runs with a service's variables.
+ */
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
+import { join } from 'node:path'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { readProcFile } from '../../../base/system/proc.ts'
+import { isExecutable } from '../../../base/system/programs.ts'
+import { runSystem, SYSTEM_PATH, trySystem } from '../../../core/systemd/host.ts'
+
+export interface Account {
+  readonly name: string
+  readonly uid: number
+  readonly home: string
+}
+
+/** How a service starts its program. */
+export interface Launch {
+  /** In the form that `systemd-run --property` takes. */
+  readonly properties: readonly string[]
+}
+
+export interface AirflowService extends Launch {
+  readonly unit: string
+  readonly command: string
+  /** 0 if it is not running. */
+  readonly pid: number
+}
+
+/** @throws {CommandError} */
+export async function requireAccount(user: string): Promise<Account> {
+  const { stdout } = await trySystem('getent', 'passwd', '--', user)
+  const [name = '', , uid, , , home = '/'] = stdout.split(':')
+  if (uid !== undefined && Number(uid) !== 0) return { name, uid: Number(uid), home }
+  const why = uid === undefined ? `there is no user ${JSON.stringify(user)}` : "root could read the host's own login"
+  throw new CommandError('host-unfit', `${why}; nothing was changed`, {
+    hint: 'pass --user with the unprivileged user that Airflow runs as',
+  })
+}
+
+const COPIED = ['Group', 'SupplementaryGroups', 'WorkingDirectory', 'Environment', 'UnsetEnvironment']
+const SHOWN = ['Id', 'User', 'Transient', 'ExecStart', 'MainPID', 'EnvironmentFiles', ...COPIED]
+
+export async function servicesOf({ name, uid }: Account): Promise<AirflowService[]> {
+  const list = ['--type=service', '--all', '--plain', '--no-legend']
+  const listed =
+    (await runSystem('systemctl', 'list-units', ...list)) + (await runSystem('systemctl', 'list-unit-files', ...list))
+  // A template cannot be shown, and `user@` is a login session.
+  const units = [...new Set(listed.match(/^\S+(?<!@)\.service/gm))].filter((unit) => !/^(?:user@|plenum-)/.test(unit))
+  const shown = await runSystem('systemctl', 'show', `--property=${SHOWN.join()}`, '--', ...units)
+  const services = shown.split('\n\n').flatMap((block): AirflowService[] => {
+    const all = (key: string): string[] =>
+      block.split('\n').flatMap((line) => (line.startsWith(`${key}=`) ? line.slice(key.length + 1) || [] : []))
+    const [[unit = ''], [user], [transient]] = [all('Id'), all('User'), all('Transient')]
+    if ((user !== name && user !== String(uid)) || transient === 'yes') return []
+    const files = all('EnvironmentFiles').map((one) =>
+      one.replace(
+        /^(.*) \(ignore_errors=(\w+)\)$/,
+        (_, path: string, flag: string) => (flag === 'yes' ? '-' : '') + path,
+      ),
+    )
+    const properties = [
+      `User=${name}`,
+      // `systemctl show` marks an optional folder with `!`, where a unit has `-`.
+      ...COPIED.flatMap((key) => all(key).map((value) => `${key}=${value.replace(/^!/, '-')}`)),
+      ...files.map((file) => `EnvironmentFile=${file}`),
+    ]
+    const [, command = ''] = /argv\[\]=(.*?) ; ignore_errors=/.exec(all('ExecStart').join()) ?? []
+    return [{ unit, command, pid: Number(all('MainPID')[0]), properties }]
+  })
+  return [...new Map(services.map((one) => [one.unit, one])).values()]
+}
+
+/** Returns the arguments for `systemd-run`. */
+export function launchArguments({ properties }: Launch, ...command: readonly string[]): string[] {
+  return [
+    ...['--quiet', '--pipe', '--wait', '--collect'],
+    ...properties.map((one) => `--property=${one}`),
+    ...['/usr/bin/env', ...command].map((word) => word.replaceAll('$', () => '$$')),
+  ]
+}
+
+/** The result may contain secrets. @throws {CommandError} */
+export async function environmentOf(service: AirflowService): Promise<Map<string, string>> {
+  const { failure, stdout } = await trySystem('systemd-run', ...launchArguments(service, '-0'))
+  if (failure !== undefined)
+    throw new CommandError('host-unfit', `systemd cannot start a program with the settings of ${service.unit}`, {
+      hint: `check its environment files and working directory with \`systemctl cat ${service.unit}\``,
+    })
+  return new Map([...stdout.matchAll(/([^\0=]+)=([^\0]*)\0/g)].map(([, name = '', value = '']) => [name, value]))
+}
+
+/** Returns the interpreter of the service's `airflow` command, or of the user's if there is no service. */
+export function pythonOf(
+  { home }: Account,
+  service: AirflowService | undefined,
+  path = SYSTEM_PATH,
+): string | undefined {
+  const running = service === undefined || service.pid === 0 ? '' : readProcFile(service.pid, 'cmdline')
+  const words = `${service?.command ?? ''} ${running}`.split(/[\s\0'";]+/)
+  const scripts = [
+    ...words.filter((word) => /^\/.*\/airflow$/.test(word)),
+    ...[...path.split(':'), join(home, '.local/bin')].map((folder) => join(folder, 'airflow')),
+  ]
+  const named = words.filter((word) => /^\/.*\/python[\d.]*$/.test(word))
+  return [...named, ...scripts.flatMap((script) => (isExecutable(script) ? (interpreterOf(script) ?? []) : []))][0]
+}
+
+function interpreterOf(script: string): string | undefined {
+  const file = openSync(script, constants.O_RDONLY | constants.O_NONBLOCK)
+  try {
+    const start = Buffer.alloc(512)
+    if (fstatSync(file).isFile()) readSync(file, start)
+    return /^#!\s*(?:\S*\/env\s+)?([\w./-]*python[\d.]*)\s/.exec(start.toString())?.[1]
+  } finally {
+    closeSync(file)
+  }
+}
