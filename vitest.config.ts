@@ -51,6 +51,7 @@ const ALSO_ON_VAULT = [
   'entries',
   'export',
   'host-logins',
+  'external',
   'hubs-at-once',
   'import-numbers',
   'kv1',

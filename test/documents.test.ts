@@ -78,6 +78,7 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'container-number',
   'role-id',
   'role-logins',
+  'server-status',
   'sync-digest',
   'sync-held',
   'sync-version',

@@ -88,7 +88,7 @@ export type { PromotionStep } from './promote/plan-entry.ts'
 export type { OfferedField, TargetPrompts } from './promote/reused-values.ts'
 export { promote, type PromoteOptions, type Promotion, type PromotionPlan } from './promote/promote.ts'
 export type { AccessChange } from '../core/people/grants.ts'
-export type { Holder, People } from '../core/people/list.ts'
+export type { AllPeople as People, ListedHolder as Holder } from './people/people.ts'
 export type { PersonChange } from '../core/people/person.ts'
 export {
   changeGroup,

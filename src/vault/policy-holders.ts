@@ -1,13 +1,13 @@
 /** Lists the roles, users and groups of any auth method, and reads the policies attached to them. */
 import { requestVault, requestKeys } from './typed-request.ts'
-import type { VaultClient } from './client.ts'
+import type { VaultRequester } from './requester.ts'
 
-export function listHolders(client: VaultClient, folder: string, signal?: AbortSignal): Promise<string[]> {
+export function listHolders(client: VaultRequester, folder: string, signal?: AbortSignal): Promise<string[]> {
   return requestKeys(client, folder, signal)
 }
 
 /** Returns the policies attached to a role, user or group. Includes `default` if Vault adds it at login. */
-export async function readHeldPolicies(client: VaultClient, path: string, signal?: AbortSignal): Promise<string[]> {
+export async function readHeldPolicies(client: VaultRequester, path: string, signal?: AbortSignal): Promise<string[]> {
   const { status, body } = await requestVault(client, 'GET', path, { signal })
   if (status === 404) return []
   const data = body.at('data').record()

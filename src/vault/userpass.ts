@@ -30,6 +30,11 @@ export async function readUserPolicies(
   }
 }
 
+export async function hasBatchTokens(client: VaultRequester, user: UserPlace, signal?: AbortSignal): Promise<boolean> {
+  const { status, body } = await requestVault(client, 'GET', pathOf(user), { signal })
+  return status !== 404 && body.at('data').at('token_type').optional()?.string() === 'batch'
+}
+
 /** Creates or updates a user. Omitted settings are left unchanged. A new user requires a `password`. */
 export async function writeUser(
   client: VaultRequester,

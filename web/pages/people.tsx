@@ -101,6 +101,11 @@ function Limits({ env, screen: { people, mayManage } }: { env: string; screen: S
             <Notice>Read-only: you need the operator role to invite, change or remove users.</Notice>
           )
         ))}
+      {people !== 'hidden' && (
+        <p class="quiet">
+          To list access that was granted outside Plenum, run <code>plenum people</code>.
+        </p>
+      )}
       {people !== 'hidden' && people.hidden.length > 0 && (
         <Notice tone="warn">
           This list may be incomplete: only Vault’s administrator can see {people.hidden.map(unlisted).join(' and ')}.

@@ -41,6 +41,11 @@ export const PEOPLE = {
       "the change was made, but your token is not allowed to revoke the person's existing tokens. Each token expires at most 8 hours after login",
     fix: 'ask a Vault administrator to run `vault lease revoke -prefix auth/plenum-HUB/login`',
   },
+  'people-incomplete': {
+    happened:
+      "warning: others may have the hub's policies through an auth method, entity or group that your token may not read, or through a type of auth method that Plenum cannot search",
+    fix: "run `plenum people` with an administrator's token",
+  },
   'people-no-oidc': {
     happened: '`--group` requires a configured `oidc` auth method, and this Vault has none',
     fix: 'ask the Vault administrator to configure OIDC, or add people individually',

@@ -80,7 +80,7 @@ async function groups({ hub, client, signal }: PeopleVault, mount: string, acces
   })
 }
 
-function splitPolicies(hub: PeopleHub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
+export function splitPolicies(hub: PeopleHub, policies: readonly string[]): Pick<Holder, 'grants' | 'otherPolicies'> {
   return {
     grants: policies.toSorted().flatMap((name) => grantNamed(hub, name) ?? []),
     otherPolicies: policies.filter((name) => grantNamed(hub, name) === undefined),

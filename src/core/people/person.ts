@@ -1,6 +1,6 @@
 /**
  * Grants, changes and revokes access for one person. A person is a user of the hub's own userpass method. Removing a
- * person also removes the cluster administrator with the same name.
+ * person also removes the cluster administrator and any external user with the same name.
  *
  * Only the person sees their password. The initial password is random and is sent only to Vault, which reveals it to
  * the person through a single-use invite link.
@@ -19,6 +19,7 @@ import {
   readPolicy,
   readUserPolicies,
   revokeLogins,
+  type TokenInfo,
   type UserPlace,
   wrapData,
   type Wrapped,
@@ -57,6 +58,8 @@ export interface PersonSettings {
   readonly validMs?: number | undefined
   readonly log: LogRemoval
   readonly administratorSteps: AdministratorSteps
+  /** For a removal, the steps that remove external users with the same name. */
+  readonly externalSteps?: readonly AccessStep[]
 }
 
 export interface PersonOutcome {
@@ -89,12 +92,12 @@ export async function planPerson(
   at: PeopleVault,
   name: string,
   change: PersonChange,
-  { isConfined, page, validMs = DAY_MS, log, administratorSteps }: PersonSettings,
+  { isConfined, page, validMs = DAY_MS, log, administratorSteps, externalSteps = [] }: PersonSettings,
 ): Promise<PersonPlan> {
   if (isConfined) await requireAdministrator(at, name, change)
   const person = new PersonSteps(at, name, Math.ceil(validMs / 1000))
   const logRemoval = () => log({ kind: 'removed-person', name })
-  const steps = await person.decide(change, administratorSteps).catch(async (error: unknown) => {
+  const steps = await person.decide(change, administratorSteps, externalSteps).catch(async (error: unknown) => {
     // Log the removal even if the person does not exist in Vault. The person may still exist in a backup, and restoring
     // that backup would bring them back.
     const isUnknown = error instanceof CommandError && error.code === 'people-unknown'
@@ -122,8 +125,9 @@ export function planLoggedRemoval(
   at: PeopleVault,
   name: string,
   administratorSteps: AdministratorSteps,
+  externalSteps: readonly AccessStep[],
 ): Promise<AccessStep[]> {
-  return new PersonSteps(at, loginName(name), 0).decide({ kind: 'remove' }, administratorSteps)
+  return new PersonSteps(at, loginName(name), 0).decide({ kind: 'remove' }, administratorSteps, externalSteps)
 }
 
 /**
@@ -132,12 +136,14 @@ export function planLoggedRemoval(
  */
 export async function readOwnName({ hub, client, signal }: PeopleVault): Promise<(name: string) => boolean> {
   const own = await unlessDenied(() => lookupSelf(client, signal))
-  const mount = peopleMount(hub)
+  return (name) => own !== 'hidden' && isSessionOf(own, { mount: peopleMount(hub), name })
+}
+
+/** Whether a token is the user's session, or a child of that session. */
+export function isSessionOf({ path, displayName }: TokenInfo, { mount, name }: UserPlace): boolean {
   // Vault prefixes a child token's display name with `token-`, and replaces characters outside `[a-z0-9-]` with `-`.
-  const ofChild = (name: string): string => `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
-  return (name) =>
-    own !== 'hidden' &&
-    (own.path.toLowerCase() === `auth/${mount}/login/${name}` || own.displayName.toLowerCase() === ofChild(name))
+  const ofChild = `token-${mount}-${name}`.replaceAll(/[^a-z0-9-]/g, '-')
+  return path.toLowerCase() === `auth/${mount}/login/${name}` || displayName.toLowerCase() === ofChild
 }
 
 /** Generates a password from 32 random bytes, encoded as base64url. */
@@ -184,7 +190,11 @@ class PersonSteps {
     this.#validSeconds = validSeconds
   }
 
-  async decide(change: PersonChange, administratorSteps: AdministratorSteps): Promise<AccessStep[]> {
+  async decide(
+    change: PersonChange,
+    administratorSteps: AdministratorSteps,
+    externalSteps: readonly AccessStep[],
+  ): Promise<AccessStep[]> {
     const { hub, client, observer, signal } = this.#at
     const { mount, name } = this.#user
     const method = (await readAuthMounts(client, signal)).get(`${mount}/`)
@@ -195,7 +205,8 @@ class PersonSteps {
     const hasOwn = ownText !== undefined && isMarkedPolicy(hub, ownText)
     const administrators = await readAdministrators(this.#at)
     const isAdministrator = administrators !== 'hidden' && administrators.some((one) => one.name === name)
-    const isKnown = present !== undefined || (hasOwn && change.kind === 'remove')
+    const isExternal = externalSteps.length > 0
+    const isKnown = present !== undefined || isExternal || (hasOwn && change.kind === 'remove')
     if (administrators === 'hidden' && !isKnown && change.kind !== 'add')
       throw new CommandError('people-needs-administrator', notChecked(name), {
         hint: `the hub has no user with this name. To check the administrators too, ${AS_ADMINISTRATOR}`,
@@ -205,10 +216,11 @@ class PersonSteps {
     if (change.kind === 'remove') {
       if (!isKnown && !isAdministrator) throw unknownPersonError(name)
       const taken = describePolicies(hub, name, { given: [], taken: (present ?? []).filter((one) => one !== own.name) })
-      const isPerson = present !== undefined || (method !== undefined && !isAdministrator)
+      const isPerson = present !== undefined || (method !== undefined && !isAdministrator && !isExternal)
       const says = isPerson ? [...taken, `remove the user ${name}`] : []
       return [
         ...(isAdministrator ? await administratorSteps(administrators, name) : []),
+        ...externalSteps,
         await this.#endingSessions(says, () => deleteUser(client, this.#user, signal)),
         { says: hasOwn ? [`remove policy ${own.name}`] : [], take: () => this.#removePolicy(own.name) },
       ]

@@ -5,9 +5,11 @@
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { Administrator } from '../../core/people/administrators.ts'
+import { readExternal } from '../../core/people/external.ts'
+import { externalUserRemovals } from '../../core/people/external-user.ts'
 import type { AccessChange } from '../../core/people/grants.ts'
 import { checkGroupName, planGroup } from '../../core/people/group.ts'
-import { type People, readPeople } from '../../core/people/list.ts'
+import { type Holder, type People, readPeople, splitPolicies } from '../../core/people/list.ts'
 import {
   loginName,
   type PersonChange,
@@ -47,9 +49,29 @@ export interface GroupOptions extends AccessOptions, PreviewOptions {
   readonly oidcMount?: string | undefined
 }
 
+export interface AllPeople extends Pick<People, 'hidden'> {
+  readonly holders: readonly ListedHolder[]
+  /** The Vault paths that could not be searched for `external` holders. */
+  readonly unchecked: readonly string[]
+}
+
+export interface ListedHolder extends Omit<Holder, 'kind'> {
+  /** `external` is a user, group, role or entity that was given one of the hub's policies outside Plenum. */
+  readonly kind: Holder['kind'] | 'external'
+  /** The path of an `external` holder in Vault. */
+  readonly path?: string
+}
+
 /** @throws {CommandError | VaultError} */
-export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<People> {
-  return atVault(hub, options, (at) => readPeople(at, isConfined(hub.target)))
+export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<AllPeople> {
+  return atVault(hub, options, async (at) => {
+    const { holders, hidden } = await readPeople(at, isConfined(hub.target))
+    const { holders: found, unchecked } = await readExternal(at, holders)
+    const external = found.map(
+      ({ policies, ...place }): ListedHolder => ({ kind: 'external', ...place, ...splitPolicies(at.hub, policies) }),
+    )
+    return { holders: [...holders, ...external], hidden, unchecked }
+  })
 }
 
 /** @throws {CommandError | VaultError} */
@@ -69,6 +91,7 @@ export async function changePerson(
       validMs: options.validMs,
       log: (removal) => logRevocation(hub, at, removal),
       administratorSteps: (...whom) => administratorSteps({ ...hub, ...at }, ...whom),
+      externalSteps: change.kind === 'remove' ? await externalUserRemovals(at, login) : [],
     })
     return { ...(await executeAccessSteps(at, plan.steps, options)), ...plan.outcome() }
   })
@@ -99,8 +122,8 @@ export async function changeGroup(
 }
 
 /** Returns the steps of `plenum people remove`. @throws {CommandError | VaultError} */
-export function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
-  return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom))
+export async function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
+  return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom), await externalUserRemovals(at, name))
 }
 
 function pageOf({ environment }: OpenHub, { url = DEFAULT_ORIGIN }: AccessOptions): string {

@@ -12,6 +12,7 @@ import { denialsIn, personPolicy, withDenial } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { blocksOf, type Policies } from './policies.ts'
 import type { Scope } from './scope.ts'
+import { isUser } from './subject.ts'
 
 const RECORD_TIMEOUT_MS = 5000
 
@@ -45,11 +46,11 @@ export async function deny(
   await changePolicies({ ...session, readActive: readOrReport }, async (edit) => {
     const written = new Map<string, string>()
     for (const { policy, patterns, loses } of denials) {
-      const admin = logins.find((one) => one.kind === 'administrator' && one.policy === policy)
+      const user = logins.find((one) => isUser(one) && one.kind !== 'person' && one.policy === policy)
       const isWhole = loses === 'everything'
       const denial = { id: randomBytes(8).toString('hex'), of, isWhole, safeAt: isWhole ? safeAt : 0 }
       const text = await edit(policy, (stored) => {
-        const there = stored ?? (admin && personPolicy(session.hub, admin.name).text)
+        const there = stored ?? (user && personPolicy(session.hub, user.name).text)
         const earlier = denialsIn(there).find((one) => one.of === of)
         return there && withDenial(there, { ...denial, at: earlier?.at ?? at }, patterns)
       })

@@ -19,7 +19,7 @@ import { revokeLoginCredentials, revokeTokensWithPolicies } from './revoke-login
 import { type Blocks, readBlocks } from './policies.ts'
 import { liftScript } from './for-administrator.ts'
 import { needsAdministrator } from './scope.ts'
-import { isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
+import { externalUsersCalled, isCalled, type Login, loginsOf, requireUnambiguous } from './subject.ts'
 import { fieldsWithRevokedValues } from './values.ts'
 import { readPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { changePolicies } from '../../core/apply/write-policy.ts'
@@ -137,7 +137,8 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     }
     const blocks = read.blocks.filter((one) => one.of === of)
     const cut = blocks.flatMap((one) => (one.isWhole ? one.policy : []))
-    const logins = loginsOf(session, policies, await readAdministrators(session)).filter(({ policy }) =>
+    const { holders } = await externalUsersCalled(session, of)
+    const logins = loginsOf(session, policies, await readAdministrators(session), holders).filter(({ policy }) =>
       cut.includes(policy),
     )
     const risk = await riskOf(session, revocation, logins)
@@ -248,6 +249,7 @@ async function issuerOf(hub: Session, login: Login): Promise<string[]> {
   const { kind, name } = login
   if (kind === 'platform') return []
   if (kind === 'administrator') return [`plenum cluster harden --admin ${name}`]
+  if (kind === 'external') return [`vault write ${shellQuote(`auth/${login.mount}/users/${name}/password`)} password=-`]
   if (kind === 'person')
     return (await readUserPolicies(hub.client, login, hub.signal)) === undefined ? [] : [`plenum people link ${name}`]
   if (name === monitorRole(hub).name) return ['plenum monitor setup']

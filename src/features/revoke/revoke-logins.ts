@@ -45,8 +45,10 @@ export async function revokeLoginCredentials(
 ): Promise<LoginRevocation> {
   const { kind, mount, name } = login
   if (kind === 'administrator') return { secretIds: 0, lingersMs: 0 }
-  if (kind === 'person') {
+  if (isUser(login)) {
     if (!isDrill && (await readUserPolicies(client, login, signal)) !== undefined) {
+      // No deny rule stops an external user's session from changing the password back.
+      if (kind === 'external') await revokeLogins(client, login, signal)
       await writeUser(client, login, sensitive({ password: randomBytes(32).toString('base64url') }), signal)
       await revokeLogins(client, login, signal)
     }

@@ -233,6 +233,7 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
       approle: `permanently revoke the role ID, secret IDs and service tokens of ${short(name)}`,
       platform: `revoke the service tokens of ${short(name)}; this role logs in through auth/${mount} with an external credential, which you must revoke yourself on the issuing platform`,
       person: `permanently revoke the password and sessions of ${name}`,
+      external: `permanently revoke the password and sessions of auth/${mount}/users/${name}, also for any use outside this hub`,
       administrator: administrator?.says ?? [],
     })[kind]
   return [

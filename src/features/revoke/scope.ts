@@ -28,9 +28,11 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { AS_ADMINISTRATOR, notChecked, readAdministrators } from '../../core/people/administrators.ts'
+import { uncheckedUsersGap } from '../../core/people/external.ts'
+import { checkExternalUser } from '../../core/people/external-user.ts'
 import { planLinkRemoval, planAdministratorRevocation } from '../people/index.ts'
 import { type Policies, readHubPolicies, type PolicyPermissions, permissionsIn } from './policies.ts'
-import { findSubject, isUser, labelOf, type Login, loginsOf } from './subject.ts'
+import { externalUsersCalled, findSubject, isUser, labelOf, type Login, loginsOf } from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface PolicyDenial {
@@ -74,8 +76,9 @@ export function dataPaths({ mount }: Session, { path, copies = [] }: Entry): str
 export async function readScope(session: Session, name: string, auditLogs?: readonly string[]): Promise<Scope> {
   const policies = await readHubPolicies(session)
   const administrators = await readAdministrators(session)
-  const { of, cut, owns } = await findSubject(session, policies, administrators, name)
-  const all = loginsOf(session, policies, administrators)
+  const external = await externalUsersCalled(session, name)
+  const { of, cut, owns } = await findSubject(session, policies, administrators, external, name)
+  const all = loginsOf(session, policies, administrators, external.holders)
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
   const adminRevocation =
@@ -84,6 +87,10 @@ export async function readScope(session: Session, name: string, auditLogs?: read
       : undefined
   const gaps = [...(adminRevocation?.gaps ?? [])]
   if (administrators === 'hidden' && of.startsWith('person:')) gaps.push(`${notChecked(of)}; ${AS_ADMINISTRATOR}`)
+  if (of.startsWith('person:')) {
+    gaps.push(...uncheckedUsersGap(external))
+    for (const user of external.holders) gaps.push(...(await checkExternalUser(session, user)))
+  }
   const permissions = new Map<string, PolicyPermissions>()
   for (const policy of cut) permissions.set(policy, await combinedRightsOf(session, policy, logins, gaps))
   const could = (capability: 'read' | 'update', path: string) =>

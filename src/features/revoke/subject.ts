@@ -19,15 +19,17 @@ import { entryNamed, type Session } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
 import { type Administrator, AS_ADMINISTRATOR, notChecked } from '../../core/people/administrators.ts'
+import { type External, type ExternalHolder, readExternalUsers, uncheckedUsersGap } from '../../core/people/external.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import { requireAdministrator } from '../../core/people/for-administrator.ts'
 import type { Policies } from './policies.ts'
 
 /**
  * A role or user that can log in. A revocation is recorded in the policy named by `policy`. Every token of the role or
- * user has that policy, unless `kind` is `administrator`.
+ * user has that policy, unless `kind` is `administrator` or `external`.
  */
 export interface Login extends RoleLocation {
-  readonly kind: 'approle' | 'platform' | 'person' | 'administrator'
+  readonly kind: 'approle' | 'platform' | 'person' | 'administrator' | 'external'
   readonly policy: string
 }
 
@@ -43,10 +45,15 @@ export interface Subject {
 export type Administrators = readonly Administrator[] | 'hidden'
 
 export function isUser({ kind }: Login): boolean {
-  return kind === 'person' || kind === 'administrator'
+  return kind === 'person' || kind === 'administrator' || kind === 'external'
 }
 
-export function loginsOf(session: Session, policies: Policies, administrators: Administrators): Login[] {
+export function loginsOf(
+  session: Session,
+  policies: Policies,
+  administrators: Administrators,
+  external: readonly ExternalHolder[] = [],
+): Login[] {
   const { hub, target } = session
   const prefix = personPolicyPrefix(hub)
   const timers = timerRoles(session).map(({ name }) => ({ name, policies: [name], login: undefined }))
@@ -61,7 +68,10 @@ export function loginsOf(session: Session, policies: Policies, administrators: A
   const admins = (administrators === 'hidden' ? [] : administrators).map(
     ({ name }): Login => ({ kind: 'administrator', mount: ADMINISTRATORS.mount, name, policy: `${prefix}${name}` }),
   )
-  return [...roles.filter(({ policy }) => policies.has(policy)), ...admins, ...persons]
+  const others = external.map(
+    ({ mount, name }): Login => ({ kind: 'external', mount, name, policy: `${prefix}${name}` }),
+  )
+  return [...roles.filter(({ policy }) => policies.has(policy)), ...admins, ...others, ...persons]
 }
 
 /**
@@ -82,6 +92,12 @@ export function isCalled({ hub }: Session, of: string, name: string): boolean {
   return names.includes(of.startsWith('person:') ? name.toLowerCase() : name)
 }
 
+/** Returns the external users that `name` may refer to. */
+export async function externalUsersCalled(session: Session, name: string): Promise<External> {
+  const [, user] = /^(?:person:)?([^:]+)$/.exec(name.toLowerCase()) ?? []
+  return user === undefined ? { holders: [], unchecked: [] } : readExternalUsers(session, user)
+}
+
 /** Rejects a name that matches more than one label. @throws {CommandError} */
 export function requireUnambiguous(labels: readonly string[]): void {
   if (labels.length > 1) throw usageError('the name is ambiguous', `specify ${visible(labels.join(' or '))}`)
@@ -92,9 +108,10 @@ export async function findSubject(
   session: Session,
   policies: Policies,
   administrators: Administrators,
+  external: External,
   name: string,
 ): Promise<Subject> {
-  const logins = loginsOf(session, policies, administrators)
+  const logins = loginsOf(session, policies, administrators, external.holders)
   const known: Subject[] = [
     ...session.hub.projects.map((project) => projectSubject(session, policies, project.name)),
     ...[...new Map(logins.map((login) => [login.policy, labelOf(session, login)]))].map(([policy, of]) => ({
@@ -120,6 +137,7 @@ export async function findSubject(
     throw new CommandError('people-needs-administrator', notChecked('this user'), {
       hint: `${AS_ADMINISTRATOR}; or ${hint}`,
     })
+  for (const gap of uncheckedUsersGap(external)) warn(session.observer, gap, undefined, 'people-incomplete')
   throw new CommandError(
     'revocation-unknown',
     `no project, role, person or entry with this name was found in ${session.environment}`,

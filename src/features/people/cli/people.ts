@@ -3,6 +3,7 @@ import { openHub } from '../../../core/runtime/open-hub.ts'
 import { ADMINISTRATORS } from '../../../hub/index.ts'
 import { PERSON_ROLES } from '../../../hub/people-roles.ts'
 import { usageError } from '../../../base/findings/failure.ts'
+import { visible } from '../../../base/sensitive/index.ts'
 import { describeGrant } from '../../../core/people/grants.ts'
 import type { PersonChange } from '../../../core/people/person.ts'
 import { changeGroup, changePerson, listPeople, type PersonChanged } from '../people.ts'
@@ -22,20 +23,27 @@ type Changed = AccessChanged & Partial<PersonChanged>
 
 export async function people(options: GlobalOptions, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const { holders, hidden } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
-  const rows = holders.map(({ kind, name, grants, otherPolicies }) => {
+  const { holders, hidden, unchecked } = await interruptible((signal) => listPeople(hub, { observer: screen, signal }))
+  const rows = holders.map(({ kind, name, path, grants, otherPolicies }) => {
     const roles = [...grants.map(describeGrant), ...otherPolicies.map(describePolicy)]
-    return [kind, name, roles.join(', ') || 'no role']
+    const from = path === undefined ? '' : ` (${visible(path)})`
+    return [kind, visible(name), `${roles.join(', ') || 'no role'}${from}`]
   })
   for (const line of table(rows, { minWidths: ['person'.length] })) screen.print(line)
-  if (holders.length + hidden.length === 0)
+  if (holders.length + hidden.length + unchecked.length === 0)
     screen.say('no one has access yet: grant it with `plenum people add NAME --role edit --project PROJECT`')
   for (const mount of hidden)
     screen.warn(
       `this token is not allowed to list the ${mount === ADMINISTRATORS.mount ? 'administrators' : 'groups'} of auth/${mount}`,
       "use an administrator's token to list them",
     )
-  screen.document(withAliases({ holders, hidden }, { holders: { grants: { right: 'role' } } }))
+  if (unchecked.length > 0)
+    screen.warn(
+      `this list is incomplete: could not check ${visible(unchecked.join(', '))} for others who have the hub's policies`,
+      "use an administrator's token; check any path that remains with the Vault CLI",
+      'people-incomplete',
+    )
+  screen.document(withAliases({ holders, hidden, unchecked }, { holders: { grants: { right: 'role' } } }))
   return 0
 }
 
