@@ -28,8 +28,6 @@ export interface ScheduledJob {
   readonly pod?: PodNeeds
 }
 
-export const hardenedLogin = (role: 'renew'): TimerLogin => ({ role, fix: 'run `plenum cluster harden`' })
-
 export const RENEWS_IN_FOLDER: PodNeeds = { folder: 'the job writes the new credentials to that folder' }
 
 export function scheduleOptions(usual: Period = 'day') {

@@ -63,7 +63,9 @@ it('lists the secret IDs to issue and to revoke in a dry run', async () => {
   const hub = await newHub()
   expect(await changesOf(hub, 'credentials renew')).toBe('')
   expect(await changesOf(hub, 'credentials renew airflow')).toMatch(/^issue a secret ID .*\nupdate Airflow's settings/)
-  expect(await changesOf(hub, 'credentials renew --schedule kubernetes --image plenum:1')).toMatch(/^write \S+yaml$/)
+  expect(await changesOf(hub, 'credentials renew --schedule kubernetes --image plenum:1')).toMatch(
+    /^create policy \S+-renew\n.*\nwrite \S+yaml$/s,
+  )
   expect(await changesOf(hub, 'credentials retire airflow')).toBe('')
   await renewCredentials(hub.open(), { ...how, roles: ['airflow'] })
   expect(await changesOf(hub, 'credentials retire airflow')).toMatch(

@@ -1,10 +1,10 @@
 /** `plenum cluster renew`: renews certificates and credentials, or writes a scheduled job that renews them. */
 import { renewCluster } from '../renew.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
-import { printRenewal } from '../../credentials/cli/index.ts'
+import { printRenewal, renewalLogin } from '../../credentials/cli/index.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
+import { RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { RenewFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
@@ -15,7 +15,7 @@ export async function renew(options: RenewFlags, screen: Screen): Promise<number
       {
         name: 'renew',
         summary: 'Renew certificates and credentials',
-        login: hardenedLogin('renew'),
+        login: renewalLogin(options, options.only === 'certificates' ? undefined : {}, screen),
         pod: RENEWS_IN_FOLDER,
       },
       options,

@@ -7,9 +7,10 @@ import { retireCredentials } from '../retire.ts'
 import { retireSecretIds } from '../retire-chosen.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { credentialsText, printRenewal } from './output.ts'
+import { renewalLogin } from './timer-login.ts'
 import { startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { hardenedLogin, RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
+import { RENEWS_IN_FOLDER, writeSchedule } from '../../../terminal/schedule.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { ListFlags, RenewFlags, RetireFlags } from './options.ts'
@@ -64,7 +65,12 @@ export async function renew(options: RenewFlags, screen: Screen, roles: readonly
     return (await import('./hosts.ts')).renewOnHost(options.hostLogin, options, screen, roles)
   if (options.schedule !== undefined)
     return writeSchedule(
-      { name: 'credentials', summary: 'Renew credentials', login: hardenedLogin('renew'), pod: RENEWS_IN_FOLDER },
+      {
+        name: 'credentials',
+        summary: 'Renew credentials',
+        login: renewalLogin(options, { roles, due: options.due, olderThan: options.olderThan }, screen),
+        pod: RENEWS_IN_FOLDER,
+      },
       options,
       screen,
     )
