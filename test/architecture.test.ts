@@ -94,7 +94,7 @@ const TABLE = parseTable({
   'core/runtime':
     'base/system core/apply core/plan core/records core/store hub server server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
-    'airflow base/system core/kubernetes core/runtime hub node:buffer node:crypto node:fs node:os node:path yaml zod',
+    'airflow base/system core/kubernetes core/runtime core/systemd hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
   'core/systemd': 'base/system node:fs node:net node:path zod',
   'core/verify': 'airflow core/access core/apply hub server/policy vault',

@@ -25,6 +25,11 @@ export const KUBERNETES = {
       "the CronJob's Vault role already exists, but is bound to a different namespace or audience than the new job would use. Changing the role would stop the installed job from logging in",
     hint: 'check --namespace; to move the job, pass --overwrite-role, apply the new manifests, and delete any CronJob in the old namespace',
   },
+  'unit-program-missing': {
+    happened:
+      'a timer, service or cron entry of the hub on this machine starts a program that no longer exists, usually because Node or Plenum was upgraded into another folder',
+    fix: 'run the same command with `--schedule` again and install the new file, or delete the file',
+  },
   'job-outdated': {
     happened:
       "a CronJob runs with a copy of the hub's configuration files. That copy differs from the current files, or from the configuration that was applied to Vault",

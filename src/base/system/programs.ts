@@ -12,7 +12,7 @@ export function isInside(folder: string, path: string): boolean {
  * treated as a path.
  */
 export function findProgram(name: string, env: NodeJS.ProcessEnv): string | undefined {
-  return name.includes('/') ? [resolve(name)].find(isExecutable) : onPath(name, env)[0]
+  return name.includes('/') ? [resolve(name)].find(isExecutable) : programsOnPath(name, env)[0]
 }
 
 /**
@@ -20,10 +20,10 @@ export function findProgram(name: string, env: NodeJS.ProcessEnv): string | unde
  * whose programs must not be run.
  */
 export function findProgramOutside(name: string, project: string, env: NodeJS.ProcessEnv): string | undefined {
-  return onPath(name, env).find((path) => !isInside(project, path) && !isInside(project, realpathSync(path)))
+  return programsOnPath(name, env).find((path) => !isInside(project, path) && !isInside(project, realpathSync(path)))
 }
 
-function onPath(name: string, env: NodeJS.ProcessEnv): string[] {
+export function programsOnPath(name: string, env: NodeJS.ProcessEnv): string[] {
   return (env['PATH'] ?? '')
     .split(delimiter)
     .filter((folder) => isAbsolute(folder))

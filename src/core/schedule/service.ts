@@ -41,9 +41,13 @@ const TEMPORARY = /^\/(?:var\/)?tmp(?:\/|$)/
 export function serviceUnit(service: Service): string {
   const { name, summary, program, folder, env, isRoot, reads, runtimeFolder, port = 0, needsVariables } = service
   // If the service uses any path in a temporary folder, `PrivateTmp` must be off, because it would hide that path.
-  const usesTmp = [...program, folder, ...Object.values(env), ...reads, ...service.writable].some((path) =>
-    TEMPORARY.test(path),
-  )
+  const usesTmp = [
+    ...program,
+    folder,
+    ...Object.values(env).flatMap((value) => value.split(':')),
+    ...reads,
+    ...service.writable,
+  ].some((path) => TEMPORARY.test(path))
   const writable = [...service.writable, ...(usesTmp ? ['/tmp'] : [])]
   const binding = port > 0 && port < 1024 ? ['CAP_NET_BIND_SERVICE'] : []
   const lines = (key: string, paths: readonly string[]): string =>

@@ -7,7 +7,7 @@ export interface Invocation {
   /** The job's name. Limited to lower-case letters, digits and hyphens, which every scheduler accepts. */
   readonly name: string
   readonly summary: string
-  /** The command that starts Plenum on this machine. Paths are absolute, because a timer has a different PATH. */
+  /** The command that starts Plenum on this machine. Its first word is an absolute path. */
   readonly program: readonly string[]
   readonly args: readonly string[]
   readonly folder: string

@@ -9,6 +9,7 @@ import { dirname, join, resolve } from 'node:path'
 import { type KubernetesJob, planCronJob, type PlannedFiles } from './kubernetes.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Scheduler } from './periods.ts'
+import { withStableProgram } from './program.ts'
 import { type Service, serviceUnit } from './service.ts'
 import { type Invocation, isSchedulable, timerFiles, variablesFile } from './timer.ts'
 import { usageError } from '../../base/findings/failure.ts'
@@ -72,7 +73,8 @@ export async function scheduleJob(
 ): Promise<WrittenSchedule & Pick<PlannedFiles, 'notes'>> {
   const name = jobName(hub, job.name)
   const env = { ...pick(hub.env.all(), INHERITED_VARIABLES), ...dockerVariables(hub) }
-  const timer = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
+  const given = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
+  const timer = scheduler === 'kubernetes' ? given : withStableProgram(given, hub.env.all())
   requireSchedulable(timer)
   const { texts, ...rest } =
     scheduler === 'kubernetes' ? await planCronJob(hub, timer, observer) : await planTimer(hub, scheduler, timer)
@@ -122,16 +124,17 @@ export function scheduleService(
   const { username: user, uid } = userInfo()
   // Treat every argument as a possible path that the service reads.
   const named = job.args.map((word) => resolve(word.replace(/^--[\w-]+=/, '')))
-  const service = {
+  const given = {
     ...job,
     name,
     user,
     isRoot: uid === 0,
     folder: process.cwd(),
     env: { ...pick(processEnv, INHERITED_SERVICE_VARIABLES), ...dockerVariables(hub) },
-    reads: [...job.reads, ...named],
+    reads: [...job.reads, ...named, ...job.program],
     needsVariables: variables.length > 0,
   }
+  const service = withStableProgram(given, processEnv)
   requireSchedulable({ ...service, args: [...job.args, job.summary, ...job.writable] })
   const warning = hub && requireTimerLogin(hub, 'systemd', name, login, 'service')
   const parent = hub === undefined ? service.folder : dirname(hub.hub.file)

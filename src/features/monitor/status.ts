@@ -20,6 +20,7 @@ import { isConfined } from '../../hub/index.ts'
 import { SECTIONS, type StatusSection } from '../../hub/status-format.ts'
 import { readMounts } from '../../vault/index.ts'
 import { findDagIds } from '../uses/index.ts'
+import { findBrokenUnits } from './broken-units.ts'
 import { CHECKS_OF, sectionsOf } from './model/sections.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 
@@ -47,7 +48,8 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
   const done = new Map<CheckName, Outcome>()
   let step: keyof typeof AFTER_FAILURE = 'server'
   try {
-    const server = await checkServer(hub, signal)
+    const nodes = await checkServer(hub, signal)
+    const server = { ...nodes, findings: [...nodes.findings, ...findBrokenUnits(hub)] }
     const isStopped = server.nodeCount === 0
     const isService = hub.target.kind === 'service'
     if (isStopped && !isService) requireStoreConsent(hub)
@@ -86,7 +88,7 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
         if (notSetUp !== undefined) done.set('entries', notSetUp)
         else if (isTeammate) await requireCurrentCheckout(session)
         const checks = notSetUp === undefined ? [...IN_SESSION] : []
-        if (server.nodeCount > 1 && server.findings.length === 0) checks.push('members')
+        if (server.nodeCount > 1 && nodes.findings.length === 0) checks.push('members')
         const selection = { checks, isStopped, isTeammate, comparesValues: !skipsValues, findDagIds }
         for (const [name, outcome] of await measure(session, selection)) done.set(name, outcome)
       },

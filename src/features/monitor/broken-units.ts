@@ -1,0 +1,75 @@
+/** Finds the hub's timers and services on this machine whose program no longer exists. Runs nothing. */
+import { readdirSync, statSync } from 'node:fs'
+import { dirname, isAbsolute, join } from 'node:path'
+import { visible } from '../../base/sensitive/index.ts'
+import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { ENV_PROGRAM } from '../../core/schedule/program.ts'
+import { commandOf, type UnitCommand } from '../../core/schedule/unit-command.ts'
+import { jobName } from '../../core/schedule/write.ts'
+import { SYSTEM_PATH } from '../../core/systemd/host.ts'
+import { type Finding, notChecked, problem } from '../../core/health/outcome.ts'
+
+const INSTALLED_IN = ['/etc/systemd/system', '/etc/cron.d']
+
+export function findBrokenUnits(hub: OpenHub, installedIn: readonly string[] = INSTALLED_IN): Finding[] {
+  return [...installedIn, join(dirname(hub.hub.file), 'schedule')].flatMap((folder) =>
+    unlessClosed(() => readdirSync(folder), [])
+      .filter((name) => isUnitOf(hub, name))
+      .flatMap((name) => checkUnit(join(folder, name))),
+  )
+}
+
+function isUnitOf(hub: OpenHub, file: string): boolean {
+  const name = file.replace(/\.service$/, '')
+  const [, word = ''] = name.split('-')
+  return [word, 'review-check'].some((job) => jobName(hub, job) === name)
+}
+
+function checkUnit(file: string): Finding[] {
+  // A masked unit is a link to /dev/null.
+  if (!unlessClosed(() => statSync(file).isFile(), false)) return []
+  const text = unlessClosed(() => readStoredFile(file, MAX_RECORD_SIZE).toString(), undefined)
+  if (text === undefined) return [notChecked(`the program of ${shown(file)} (the file is not readable)`)]
+  const command = commandOf(text)
+  // A file that was committed on another machine names that machine's folder.
+  if (command === undefined || isMissing(command.folder)) return []
+  return missingPrograms(command)
+    .slice(0, 1)
+    .map((program) =>
+      problem(
+        `${shown(file)} cannot start: ${visible(program)}`,
+        'run its command again with --schedule and install the new file, or delete the file if the job is no longer needed',
+        { code: 'unit-program-missing' },
+      ),
+    )
+}
+
+function missingPrograms({
+  words: [program = '', second = '', third = ''],
+  path = SYSTEM_PATH,
+}: UnitCommand): string[] {
+  const isSearched = program === ENV_PROGRAM
+  const files = isSearched ? (second === 'node' ? [third] : []) : [program, second]
+  const names = isSearched && ['node', 'plenum'].includes(second) ? [second, 'node'] : []
+  return [
+    ...names
+      .filter((name) => path.split(':').every((folder) => isMissing(join(folder, name))))
+      .map((name) => `\`${name}\` is not on its PATH`),
+    ...files.filter((file) => isAbsolute(file) && isMissing(file)).map((file) => `${file} no longer exists`),
+  ]
+}
+
+/** False if this user may not look, because the job may run as another user. */
+function isMissing(path: string): boolean {
+  return unlessClosed(() => statSync(path, { throwIfNoEntry: false }) === undefined, false)
+}
+
+function unlessClosed<T>(read: () => T, otherwise: T): T {
+  try {
+    return read()
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise
+    throw error
+  }
+}
