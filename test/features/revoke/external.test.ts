@@ -16,7 +16,7 @@ const logIn = (name: string) => hub.target.request('POST', `auth/corp/login/${na
 const tokenFor = async (name: string) => String(field(await logIn(name), 'auth', 'client_token'))
 const reads = async (token: string) =>
   (await hub.target.request('GET', `${hub.name}/data/airflow/variables/symbols`, { token })).status === 200
-const paths = async () => (await listPeople(hub.open(), agreeing())).holders.map(({ path }) => path)
+const paths = async () => (await listPeople(hub.open(), agreeing())).holders.map(({ path = '' }) => path)
 const removing = (name: string, warnings?: unknown[]) =>
   changePerson(hub.open(), name, { kind: 'remove' }, agreeing(warnings))
 

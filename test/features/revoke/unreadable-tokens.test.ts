@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
@@ -18,7 +18,9 @@ useTeamsTarget()
 const DEAD = '0000deadaccessor00000000'
 let hub: TeamsHub
 
-const proxy = createServer(async (request, response) => {
+const proxy = createServer((request, response) => void forward(request, response))
+
+async function forward(request: IncomingMessage, response: ServerResponse): Promise<ServerResponse> {
   const { method = '', url = '', headers } = request
   const body = await text(request)
   const send = (status: number, json: string) =>
@@ -32,7 +34,7 @@ const proxy = createServer(async (request, response) => {
   })
   const json = await answer.text()
   return send(answer.status, url.includes('token/accessors') ? json.replace('"keys":[', `$&"${DEAD}",`) : json)
-})
+}
 
 beforeAll(async () => {
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
@@ -40,7 +42,7 @@ beforeAll(async () => {
   hub = new TeamsHub().declare({ projects: 'trading: { variables: { symbols: AAPL } }', vault: { address } })
   expect(await plenum('up --yes')).toMatchObject({ status: 0 })
 })
-afterAll(() => void proxy.close().closeAllConnections())
+afterAll(() => proxy.close().closeAllConnections())
 
 function plenum(line: string, token = hub.target.token) {
   const env = { HOME: hub.folder, VAULT_TOKEN: token }
