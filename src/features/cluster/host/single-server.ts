@@ -18,13 +18,15 @@ export interface SingleServerOptions extends Pick<GivenFiles, 'tlsFrom' | 'certi
   readonly port?: number | undefined
 }
 
-const HOST_NAME = /^(?=.{1,253}$)(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?\.)*(?!\d+$)[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/
+const HOST_NAME = /^(?=.{1,253}$)(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?\.)*[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/
 
 /** @throws {CommandError} */
 export function nodeAt(given: string, port: number): ClusterNode {
   const host = given.toLowerCase()
   const url = `https://${isIP(host) === 6 ? `[${host}]` : host}`
-  if ((isIP(host) === 0 && !HOST_NAME.test(host)) || !URL.canParse(url) || ['0.0.0.0', '::'].includes(hostOf(url)))
+  // A URL reads some names as addresses, such as `1.2.3`.
+  const isValid = URL.canParse(url) && (isIP(host) !== 0 || (HOST_NAME.test(host) && hostOf(url) === host))
+  if (!isValid || ['0.0.0.0', '::'].includes(hostOf(url)))
     throw usageError(
       `invalid --host ${JSON.stringify(given)}: expected the DNS name or IP address that clients use`,
       'pass the name without a scheme or port, for example --host vault.example.com --port 8200',

@@ -1,0 +1,146 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { checkSecondsOf, isExpiring, isRenewalDue, validityOf } from '../../../core/cluster/certificate-lifetime.ts'
+import { requireClusterFolder } from '../../../core/cluster/folder.ts'
+import { hostPathsOf } from '../../../core/cluster/host-paths.ts'
+import { type ConfigOptions, planClusterFiles, writeClusterFiles } from '../configure.ts'
+import { type Bundle, bundleDocument, parseBundle, readBundle } from './bundle.ts'
+import { configToInstall, requireSameNode, tlsToInstall } from './keep.ts'
+import { layoutOf } from './layout.ts'
+import { settingsOf, withoutSecrets } from './settings.ts'
+import { nodeAt } from './single-server.ts'
+
+let base = ''
+beforeEach(() => {
+  base = mkdtempSync(join(tmpdir(), 'plenum-host-'))
+})
+afterEach(() => {
+  vi.useRealTimers()
+  rmSync(base, { recursive: true })
+})
+
+async function exported(options: Partial<ConfigOptions> = {}): Promise<Bundle> {
+  const where = { environment: 'prod', dir: join(base, 'prod') }
+  writeClusterFiles(await planClusterFiles({ ...where, node: ['a.test', 'b.test', 'c.test'], ...options }))
+  return readBundle(requireClusterFolder(where), 'bao-2')
+}
+
+const parsed = (document: unknown): Bundle => parseBundle(sensitive(JSON.stringify(document)))
+const later = (ms: number) => vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + ms })
+
+async function filesOf(bundle: Bundle) {
+  const config = bundle.file('server.hcl')
+  const tls = await tlsToInstall(bundle, {})
+  return layoutOf(bundle, settingsOf(config, hostPathsOf('openbao')), { config, tls }).files
+}
+
+describe('a bundle', () => {
+  it('of format 1 is still read', () => {
+    const stored = readFileSync(new URL('../../../../test/vectors/node-bundle-1.json', import.meta.url), 'utf8')
+    expect(parseBundle(sensitive(stored)).node.name).toBe('vault-1')
+  })
+
+  it('cannot choose where a file is written', async () => {
+    const document = bundleDocument(await exported()).reveal()
+    const { cluster } = parsed(document)
+    const seal = { ...cluster.seal, keyFile: '../../escaped' }
+    const files = await filesOf(parsed({ ...document, cluster: { ...cluster, caFile: '/escaped', seal } }))
+    expect(JSON.stringify(files)).not.toContain('escaped')
+    expect(() => parsed({ ...document, files: { ...document.files, '../escaped': '' } })).toThrow('unexpected file')
+    const nodes = [{ name: '../escaped', address: 'https://a.test:8200' }]
+    expect(() => parsed({ ...document, node: '../escaped', cluster: { ...cluster, nodes } })).toThrow('nodes.0.name')
+  })
+
+  it('is rejected if it is incomplete, without being quoted', async () => {
+    const document = bundleDocument(await exported()).reveal()
+    expect(() => parseBundle(sensitive(''))).toThrow('the input is empty')
+    expect(() => parseBundle(sensitive(JSON.stringify(document).slice(0, -9)))).toThrow(/^[^{]+incomplete[^{]+$/)
+    expect(() => parsed({ ...document, files: { ...document.files, 'ca.key': undefined } })).toThrow(
+      'ca.key is missing',
+    )
+    expect(() => parsed({ ...document, node: 'bao-4' })).toThrow('no node')
+  })
+
+  it("gives the CA's key only to root, and the other keys also to the server", async () => {
+    const transitTokenFile = join(base, 'token')
+    writeFileSync(transitTokenFile, 'made-up-token')
+    const bundle = await exported({ seal: 'transit', transitKey: 'https://t.test/transit/key', transitTokenFile })
+    const keys = (await filesOf(bundle)).filter(({ text }) =>
+      /PRIVATE KEY|made-up-token/.test(typeof text === 'string' ? text : text.reveal()),
+    )
+    expect(keys.filter(({ text }) => typeof text === 'string')).toEqual([])
+    expect(keys.map(({ path, mode, group = 'root' }) => `${path} ${mode.toString(8)} ${group}`)).toEqual([
+      '/opt/openbao/node.key 640 openbao',
+      '/opt/openbao/seal.env 640 openbao',
+      '/etc/plenum/cluster/ca.key 600 root',
+      '/etc/plenum/cluster/bao-2/node.key 600 root',
+      '/etc/plenum/cluster/bao-2/seal.env 600 root',
+      '/etc/plenum/cluster/bao-1/seal.env 600 root',
+    ])
+    const document = bundleDocument(bundle).reveal()
+    const files = { ...document.files, 'seal.env': 'VAULT_TOKEN=a\nPATH=/tmp\n' }
+    expect(() => parsed({ ...document, files })).toThrow('only VAULT_TOKEN')
+  })
+})
+
+describe('installing again', () => {
+  it('refuses another node, a lost seal key and a replaced CA', async () => {
+    const old = await exported()
+    later(5000)
+    const next = await exported({ newCa: true, newSealKey: true })
+    const hostWith = ({ file }: Bundle) => ({ nodeId: 'bao-2', ca: file('ca.pem'), sealKey: file('seal.key') })
+    expect(() => requireSameNode(next, hostWith(old))).not.toThrow()
+    expect(() => requireSameNode(old, hostWith(next))).toThrow('lacks the seal key')
+    expect(() => requireSameNode(old, { ca: next.file('ca.pem') })).toThrow('CA is older')
+    expect(() => requireSameNode(old, { nodeId: 'bao-1' })).toThrow('runs node bao-1')
+  })
+
+  it("keeps the host's certificate until it is due, or until the lifetime or the names change", async () => {
+    const bundle = await exported({ certificateLifetime: 600_000 })
+    later(3_600_000)
+    const tls = await tlsToInstall(bundle, {})
+    expect(await tlsToInstall(bundle, tls)).toEqual(tls)
+    expect(await tlsToInstall(await exported({ balancer: 'all.test' }), tls)).not.toEqual(tls)
+    const longer = { ...bundle, cluster: { ...bundle.cluster, certificateSeconds: 6000 } }
+    expect(await tlsToInstall(longer, tls)).not.toEqual(tls)
+    later(301_000)
+    expect(await tlsToInstall(bundle, tls)).not.toEqual(tls)
+  })
+
+  it('keeps edits to the configuration, and never overwrites them', async () => {
+    const bundle = await exported()
+    const wanted = bundle.file('server.hcl')
+    expect(configToInstall(bundle, { config: 'old', installedConfig: 'old' })).toBe(wanted)
+    expect(configToInstall(bundle, { config: 'edited', installedConfig: wanted })).toBe('edited')
+    expect(() => configToInstall(bundle, { config: 'edited', installedConfig: 'old' })).toThrow('was edited')
+  })
+})
+
+it.each([180, 300, 86_400, 31_536_000])('renews a certificate of %i s before anything reports it', async (seconds) => {
+  const bundle = await exported({ certificateLifetime: seconds * 1000 })
+  const validity = validityOf((await tlsToInstall(bundle, {})).certificate)
+  const period = checkSecondsOf(bundle.cluster) * 1000
+  let now = Date.now()
+  while (!isRenewalDue(bundle.cluster, validity, now)) now += period
+  expect(now).toBeGreaterThan(Date.now() + period)
+  expect(isExpiring(validity, now + period, 30 * 86_400_000)).toBe(false)
+  expect(isExpiring(validity, validity.expiresAt - period)).toBe(true)
+})
+
+it('accepts only a host name or address that clients can use', () => {
+  expect(['Vault.test', '10.0.0.7', 'fd00::7'].map((host) => nodeAt(host, 443).address)).toEqual([
+    'https://vault.test:443',
+    'https://10.0.0.7:443',
+    'https://[fd00::7]:443',
+  ])
+  for (const host of ['', 'a..b', '-a', 'a:8200', 'https://a', '1.2.3', '0x7f', '0.0.0.0', '::', '*.a', 'a"\nb'])
+    expect(() => nodeAt(host, 8200), host).toThrow('invalid --host')
+})
+
+it("hides a seal's secrets in the configuration that is shown", () => {
+  const text = 'token = "canary"\n"secret_key": "can\\"ary"\ncurrent_key = "file://seal.key"\ntls_key_file = "node.key"'
+  expect(withoutSecrets(text)).toBe(text.replace('canary', '(hidden)').replace('can\\"ary', '(hidden)'))
+})
