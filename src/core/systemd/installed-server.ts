@@ -35,12 +35,9 @@ const SCHEMA: z.ZodType<InstalledServer> = z.object({
 })
 
 /** @throws {CommandError} */
-export function readInstalledServer(): InstalledServer | undefined {
-  if (!existsSync(INSTALLED_SERVER_FILE)) return undefined
-  const { data } = SCHEMA.safeParse(parseRecord(readStoredFile(INSTALLED_SERVER_FILE, MAX_RECORD_SIZE).toString()))
+export function readInstalledServer(file: string = INSTALLED_SERVER_FILE): InstalledServer | undefined {
+  if (!existsSync(file)) return undefined
+  const { data } = SCHEMA.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()))
   if (data !== undefined) return data
-  throw new CommandError(
-    'record-damaged',
-    `${INSTALLED_SERVER_FILE} is damaged or was written by a newer version of Plenum`,
-  )
+  throw new CommandError('record-damaged', `${file} is damaged or was written by a newer version of Plenum`)
 }

@@ -157,7 +157,12 @@ async function ownTls(
 
 function givenTls(home: string, node: ClusterNode, { tlsFrom }: GivenFiles): NodeTls {
   const read = (name: string) =>
-    tlsFrom === undefined ? readExistingKeyFile(join(home, name)) : readText(join(tlsFrom, name))
+    tlsFrom === undefined
+      ? readExistingKeyFile(join(home, name))
+      : readExistingKeyFile(
+          join(tlsFrom, name),
+          'the --tls-from folder must contain ca.pem, and HOST.pem and HOST.key for each node',
+        )
   const stem = tlsFrom === undefined ? 'node' : hostOf(node.address)
   const tls = { ca: read('ca.pem'), certificate: read(`${stem}.pem`), key: read(`${stem}.key`) }
   if (`${tls.ca}${tls.certificate}`.includes('PRIVATE KEY'))

@@ -1,12 +1,18 @@
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { createServer } from 'node:tls'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { checkSecondsOf, isExpiring, isRenewalDue, validityOf } from '../../../core/cluster/certificate-lifetime.ts'
 import { requireClusterFolder } from '../../../core/cluster/folder.ts'
 import { hostPathsOf } from '../../../core/cluster/host-paths.ts'
+import { certificateFiles } from '../../../core/credentials/certificates.ts'
+import { readInstalledServer } from '../../../core/systemd/installed-server.ts'
 import { type ConfigOptions, planClusterFiles, writeClusterFiles } from '../configure.ts'
+import { loopbackNodes } from '../local-cluster.ts'
+import { renewCertificates } from '../renew-certificates.ts'
 import { type Bundle, bundleDocument, parseBundle, readBundle } from './bundle.ts'
 import { configToInstall, requireSameNode, tlsToInstall } from './keep.ts'
 import { layoutOf } from './layout.ts'
@@ -36,6 +42,11 @@ async function filesOf(bundle: Bundle) {
   const tls = await tlsToInstall(bundle, {})
   return layoutOf(bundle, settingsOf(config, hostPathsOf('openbao')), { config, tls }).files
 }
+
+it("reads a host's record of format 1", () => {
+  const file = join(import.meta.dirname, '../../../../test/vectors/installed-1.json')
+  expect(readInstalledServer(file)).toMatchObject({ server: 'plenum', isManual: true })
+})
 
 describe('a bundle', () => {
   it('of format 1 is still read', () => {
@@ -128,6 +139,34 @@ it.each([180, 300, 86_400, 31_536_000])('renews a certificate of %i s before any
   expect(now).toBeGreaterThan(Date.now() + period)
   expect(isExpiring(validity, now + period, 30 * 86_400_000)).toBe(false)
   expect(isExpiring(validity, validity.expiresAt - period)).toBe(true)
+})
+
+it("ignores the operator's copy of a certificate that the host renews, unless the host falls behind", async () => {
+  const [place = ''] = await loopbackNodes(1, 18_300)
+  const where = { environment: 'prod', dir: join(base, 'cluster', 'prod') }
+  const hub = { hub: { file: join(base, 'plenum.yaml') }, environment: 'prod' }
+  writeFileSync(hub.hub.file, '')
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 3_600_000 })
+  writeClusterFiles(await planClusterFiles({ ...where, node: [place], certificateLifetime: 600_000 }))
+  vi.useRealTimers()
+  const folder = requireClusterFolder(where)
+  const { certificate: cert, key } = await tlsToInstall(readBundle(folder, 'bao-1'), {})
+  const server = createServer({ cert, key }, (socket) => socket.end()).listen(Number(place.split(':')[1]), '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+
+  const listed = await certificateFiles({ ...hub, target: { kind: 'remote', address: `https://${place}` } })
+  expect(listed.filter(({ isOfNode }) => isOfNode)).toMatchObject([validityOf(cert)])
+  const deploy = 'exit 7'
+  expect(await renewCertificates(folder, { deploy })).toMatchObject({ nodes: [{ renewed: false }], problems: [] })
+  // `cluster config` replaces the expired copy, which is then newer than what the host serves.
+  later(5000)
+  writeClusterFiles(await planClusterFiles(where))
+  expect((await renewCertificates(folder, { deploy })).problems).toEqual([])
+  later(550_000)
+  expect((await renewCertificates(folder, { deploy })).problems).toMatchObject([
+    { message: 'the --deploy command for bao-1 failed with 7' },
+  ])
 })
 
 it('accepts only a host name or address that clients can use', () => {

@@ -78,8 +78,15 @@ export async function planServer(options: InstallOptions): Promise<ServerPlan> {
   const config = configToInstall(bundle, { ...files, installedConfig })
   const settings = settingsOf(config, paths)
   requireAddress(bundle, settings)
-  const layout = layoutOf(bundle, settings, { config, tls: await tlsToInstall(bundle, files) })
-  return complete(bundle, settings, layout, configWarnings(bundle, config, files))
+  const tls = await tlsToInstall(bundle, files)
+  return complete(bundle, settings, layoutOf(bundle, settings, { config, tls }), [
+    ...configWarnings(bundle, config, files),
+    ...warningIf(
+      bundle.cluster.tls === 'given' && tls.certificate !== bundle.file('node.pem'),
+      `keeping ${paths.certificate}, which is newer than the certificate from --tls-from`,
+      'to use the older certificate, move this file away first',
+    ),
+  ])
 }
 
 function bundleFromHost(
@@ -133,6 +140,10 @@ function requireAddress({ cluster, node }: Bundle, { listener }: HostSettings): 
   )
 }
 
+function warningIf(isSo: boolean, message: string, hint: string): ServerPlan['warnings'] {
+  return isSo ? [{ message, hint }] : []
+}
+
 function configWarnings({ cluster, file }: Bundle, config: string, present: PresentFiles): ServerPlan['warnings'] {
   const path = hostPathsOf(cluster.server).config
   if (config !== file('server.hcl'))
@@ -173,7 +184,6 @@ async function complete(
   const unsealsItself =
     cluster.seal.kind !== 'shamir' ||
     [UNSEAL_SHARES_FILE, `/etc/systemd/system/${unit}.d/unseal.conf`].some((file) => existsSync(file))
-  const warn = (isSo: boolean, message: string, hint: string) => (isSo ? [{ message, hint }] : [])
   return {
     server,
     address: node.address,
@@ -186,17 +196,17 @@ async function complete(
     }),
     warnings: [
       ...warnings,
-      ...warn(
+      ...warningIf(
         isRunning && !unsealsItself,
         'the restart seals the server',
         'it serves no secrets until the key holders run `plenum cluster unseal`',
       ),
-      ...warn(
+      ...warningIf(
         members.length > 0,
         `the audit log moves from group ${server} to group ${AUDIT_GROUP}`,
         'restart the services that read it, such as the monitor, and log in again',
       ),
-      ...warn(
+      ...warningIf(
         findProgram('logrotate', { PATH: SYSTEM_PATH }) === undefined,
         'logrotate is not installed, so the audit log will grow without limit',
         'install logrotate',

@@ -136,8 +136,8 @@ function oldCaProblems(nodes: readonly NodeState[]): Problem[] {
       'cluster-old-ca',
       `${address} still has a certificate signed by the old CA`,
       state === 'active'
-        ? "copy the node's folder to its machine, and restart this node last because it is the leader. While any node uses the old CA, `cluster status` does not authenticate and shows only the state of each node"
-        : "copy the node's folder to its machine and restart the node; restart only one node at a time",
+        ? "install this node's new files last, because it is the leader. While any node uses the old CA, `cluster status` does not authenticate and shows only the state of each node"
+        : 'install the new files with `plenum cluster export` and `plenum server install`, one node at a time',
     ),
     ...when(
       state === 'standby' && leader === undefined,

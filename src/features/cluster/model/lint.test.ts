@@ -12,7 +12,7 @@ const THREE: ClusterDescription = {
   seal: { kind: 'static', keyId: '1', keyFile: 'seal.key' },
   tls: 'own',
   caFile: 'ca.pem',
-  audit: auditDevices('systemd'),
+  audit: auditDevices('systemd', 'openbao'),
 }
 const filesOf = (cluster = THREE) => new Map([...deploymentFiles(cluster)].filter(([name]) => !name.endsWith('.conf')))
 
