@@ -30,6 +30,8 @@ export interface Heartbeat {
   readonly declarations: string
   /** Null if the job has not finished its first run. */
   readonly jobs: Readonly<Partial<Record<JobName, JobResult | null>>>
+  /** The current Backup section for the web UI, in the format of the published status. */
+  readonly status?: string | undefined
 }
 
 /** A service counts as dead after this many intervals without a heartbeat. */
@@ -37,7 +39,7 @@ export const MISSED_BEATS = 4
 const MAX_CLOCK_SKEW_MS = 300_000
 
 export const INSTALL_MAINTENANCE =
-  'run `plenum monitor invite --host HOST`, and pass the token to `plenum monitor join` there'
+  'run `plenum monitor invite --host HOST`, and pass the invitation to `plenum monitor join` there'
 
 export function heartbeatPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/maintenance`
@@ -45,13 +47,13 @@ export function heartbeatPath(hub: string): string {
 
 /** Returns undefined if the record is damaged or has another version. */
 export function parseHeartbeat(stored: unknown): Heartbeat | undefined {
-  const { version, instance, host, at, intervalMs, isStopped, declarations, jobs } = fieldsIn(stored)
+  const { version, instance, host, at, intervalMs, isStopped, declarations, jobs, status } = fieldsIn(stored)
   if (version !== 1 || typeof instance !== 'string' || typeof host !== 'string') return undefined
   if (typeof at !== 'number' || typeof intervalMs !== 'number' || typeof declarations !== 'string') return undefined
   const known = Object.entries(fieldsIn(jobs)).filter(([name]) => JOBS.some((job) => job === name))
   if (typeof isStopped !== 'boolean' || !known.every(([, result]) => result === null || isResult(result)))
     return undefined
-  return { instance, host, at, intervalMs, isStopped, declarations, jobs: Object.fromEntries(known) }
+  return { instance, host, at, intervalMs, isStopped, declarations, jobs: Object.fromEntries(known), status: typeof status === 'string' ? status : undefined }
 }
 
 function isResult(value: unknown): value is JobResult {

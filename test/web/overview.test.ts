@@ -2,6 +2,7 @@
 import { EventEmitter, once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
+import { heartbeatPath } from '../../src/hub/heartbeat-format.ts'
 import { section, statusPath, statusText } from '../../src/hub/status-format.ts'
 import { createChildToken } from '../../src/vault/index.ts'
 import { clientOf, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
@@ -134,6 +135,29 @@ it('shows the published status and its age if hub.json was saved for another ser
   await expect.poll(textOf(person, 'Status of prod')).toContain('not checked in Airflow')
   expect(await marksOf(person, 'prod')()).toEqual(['Not checked', 'OK', 'Not checked', 'Not checked'])
   expect(person.requests.join()).not.toContain('/local/')
+  await hub.apply('prod')
+})
+
+it("shows the maintenance service's heartbeat, and its newer result for backups", async () => {
+  const write = (path: string, data: object) => clientOf('prod').request('POST', `${hub.name}/data/${path}`, { body: { data } })
+  const noBackup = section('backup', null, [{ state: 'problem', message: 'none recorded', hint: null }])
+  await write(statusPath(hub.name), { json: statusText([{ ...noBackup, at: Date.now() - 1000 }], [], 'd1') })
+  const status = statusText([{ ...section('backup', 'a fresh backup'), at: Date.now() }])
+  const beat = { version: 1, instance: 'i', host: 'ops-1', intervalMs: 60_000, isStopped: false, declarations: 'd1', jobs: {}, status }
+  await write(heartbeatPath(hub.name), { ...beat, at: Date.now() })
+  const person = await inBoth({ dev: 'read', prod: 'read' })
+  await person.page.route('**/ui/hub.json', async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), localOrigins: undefined } }),
+  )
+  await person.page.reload()
+  await person.inspects('running on ops-1')
+  await person.sees('a fresh backup')
+  await write(heartbeatPath(hub.name), { ...beat, at: Date.now() - 600_000, declarations: 'd0' })
+  await person.press('Refresh')
+  await person.inspects('the last heartbeat came from ops-1 10 minutes ago')
+  await person.sees('has an outdated plenum.yaml')
+  await person.sees('Needs attention in prod')
+  await write(statusPath(hub.name), { json: statusText([]) })
   await hub.apply('prod')
 })
 

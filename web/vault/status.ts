@@ -41,9 +41,10 @@ export async function readPublishedStatus(env: string): Promise<Status> {
     const applied = parseMaintenanceDigest(json)
     if (applied === undefined) return { source: 'published', sections: parseStatus(json) }
     const at = Date.now()
-    const service = maintenanceSection(parseHeartbeat(await readStored(env, heartbeatPath)), { applied }, at)
-    const current = withEnvironment([service], env).map((one) => ({ ...one, at }))
-    return { source: 'published', sections: [...parseStatus(json), ...current] }
+    const beat = parseHeartbeat(await readStored(env, heartbeatPath))
+    const service = withEnvironment([maintenanceSection(beat, { applied }, at)], env).map((one) => ({ ...one, at }))
+    const all = [...parseStatus(json), ...parseStatus(beat?.status), ...service].sort((a, b) => a.at - b.at)
+    return { source: 'published', sections: [...new Map(all.map((one) => [one.name, one])).values()] }
   } catch (error) {
     if (!isRequestFailure(error, 'denied')) throw error
     return { source: 'denied', sections: [] }

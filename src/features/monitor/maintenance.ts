@@ -11,17 +11,22 @@ import { hostname } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { run } from '../../base/system/run.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { measure } from '../../core/health/checks.ts'
 import { declarationsDigest, HEARTBEAT } from '../../core/health/maintenance.ts'
-import { isLostRace, readRecord, type RecordTarget, writeRecord } from '../../core/records/vault-record.ts'
+import { isLostRace, readRecord, writeRecord } from '../../core/records/vault-record.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import { endpointOf } from '../../core/runtime/endpoint.ts'
+import { silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../../core/runtime/open-hub.ts'
 import type { Heartbeat, JobName, JobResult } from '../../hub/heartbeat-format.ts'
 import type { MaintenanceSettings } from '../../hub/maintenance-schema.ts'
+import { statusText, withEnvironment } from '../../hub/status-format.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findJobInputs } from './job-inputs.ts'
 import { firstErrorIn, inheritedResults, isDue, type Job, jobsOf, mayLead, msOf, resultAfter } from './model/jobs.ts'
+import { sectionsOf } from './model/sections.ts'
 import { ownRenewalOf } from './own-login.ts'
 
 export interface MaintenanceOptions {
@@ -138,7 +143,7 @@ export class Maintenance {
       const results = Object.fromEntries(jobs.map(({ name }) => [name, earlier[name] ?? null]))
       this.#state = { ...this.#state, jobs: { ...results, ...(this.#renewed && { renew: this.#renewed }) } }
       const own = { instance: this.#instance, host: hostname(), isStopped: false, intervalMs, declarations }
-      const content = { ...own, at: Date.now(), jobs: this.#state.jobs }
+      const content = { ...own, status: await backupStatus(at), at: Date.now(), jobs: this.#state.jobs }
       try {
         await writeRecord(HEARTBEAT, at, { content, cas })
       } catch (error) {
@@ -159,10 +164,12 @@ export class Maintenance {
         this.#start(job)
   }
 
-  async #inVault<T>(signal: AbortSignal, work: (at: RecordTarget) => Promise<T>): Promise<T> {
+  async #inVault<T>(signal: AbortSignal, work: (at: Session) => Promise<T>): Promise<T> {
     const hub = this.#hub
-    const monitor = connect(hub, { as: 'monitor', endpoint: await endpointOf(hub) })
-    return withClient(monitor, (client) => work({ client, hub: hub.hub, signal }))
+    const endpoint = await endpointOf(hub)
+    return withClient(connect(hub, { as: 'monitor', endpoint }), (client) =>
+      work({ ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }),
+    )
   }
 
   #start(job: Job): void {
@@ -223,6 +230,13 @@ export class Maintenance {
       if (stored?.instance === this.#instance) await writeRecord(HEARTBEAT, at, { content, cas })
     }).catch((error: unknown) => this.#options.log(`could not record the stop in Vault: ${reasonOf(error)}`))
   }
+}
+
+async function backupStatus(session: Session): Promise<string> {
+  const outcomes = await measure(session, { checks: ['backup'] })
+  const at = Date.now()
+  const sections = sectionsOf(outcomes, at).filter(({ name }) => name === 'backup')
+  return statusText(withEnvironment(sections, session.environment).map((one) => ({ ...one, at })))
 }
 
 function reasonOf(error: unknown): string {

@@ -6,12 +6,14 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
+import sqlite from 'node-sqlite3-wasm'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
 import { DELIVERY } from '../../../src/features/monitor/model/delivery.ts'
 import { placeOf, serviceInstallation } from '../../../src/features/monitor/service-installation.ts'
 import { freePort } from '../../ports.helper.ts'
+import { createTables, encrypt, insert, makeKey } from '../../support/airflow-tables.helper.ts'
 import { runPlenum, type Started, startPlenum } from '../../support/plenum.helper.ts'
 import { launchServer, stopServers } from '../../support/plenum-server.helper.ts'
 
@@ -42,15 +44,16 @@ async function section(name: string) {
   return `${state}: ${findings.length === 0 ? summary : findings.map(({ message, hint }) => `${message} > ${hint}`).join('\n')}`
 }
 
-function declare({ listen = '127.0.0.1:9', to = at('backups'), variables = {} } = {}) {
+function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false } = {}) {
   const maintenance = {
     backup: { to, recipients: ['backup.pub'], every: '1h' },
     interval: '1s',
     rotate_every: '1s',
     listen,
+    sync,
   }
   const token = { key: { generate: {} }, rotate: { by: 'generate', every: '2s', grace: '0s' } }
-  const projects = { cranes: { variables: { shift: { env: 'CANARY' }, ...variables }, secrets: { token } } }
+  const projects = { cranes: { variables: { shift: { env: 'CANARY' } }, secrets: { token } } }
   const hub = { version: 1, hub: 'harbour', airflow: { version: '3.3', provider: '4.8' }, projects }
   writeFileSync(
     at('hub/plenum.yaml'),
@@ -73,9 +76,9 @@ async function enroll(host: string, ...flags: string[]) {
     writeFileSync(at(host, path), typeof text === 'string' ? text : text.reveal(), { mode })
   }
   const cwd = at(host, placeOf(login).hubFolder)
-  const start = () => {
+  const start = (variables = {}) => {
     // The jobs must not use this token.
-    const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token' }
+    const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token', ...variables }
     const service = startPlenum(['monitor', '--jobs', '--trust', '-e', 'prod'], { cwd, env })
     started.push(service)
     return service
@@ -172,6 +175,21 @@ it('tests restores and rotates unattended, with one instance at a time', async (
     expect(output).toMatch(/rotate/)
     for (const secret of [CANARY, share]) expect(output).not.toContain(secret)
   }
+})
+
+it("copies Airflow's rows with the sync role, and reports a database that it cannot read", async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}`, sync: true })
+  const key = makeKey()
+  const variables = { PLENUM_IMPORT_DSN: `sqlite:///${at('airflow.db')}`, AIRFLOW__CORE__FERNET_KEY: key }
+  const service = (await enroll('one')).start(variables)
+  await eventually(async () => expect(await section('maintenance')).toMatch(/sync failed.*airflow\.db/))
+  const database = new sqlite.Database(at('airflow.db'))
+  const rows = [{ key: 'tide', val: encrypt(key, 'high'), is_encrypted: true }]
+  database.exec(createTables('sqlite', '3.3') + insert('sqlite', 'variable', rows))
+  database.close()
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok: .*sync/))
+  expect((await (await api('secret/data/airflow/variables/tide')).json()).data.data).toEqual({ value: 'high' })
+  await stop(service)
 })
 
 it('notices a new entry in plenum.yaml, but not a new comment', async () => {

@@ -12,6 +12,7 @@ import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { readTokens } from '../../../core/credentials/tokens.ts'
 import { readAuthMounts, staticToken, type TokenProvider } from '../../../vault/index.ts'
 import { issueCredentials, issueOne, issuerId } from '../../../core/credentials/credentials.ts'
+import { readCredentials } from '../../../core/runtime/credential-files.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { writeReaderCredentials } from '../../../core/credentials/issue-reader-files.ts'
 import { usageError } from '../../../base/findings/failure.ts'
@@ -172,8 +173,11 @@ async function issueTimerCredentials(at: Hardening & PreviewOptions): Promise<st
   const { hub } = at
   const issued: string[] = []
   const clusterId = await issuerId(at.endpoint)
-  for (const role of clusterTimerRoles(hub))
-    if (await issueOne(role, hub.run.credentials(hub.environment, role.short), { ...at, clusterId, now: Date.now() }))
-      issued.push(role.short)
+  for (const role of clusterTimerRoles(hub)) {
+    const files = hub.run.credentials(hub.environment, role.short)
+    // The maintenance service gets its own credentials, so this machine needs them only for timers that it already has.
+    if (hub.target.maintenance !== undefined && readCredentials(files) === undefined) continue
+    if (await issueOne(role, files, { ...at, clusterId, now: Date.now() })) issued.push(role.short)
+  }
   return issued
 }
