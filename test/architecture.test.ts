@@ -375,8 +375,10 @@ describe('the source code', () => {
     for (const file of loaded)
       for (const [, name] of TEXTS.get(file).matchAll(/^(?:import|export)\s(?!type\s)[^'"]*?\sfrom\s'(\.[^']+)'/gm))
         loaded.add(importOf(file, name).file)
+    // Only a list of names, for the choices of `monitor --skip`.
+    loaded.delete('hub/monitor-checks.ts')
     const parts = new Set([...loaded].map(partOf).filter((part) => !/^(?:base\/|features\/\w+\/cli$)/.test(part)))
-    expect(parts).toEqual(new Set(['airflow', 'cli', 'core/schedule', 'features/monitor/model', 'terminal']))
+    expect(parts).toEqual(new Set(['airflow', 'cli', 'core/schedule', 'terminal']))
   })
 
   it('has no catch-all file or folder, such as utils or helpers', () => {

@@ -53,7 +53,16 @@ export function parseHeartbeat(stored: unknown): Heartbeat | undefined {
   const known = Object.entries(fieldsIn(jobs)).filter(([name]) => JOBS.some((job) => job === name))
   if (typeof isStopped !== 'boolean' || !known.every(([, result]) => result === null || isResult(result)))
     return undefined
-  return { instance, host, at, intervalMs, isStopped, declarations, jobs: Object.fromEntries(known), status: typeof status === 'string' ? status : undefined }
+  return {
+    instance,
+    host,
+    at,
+    intervalMs,
+    isStopped,
+    declarations,
+    jobs: Object.fromEntries(known),
+    status: typeof status === 'string' ? status : undefined,
+  }
 }
 
 function isResult(value: unknown): value is JobResult {

@@ -139,11 +139,21 @@ it('shows the published status and its age if hub.json was saved for another ser
 })
 
 it("shows the maintenance service's heartbeat, and its newer result for backups", async () => {
-  const write = (path: string, data: object) => clientOf('prod').request('POST', `${hub.name}/data/${path}`, { body: { data } })
+  const write = (path: string, data: object) =>
+    clientOf('prod').request('POST', `${hub.name}/data/${path}`, { body: { data } })
   const noBackup = section('backup', null, [{ state: 'problem', message: 'none recorded', hint: null }])
   await write(statusPath(hub.name), { json: statusText([{ ...noBackup, at: Date.now() - 1000 }], [], 'd1') })
   const status = statusText([{ ...section('backup', 'a fresh backup'), at: Date.now() }])
-  const beat = { version: 1, instance: 'i', host: 'ops-1', intervalMs: 60_000, isStopped: false, declarations: 'd1', jobs: {}, status }
+  const beat = {
+    version: 1,
+    instance: 'i',
+    host: 'ops-1',
+    intervalMs: 60_000,
+    isStopped: false,
+    declarations: 'd1',
+    jobs: {},
+    status,
+  }
   await write(heartbeatPath(hub.name), { ...beat, at: Date.now() })
   const person = await inBoth({ dev: 'read', prod: 'read' })
   await person.page.route('**/ui/hub.json', async (route) =>

@@ -25,7 +25,7 @@ import type { MaintenanceSettings } from '../../hub/maintenance-schema.ts'
 import { statusText, withEnvironment } from '../../hub/status-format.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findJobInputs } from './job-inputs.ts'
-import { firstErrorIn, inheritedResults, isDue, type Job, jobsOf, mayLead, msOf, resultAfter } from './model/jobs.ts'
+import { inheritedResults, isDue, type Job, jobsOf, mayLead, msOf, reasonIn, resultAfter } from './model/jobs.ts'
 import { sectionsOf } from './model/sections.ts'
 import { ownRenewalOf } from './own-login.ts'
 
@@ -187,8 +187,9 @@ export class Maintenance {
     const last = this.#state.jobs[name]
     this.#state = { ...this.#state, jobs: { ...this.#state.jobs, [name]: resultAfter(last, error, Date.now()) } }
     const isNews = error !== undefined || last?.failures !== 0
-    if (isNews || name === 'backup') log(error === undefined ? `${name} succeeded` : `${name} failed: ${error}`)
-    if (isNews) this.#wake.abort()
+    if (!isNews) return
+    log(error === undefined ? `${name} succeeded` : `${name} failed: ${error}`)
+    this.#wake.abort()
   }
 
   /** Returns why the job failed, or undefined if it succeeded. */
@@ -199,18 +200,12 @@ export class Maintenance {
       return `this host has no credentials for the ${name} role`
     const [program = '', ...first] = this.#options.program
     const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, ...env } = variables.all()
-    const line = [
-      ...first,
-      ...args,
-      `--hub=${hub.file}`,
-      `--env=${environment}`,
-      '--json',
-      '-q',
-      ...this.#options.flags,
-    ]
-    const options = { env, cwd: hub.folder, stderr: 'inherit', timeoutMs: JOB_TIMEOUT_MS, signal } as const
-    const { failure, stdout } = await run(program, line, options)
-    return failure && (firstErrorIn(stdout) ?? `\`plenum ${args[0]}\` ${failure}`)
+    const line = [...first, ...args, `--hub=${hub.file}`, `--env=${environment}`, '-q', ...this.#options.flags]
+    const options = { env, cwd: hub.folder, stderr: 'pipe', timeoutMs: JOB_TIMEOUT_MS, signal } as const
+    const ran = await run(program, line, options)
+    for (const text of `${ran.stdout}${ran.stderr}`.split('\n')) if (text !== '') this.#options.log(`${name}: ${text}`)
+    if (ran.failure === undefined) return undefined
+    return (ran.status === 1 || ran.status === 2 ? reasonIn(ran) : undefined) ?? `\`plenum ${args[0]}\` ${ran.failure}`
   }
 
   async #stopJobs(): Promise<void> {

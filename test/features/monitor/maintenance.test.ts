@@ -180,7 +180,10 @@ it('tests restores and rotates unattended, with one instance at a time', async (
 it("copies Airflow's rows with the sync role, and reports a database that it cannot read", async () => {
   declare({ listen: `127.0.0.1:${await freePort()}`, sync: true })
   const key = makeKey()
-  const variables = { PLENUM_IMPORT_DSN: `sqlite:///${at('airflow.db')}`, AIRFLOW__CORE__FERNET_KEY: key }
+  const variables = {
+    AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: `sqlite:///${at('airflow.db')}`,
+    AIRFLOW__CORE__FERNET_KEY: key,
+  }
   const service = (await enroll('one')).start(variables)
   await eventually(async () => expect(await section('maintenance')).toMatch(/sync failed.*airflow\.db/))
   const database = new sqlite.Database(at('airflow.db'))

@@ -1,14 +1,14 @@
 /** `plenum monitor invite` and `plenum monitor join`. */
 import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { isoMinute } from '../../../base/text/time.ts'
-import { parseInvitation } from '../../../core/hosts/invitation.ts'
+import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
-import { enterValue, readTextFile } from '../../../terminal/input.ts'
+import { readTextFile } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
+import { readInvitation } from '../../../terminal/invitation.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { sharesFromFiles } from '../../../terminal/unseal-shares.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
@@ -32,16 +32,16 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
     screen.warn(
       `${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`,
     )
-  screen.say(`pass this invitation to \`plenum monitor join\` on ${host}; it works once, until ${isoMinute(expiresAt)}`)
-  if (screen.json) screen.document({ host, invitation: token.reveal(), expiresAt })
-  else screen.verbatim(`${token.reveal()}\n`)
+  screen.say(`pass this invitation to \`plenum monitor join\` on ${host}; it works once, until ${isoSecond(expiresAt)}`)
+  screen.print(token.reveal())
+  screen.document({ host, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
   return 0
 }
 
 export async function join(flags: JoinFlags, screen: Screen): Promise<number> {
   await requireSystemdHost()
+  const invitation = await readInvitation('maintenance', screen)
   return interruptible(async (signal) => {
-    const invitation = parseInvitation((await enterValue('Invitation', true, screen, signal)).reveal(), 'maintenance')
     const changes = await previewJoin(invitation, signal)
     if (flags.dryRun === true) return concludeDryRun(screen, changes)
     screen.say(`for ${invitation.hub} (${invitation.environment}) at ${visible(invitation.vault.addresses[0])}:`)

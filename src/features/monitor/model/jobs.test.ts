@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { firstErrorIn, isDue, mayLead } from './jobs.ts'
+import { isDue, mayLead, reasonIn } from './jobs.ts'
 
 const [MINUTE, DAY] = [60_000, 86_400_000]
 
@@ -23,10 +23,10 @@ it("takes over only after a silence or a stop, whatever the other host's clock s
   expect([mayLead({ ...other, isStopped: true }, 'b', 0), mayLead(other, 'a', 0)]).toEqual([true, true])
 })
 
-it('finds the error in a document and in a stream of events', () => {
-  expect(firstErrorIn('{\n  "errors": [{ "message": "disk full" }]\n}\n')).toBe('disk full')
-  expect(firstErrorIn('{"event":"pass"}\n{"event":"failed","errors":[{"message":"no database"}]}\n')).toBe(
-    'no database',
+it('explains a failure with the error, or with the report of a command that ran to its end', () => {
+  expect(reasonIn({ stdout: 'a\n', stderr: 'warning: slow\nplenum: disk full\n        a hint\n' })).toBe('disk full')
+  expect(reasonIn({ stdout: 'connection db waits\n  2 open sessions\n', stderr: '' })).toBe(
+    'connection db waits; 2 open sessions',
   )
-  expect(firstErrorIn('')).toBeUndefined()
+  expect(reasonIn({ stdout: '', stderr: '' })).toBeUndefined()
 })

@@ -1,5 +1,4 @@
 /** Decides which commands the maintenance service runs and when, and which instance of the service runs them. Pure. */
-import { fieldsIn, parseRecord } from '../../../base/json/record.ts'
 import { durationMs } from '../../../base/text/index.ts'
 import { type Heartbeat, type JobName, type JobResult, MISSED_BEATS } from '../../../hub/heartbeat-format.ts'
 import type { Hub } from '../../../hub/index.ts'
@@ -76,12 +75,14 @@ export function resultAfter(last: JobResult | null | undefined, error: string | 
   return { at: now, failures: (last?.failures ?? 0) + 1, error: error.slice(0, MAX_ERROR_LENGTH) }
 }
 
-/** Returns the first error in a command's `--json` output, which is one document or one event per line. */
-export function firstErrorIn(output: string): string | undefined {
-  const { errors, problems } = parseRecord(output) ?? parseRecord(output.trim().split('\n').at(-1) ?? '') ?? {}
-  const [first] = [errors, problems].flatMap((list) => (Array.isArray(list) ? list : []))
-  const { message } = fieldsIn(first)
-  return typeof message === 'string' ? message : undefined
+/** Returns why a command failed: its first error, or else the last thing that it reported. */
+export function reasonIn({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): string | undefined {
+  const lastReport = (text: string) =>
+    text
+      .match(/^\S.*(?:\n +\S.*)*/gm)
+      ?.at(-1)
+      ?.replaceAll(/\s*\n\s*/g, '; ')
+  return /^plenum: (.*)/m.exec(stderr)?.[1] ?? lastReport(stdout) ?? lastReport(stderr)
 }
 
 /**
