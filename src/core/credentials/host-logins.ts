@@ -12,20 +12,28 @@ import { AUTH_MOUNT, type Hub } from '../../hub/index.ts'
 import { listAccessorsOfRole } from '../../vault/approle.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import { hostExpiry } from '../records/host-expiry.ts'
+import { type HostExpiry, hostExpiry } from '../records/host-expiry.ts'
 import { readRecord } from '../records/vault-record.ts'
 import { unlessRoleGone } from './holdings.ts'
-import type { CredentialList, ListedCredential } from './inventory.ts'
 
 /** A host renews its login when two thirds of the lifetime remain, so this little remains only if renewal has stopped. */
 const ENDING_FRACTION = 0.25
 
-/** Returns one line for each host that issued one of the `listed` secret IDs. */
+/** A row of the credential list. Times are in Unix ms. */
+interface ListedLogin extends Partial<HostExpiry> {
+  readonly kind: 'secret-id'
+  readonly name: string
+  readonly owner: string
+  readonly state: 'valid' | 'ending' | 'ended' | 'hidden'
+  readonly issuer?: string
+}
+
+/** Returns one row for each host that issued one of the `listed` secret IDs. */
 export async function hostLogins(
   hub: Hub,
-  listed: readonly ListedCredential[],
+  listed: readonly { readonly name: string; readonly issuer?: string | undefined }[],
   { client, signal, now }: { readonly client: VaultClient; readonly signal: AbortSignal; readonly now: number },
-): Promise<Pick<CredentialList, 'credentials' | 'hidden'>> {
+): Promise<{ credentials: ListedLogin[]; hidden: string[] }> {
   const issuers = listed.flatMap(({ name, issuer }) => {
     const [host, purpose] = [hostOfIssuer(issuer), purposeOfRole(name)]
     return host === undefined || purpose === undefined ? [] : { host, purpose }
@@ -35,7 +43,7 @@ export async function hostLogins(
   const recordOf = (host: HostName): string => `${hub.vault.mount}/data/${hostRecordPath(hub, host)}`
   // Ask first, because denied requests count towards the monitor's alerts.
   const may = await capabilitiesOn(client, hosts.map(recordOf), signal)
-  const found = await mapBounded(hosts, client.pace, async (host): Promise<ListedCredential> => {
+  const found = await mapBounded(hosts, client.pace, async (host): Promise<ListedLogin> => {
     const own = { kind: 'secret-id', name: shortHostRole(host), owner: hub.name } as const
     const list = () => listAccessorsOfRole(client, AUTH_MOUNT, hostRoleName(hub, host), signal).catch(unlessRoleGone)
     const accessors = may(recordOf(host), 'read') === false ? 'hidden' : await unlessDenied(list)

@@ -4,7 +4,7 @@
  *
  * Invariant: a host's role is deleted last, so that repeating the command finishes an interrupted run.
  */
-import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { changePolicies } from '../../core/apply/write-policy.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
@@ -17,7 +17,8 @@ import {
 import type { Session } from '../../core/entries/find.ts'
 import { hostMetadata } from '../../core/hosts/policy.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import type { AccessStep } from '../../core/runtime/steps.ts'
+import type { PreviewOptions } from '../../core/runtime/preview.ts'
+import type { AccessOptions, AccessStep } from '../../core/runtime/steps.ts'
 import {
   type HostName,
   hostOfIssuer,
@@ -29,7 +30,6 @@ import {
 } from '../../hub/host-roles.ts'
 import { AUTH_MOUNT, isConfined, namesIn } from '../../hub/index.ts'
 import { deleteRole, destroySecretId, listRoles, readPolicy, serverTime } from '../../vault/index.ts'
-import type { Revoked, RevokeOptions } from './revoke.ts'
 import { needsAdministrator, readScope } from './scope.ts'
 import { requireUnambiguous } from './subject.ts'
 
@@ -136,15 +136,24 @@ export async function hostRevocationStep(session: Session, logins: readonly Host
   return { says, take: async () => void (await take()) }
 }
 
+interface RevokedHost {
+  readonly outcome: 'revoked' | 'drill'
+  readonly of: string
+  readonly steps: readonly string[]
+  readonly gaps: readonly string[]
+  readonly milliseconds: number
+  readonly secretIds: number
+  readonly batchTokensEndAt: number | undefined
+  readonly next: readonly string[]
+}
+
 /** Returns undefined if the user did not approve. @throws {CommandError | VaultError} */
 export async function revokeHost(
   session: Session,
   logins: readonly [HostName, ...HostName[]],
-  options: RevokeOptions & { readonly isDrill: boolean; readonly since: number },
-): Promise<Revoked | undefined> {
-  const { isDrill, since, preview, auditLogs = [] } = options
-  if (auditLogs.length > 0)
-    throw usageError('--audit-log does not apply to a host', 'run `plenum revoke ROLE --drill` to see who read what')
+  options: Pick<AccessOptions, 'approve'> & PreviewOptions & { readonly isDrill: boolean },
+): Promise<RevokedHost | undefined> {
+  const { isDrill, preview } = options
   const { says, issued, take } = await planHostRevocation(session, logins)
   for (const step of says) preview?.(step)
   if (!isDrill && !(await options.approve(says, session.client.address))) return undefined
@@ -165,14 +174,7 @@ export async function revokeHost(
     gaps,
     milliseconds,
     secretIds: ended.length,
-    tokens: 0,
     batchTokensEndAt: batchSeconds === 0 ? undefined : now + batchSeconds * 1000,
-    notEnded: [],
-    reach: [],
-    issued: [],
-    readers: undefined,
-    logGaps: [],
-    since,
     next: logins.map((one) => inviteCommand({ ...one, environment: session.environment })),
   }
 }

@@ -83,6 +83,7 @@ export const VALUES_NOT_RECORDED =
   "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
+const NOT_FOR_A_HOST = { tokens: 0, notEnded: [], reach: [], issued: [], readers: undefined, logGaps: [] }
 const WEEK_MS = 7 * 86_400_000
 /**
  * A real revocation takes about this many times as long as `--drill`, which only reads. A real run adds about one write
@@ -106,7 +107,10 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   const purpose = options.isDrill === true ? 'look' : 'change'
   const done = await inSession(hub, { ...options, isDryRun: isDrill }, purpose, async (session) => {
     const [login, ...others] = await hostLoginsCalled(session, name)
-    if (login !== undefined) return revokeHost(session, [login, ...others], { ...options, isDrill, since })
+    if (login !== undefined) {
+      const revoked = await revokeHost(session, [login, ...others], { ...options, isDrill })
+      return revoked && { ...NOT_FOR_A_HOST, ...revoked, since }
+    }
     const scope = await readScope(session, name, auditLogs)
     const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
     const changes = stepsOf(session, scope)
