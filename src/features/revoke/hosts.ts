@@ -8,6 +8,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { changePolicies } from '../../core/apply/write-policy.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
+import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
 import {
   type HubSecretId,
   listHubSecretIds,
@@ -156,6 +157,11 @@ export async function revokeHost(
   const { isDrill, preview } = options
   const { says, issued, take } = await planHostRevocation(session, logins)
   for (const step of says) preview?.(step)
+  const risk = await lockoutRisk(
+    session,
+    issued.map(({ name }) => name),
+  )
+  if (risk.length > 0) warn(session.observer, risk.join('\n'))
   if (!isDrill && !(await options.approve(says, session.client.address))) return undefined
   const began = performance.now()
   // As roles, because an older release rejects a whole log that has an unknown kind of name.

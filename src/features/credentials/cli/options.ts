@@ -42,7 +42,7 @@ export type InviteFlags = Flags<typeof INVITE_OPTIONS>
 export const JOIN_OPTIONS = {
   '--user <name>': 'the user that Airflow runs as (default: airflow)',
   '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
-  '--replace': 'override a secrets backend that was set up in another way',
+  '--replace': 'override a secrets backend that was set up in another way, or for another user or role',
   ...DRY_RUN,
   ...YES,
 } as const

@@ -4,14 +4,14 @@
  * Invariants: whatever can be checked without the invitation's content is checked before it is used up. If Airflow
  * cannot use the new settings, they are undone. Airflow is never restarted.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ENV_VARS_LIST } from '../../../airflow/env-vars.ts'
 import { BACKEND_VARIABLE, shellQuote } from '../../../airflow/settings.ts'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { checkInvitation, type Invitation, redeemInvitation } from '../../../core/hosts/invitation.ts'
-import { type HostLogin, hostLoginText } from '../../../core/hosts/login-file.ts'
+import { type HostLogin, hostLoginText, readHostLogin } from '../../../core/hosts/login-file.ts'
 import { withLoginLock } from '../../../core/hosts/renew.ts'
 import { issueRoleCredentials, withdrawRoleCredentials } from '../../../core/hosts/session.ts'
 import { credentialFiles, type Credentials } from '../../../core/runtime/credential-files.ts'
@@ -73,30 +73,41 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
     const properties = service.properties.filter((one) => !one.startsWith(`EnvironmentFile=${layout.airflowFolder}/`))
     services.push({ service, env: await environmentOf({ ...service, properties }) })
   }
-  const earlier = [
-    ...MANUAL_SET_UPS.filter((path) => existsSync(path)),
-    ...services.flatMap(({ service, env }) =>
-      [...env].flatMap(([name, value]) => (BACKEND_VARIABLE.test(name) && value ? `${name} in ${service.unit}` : [])),
-    ),
-  ]
   const isNew = !existsSync(layout.loginFile)
-  if (isNew && earlier.length > 0 && options.replace !== true)
-    throw new CommandError(
-      'host-unfit',
-      `Airflow already has a secrets backend: ${earlier.join(', ')}; nothing was changed`,
-      {
-        hint: 'to override it, pass --replace. The old files stay, and their secret ID works until you run `plenum credentials retire`',
-      },
-    )
+  const earlier = isNew ? otherSetUps(services) : otherJoin(layout, account, invitation)
+  if (earlier.length > 0 && options.replace !== true)
+    throw new CommandError('host-unfit', `Airflow is already set up with ${earlier.join(', ')}; nothing was changed`, {
+      hint: isNew
+        ? 'to override that, pass --replace. The old files stay, and their secret ID works until you run `plenum credentials retire`'
+        : 'a host has one user and one role for each environment. To take the credentials away from the earlier ones, pass --replace',
+    })
   const roles = invitation.roles.map(({ short }) => short).join(', ')
   const changes = [
     `${isNew ? 'store' : 'replace'} the login of host ${invitation.host} at ${invitation.vault.addresses[0]} in ${layout.stateFolder}, for root only`,
     `write Airflow's settings and credentials (${roles}) to ${layout.airflowFolder}, for user ${account.name}`,
     ...services.map(({ service: { unit } }) => `connect ${unit} with ${dropInPath(unit)}`),
-    ...(isNew ? earlier.map((one) => `override ${one}`) : []),
+    ...earlier.map((one) => `override ${one}`),
     `enable and start ${layout.unit}.timer`,
   ]
   return { invitation, layout, account, services, changes }
+}
+
+function otherSetUps(services: JoinPlan['services']): string[] {
+  return [
+    ...MANUAL_SET_UPS.filter((path) => existsSync(path)),
+    ...services.flatMap(({ service, env }) =>
+      [...env].flatMap(([name, value]) => (BACKEND_VARIABLE.test(name) && value ? `${name} in ${service.unit}` : [])),
+    ),
+  ]
+}
+
+function otherJoin({ loginFile, airflowFolder }: HostLayout, account: Account, invitation: Invitation): string[] {
+  const owner = statSync(credentialFiles(airflowFolder).kwargs, { throwIfNoEntry: false })?.uid ?? account.uid
+  const [reader] = readHostLogin(loginFile).roles
+  return [
+    ...(owner === account.uid ? [] : [`credentials for user ID ${owner}`]),
+    ...(reader?.name === invitation.roles[0]?.name ? [] : [`role ${reader?.short}`]),
+  ]
 }
 
 /** @throws {CommandError | VaultError} */
