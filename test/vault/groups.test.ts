@@ -129,6 +129,10 @@ it("rejects a pattern, and does not take over someone else's group of the same n
 it('tells the operator that groups need an administrator', async () => {
   await hub.withToken(await tokenOf(hub, `${own}-operator`), async () => {
     await expect(change('desk', EDIT)).rejects.toMatchObject({ code: 'people-needs-administrator' })
-    expect(await listPeople(hub.open(), agreeing())).toEqual({ holders: [], hidden: ['oidc'] })
+    expect(await listPeople(hub.open(), agreeing())).toEqual({
+      holders: [],
+      hidden: ['oidc'],
+      unchecked: expect.arrayContaining(['auth/oidc/role']),
+    })
   })
 })

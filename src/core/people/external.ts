@@ -11,7 +11,7 @@ import { encodeFolder, encodeName } from '../../vault/path.ts'
 import { listHolders, readHeldPolicies } from '../../vault/policy-holders.ts'
 import { isMarkedPolicy, unlessDenied } from '../apply/index.ts'
 import type { PeopleVault } from './context.ts'
-import type { Holder } from './list.ts'
+import type { People } from './list.ts'
 
 export interface ExternalHolder extends UserPlace {
   /** The holder's path in Vault, such as `auth/userpass/users/ada`. */
@@ -47,8 +47,8 @@ const FOLDERS_OF_TYPE: ReadonlyMap<string, readonly string[]> = new Map([
 const IDENTITY_GROUPS = 'identity/group/name'
 const NO_METHODS: External = { holders: [], unchecked: ['sys/auth'] }
 
-/** Returns every external holder. Omits administrators, the hub's own users and roles, and the groups in `listed`. */
-export async function readExternal(at: PeopleVault, listed: readonly Holder[]): Promise<External> {
+/** Returns every external holder. Omits administrators, the hub's own users and roles, and its SSO groups. */
+export async function readExternal(at: PeopleVault, { holders: listed, hidden }: People): Promise<External> {
   const methods = await unlessDenied(() => readAuthMounts(at.client, at.signal))
   if (methods === 'hidden') return NO_METHODS
   const own: string[] = []
@@ -62,8 +62,11 @@ export async function readExternal(at: PeopleVault, listed: readonly Holder[]): 
   const identity = others.length === 0 ? [] : ['identity/entity/name', IDENTITY_GROUPS]
   const folders = [...others.flatMap(foldersOf), ...identity.map((path) => ({ mount: 'identity', path }))]
   const isOwnRole = (name: string): boolean => name === oidcRole(at.hub) || name.startsWith(namePrefix(at.hub))
+  // If the OIDC role is hidden, only the name shows that Plenum created a group.
+  const isOwnGroup = (name: string): boolean =>
+    own.includes(name) || hidden.some((mount) => name.startsWith(`${namePrefix(at.hub)}${mount}-`))
   const found = await search(at, folders, (name, { path }) =>
-    path === IDENTITY_GROUPS ? !own.includes(name) : !(path.endsWith('/role') && isOwnRole(name)),
+    path === IDENTITY_GROUPS ? !isOwnGroup(name) : !(path.endsWith('/role') && isOwnRole(name)),
   )
   return { ...found, unchecked: [...found.unchecked, ...unknown] }
 }

@@ -66,7 +66,7 @@ export interface ListedHolder extends Omit<Holder, 'kind'> {
 export function listPeople(hub: OpenHub, options: PeopleOptions): Promise<AllPeople> {
   return atVault(hub, options, async (at) => {
     const { holders, hidden } = await readPeople(at, isConfined(hub.target))
-    const { holders: found, unchecked } = await readExternal(at, holders)
+    const { holders: found, unchecked } = await readExternal(at, { holders, hidden })
     const external = found.map(
       ({ policies, ...place }): ListedHolder => ({ kind: 'external', ...place, ...splitPolicies(at.hub, policies) }),
     )
