@@ -214,6 +214,9 @@ const config: ViteUserConfig = defineConfig({
       ...(process.env['PLENUM_TEST_ENGINE_RESTART']
         ? [pooled('reboot', ['test/containers/reboot.soak.ts'], { testTimeout: 1_800_000 })]
         : []),
+      ...(process.env['PLENUM_TEST_CLUSTER'] || process.env['PLENUM_TEST_EARLIER']
+        ? [pooled('hosts', ['test/containers/{cluster,upgrade}.soak.ts'], { testTimeout: 1_500_000 })]
+        : []),
       // A hook creates and migrates Airflow's databases.
       pooled('airflow', ['test/airflow/**/*.test.ts', ...AIRFLOW_ON_VAULT.map((file) => `!${file}`)], {
         testTimeout: 300_000,

@@ -13,10 +13,11 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
+import { production, upgrade } from './on-hosts.mjs'
 import { pods, reboot } from './on-platform.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
-import { agent, production, rotation } from './with-airflow.mjs'
+import { agent, failover, rotation } from './with-airflow.mjs'
 
 /** The parts, in the order in which they run. */
 const PARTS = {
@@ -28,7 +29,9 @@ const PARTS = {
   tokens,
   rotation,
   agent,
+  failover,
   production,
+  upgrade,
   pods,
   reboot,
   simulation,
@@ -39,13 +42,17 @@ const args = process.argv.slice(2)
 const wanted = args.filter((arg) => !arg.startsWith('--'))
 const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name))
 if (unknown !== undefined) throw new Error(`Unknown part: ${unknown}. Valid parts: ${Object.keys(PARTS).join(', ')}`)
+const textOf = (name) => args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3)
+const server = textOf('server') ?? 'vault'
+if (!['vault', 'openbao'].includes(server)) throw new Error('--server takes vault or openbao')
 const numberOf = (name, otherwise) => {
-  const given = args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3)
+  const given = textOf(name)
   if (given === undefined) return otherwise
   if (!/^\d+(?:\.\d+)?$/.test(given)) throw new Error(`--${name} takes a number`)
   return Number(given)
 }
 const tools = {
+  server,
   kills: numberOf('kills', 1000),
   seed: numberOf('seed', randomInt(1e9)),
   rounds: numberOf('rounds', 20),

@@ -1,5 +1,5 @@
 /**
- * Runs longer versions of the real-Airflow tests: many more rotations, a long outage behind the agent, more failovers.
+ * Runs longer versions of tests with real programs: many more rotations, a long outage behind the agent, more failovers.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -15,25 +15,27 @@ export function rotation(tools) {
     )
 }
 
+export function failover({ server, print }) {
+  const args = ['vitest', 'run', '--project', 'openbao', 'test/openbao/failover.test.ts']
+  const env = { ...process.env, PLENUM_TEST_FAILOVER: server }
+  if (spawnSync('npx', args, { cwd: root, env, stdio: ['ignore', 2, 2] }).status !== 0)
+    throw new Error('failover failed')
+  print(`The leader of three ${server} nodes was killed during ten commands: each one finished, and nothing was lost.`)
+}
+
 export function agent(tools) {
   const { minutes, print } = tools
   if (runTest('agent', { PLENUM_TEST_OUTAGE_MINUTES: String(minutes) }, tools))
     print(`Vault was down for ${minutes} minutes: no task failed or got a wrong value, and each step had one probe.`)
 }
 
-export function production(tools) {
-  for (const server of ['openbao', 'vault'])
-    if (runTest('production', { PLENUM_TEST_PRODUCTION: server }, tools, 'openbao'))
-      tools.print(`docs/operate/cluster.md on ${server}, with the leader killed ten times: no test failed.`)
-}
-
 /** Runs one test. Returns false if the test was skipped. */
-function runTest(name, settings, { seed, note }, project = 'airflow') {
+function runTest(name, settings, { seed, note }) {
   if (!existsSync(join(root, '.cache/airflow-3.3'))) {
     note(`skipped: ${name} needs the Airflow that \`npm test -- airflow\` installs`)
     return false
   }
-  const args = ['vitest', 'run', '--project', project, `test/${project}/${name}.test.ts`]
+  const args = ['vitest', 'run', '--project', 'airflow', `test/airflow/${name}.test.ts`]
   if (spawnSync('npx', args, { cwd: root, env: { ...process.env, ...settings }, stdio: ['ignore', 2, 2] }).status !== 0)
     throw new Error(`${name} failed with the seed ${seed}`)
   return true

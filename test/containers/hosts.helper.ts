@@ -14,6 +14,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { cache, root } from '../../scripts/setup.mjs'
 import { NO_ENGINE } from './engine.helper.ts'
 
@@ -52,6 +53,8 @@ const ROLES = {
     echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/etc/ssh/ssh_known_hosts`,
   vault: 'ln -s /opt/programs/vault /usr/bin/vault',
   openbao: 'ln -s /opt/programs/bao /usr/bin/bao',
+  /** The folder /mnt/backups, which all hosts with this role share. */
+  backups: 'mountpoint --quiet /mnt/backups',
   /** Enabled with Debian's configuration, as after `apt-get install`. */
   haproxy: 'systemctl enable --now haproxy',
   postgres: `echo "listen_addresses = '*'" >>/etc/postgresql/15/main/postgresql.conf
@@ -77,6 +80,9 @@ export interface RunOptions {
   readonly stdin?: string
 }
 
+/** Gets what a terminal has shown since the last answer. Returns the keys to press, or undefined to wait. */
+export type Answer = (shown: string) => string | undefined
+
 export interface Host {
   /** Such as `vault.example.com`. */
   readonly name: string
@@ -85,6 +91,8 @@ export interface Host {
   run(this: void, script: string, options?: RunOptions): Promise<Ran>
   /** Like `run`, but returns any exit status. */
   attempt(this: void, script: string, options?: RunOptions): Promise<Ran>
+  /** Runs a script in a terminal, and returns what the terminal showed. Rejects unless the exit status is 0. */
+  type(this: void, script: string, answer: Answer, user?: string): Promise<string>
   /** Runs a script as Airflow's user, with the environment of the running `airflow.service`. */
   asAirflow(this: void, script: string): Promise<Ran>
   /** The journal of all boots, for one unit or pattern, or for the whole host. */
@@ -130,6 +138,7 @@ export function newSite(id: string = `plenum-site-${randomBytes(4).toString('hex
       `--ip=${addresses.get(name)}`,
       ...[...addresses].map(([other, address]) => `--add-host=${other}:${address}`),
       `--volume=${installed}:/usr/local/lib/node_modules/plenum:ro`,
+      ...(roles.includes('backups') ? [`--volume=${join(folder, '.backups')}:/mnt/backups`] : []),
       IMAGE,
     ])
     await booted(host)
@@ -139,7 +148,8 @@ export function newSite(id: string = `plenum-site-${randomBytes(4).toString('hex
 
   return {
     start(hosts) {
-      for (const short of Object.keys(hosts)) addresses.set(`${short}.example.com`, `${subnet}.${addresses.size + 10}`)
+      for (const name of Object.keys(hosts).map((short) => `${short}.example.com`))
+        if (!addresses.has(name)) addresses.set(name, `${subnet}.${addresses.size + 10}`)
       return Promise.all(Object.entries(hosts).map(([short, roles]) => boot(short, roles)))
     },
     async remove() {
@@ -154,15 +164,16 @@ const IN_AIRFLOW_SERVICE = `mapfile -d '' settings </proc/"$(systemctl show --va
 exec env -i "\${settings[@]}" bash -e -o pipefail`
 
 function hostIn(container: string, name: string, usualUser: string, installed: string): Host {
-  const exec = (script: string, user: string = usualUser): string[] => [
-    ...['exec', '--interactive', `--user=${user}`, `--env=USER=${user}`, container],
-    ...['bash', '-e', '-o', 'pipefail', '-c', `cd ~/hub 2>/dev/null || cd ~ 2>/dev/null || cd /\n${script}`],
-  ]
+  const exec = (script: string, user: string = usualUser): string[] => {
+    const shell = ['bash', '-e', '-o', 'pipefail', '-c', `cd ~/hub 2>/dev/null || cd ~ 2>/dev/null || cd /\n${script}`]
+    return ['exec', '--interactive', `--user=${user}`, `--env=USER=${user}`, container, ...shell]
+  }
   const host: Host = {
     name,
     container,
     run: (script, { user, stdin } = {}) => succeed(exec(script, user), stdin, `${name}: ${script}`),
     attempt: (script, { user, stdin } = {}) => docker(exec(script, user), stdin),
+    type: (script, answer, user) => converse(exec(inTerminal(script), user), answer, `${name}: ${script}`),
     asAirflow: (script) => docker(exec(IN_AIRFLOW_SERVICE, 'airflow'), script),
     async journal(unit) {
       const only = unit === undefined ? '' : `--unit='${unit}'`
@@ -198,6 +209,35 @@ function linkPackage(from: string, to: string): void {
   mkdirSync(to, { recursive: true })
   for (const entry of readdirSync(to)) rmSync(join(to, entry), { recursive: true })
   execFileSync('cp', ['--recursive', '--link', '--dereference', '--parents', ...paths, to], { cwd: from })
+}
+
+function inTerminal(script: string): string {
+  const quoted = `set -e -o pipefail; stty columns 200 rows 50\n${script}`.replaceAll("'", "'\\''")
+  return `SHELL=/bin/bash TERM=xterm exec timeout 600 script --quiet --return --command '${quoted}' /dev/null`
+}
+
+async function converse(args: string[], answer: Answer, what: string): Promise<string> {
+  const child = spawn('docker', args)
+  let [output, answered] = ['', 0]
+  let pause: NodeJS.Timeout | undefined
+  const plain = (from: number) => stripVTControlCharacters(output.slice(from)).replaceAll('\r', '')
+  const reply = () => {
+    const keys = answer(plain(answered))
+    if (keys === undefined) return
+    answered = output.length
+    child.stdin.write(keys)
+  }
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text
+      // A program may print its question before it turns the echo off.
+      clearTimeout(pause)
+      pause = setTimeout(reply, 500)
+    })
+  const [status] = await once(child, 'close')
+  clearTimeout(pause)
+  if (status !== 0) throw new Error(`${what}\nexit status ${status}\n${plain(0)}`)
+  return plain(0)
 }
 
 function docker(args: string[], stdin: string = ''): Promise<Ran> {

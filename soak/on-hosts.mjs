@@ -1,0 +1,51 @@
+/** The parts that run on hosts with systemd, in containers. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { cache, root, run } from '../scripts/setup.mjs'
+
+/** The last commit whose guide installed the server by hand. */
+const EARLIER = '21710c75'
+
+export function production({ server, note, print }) {
+  if (hasHosts('production', note) && passes('cluster', { PLENUM_TEST_CLUSTER: server }))
+    print(`docs/operate/cluster.md on ${server}: the cluster outlived three lifetimes, all reboots and its operator.`)
+}
+
+export function upgrade({ note, print }) {
+  if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildEarlier() }))
+    print(`An installation by the guide of ${EARLIER} was upgraded without a change in Airflow.`)
+}
+
+function atEngine(args, options) {
+  const wrapper = process.env.PLENUM_TEST_CONTAINERS_WRAPPER
+  const [program, ...rest] = wrapper ? [wrapper, ...args] : args
+  return spawnSync(program, rest, { cwd: root, ...options }).status === 0
+}
+
+function hasHosts(part, note) {
+  const isThere = atEngine(['docker', 'image', 'inspect', 'plenum-test-host'], { stdio: 'ignore' })
+  if (!isThere) note(`skipped: ${part} needs a Docker engine with the image that .ci/host-image builds`)
+  return isThere
+}
+
+function passes(name, settings) {
+  const args = ['npx', 'vitest', 'run', '--project', 'hosts', '--reporter', 'verbose', `${name}.soak.ts`]
+  const hasPassed = atEngine(args, { env: { ...process.env, ...settings }, stdio: ['ignore', 2, 2] })
+  if (!hasPassed) process.exitCode = 1
+  return hasPassed
+}
+
+/** Returns a built checkout of the earlier commit. Its build replaces the linked packages if it needs other versions. */
+function buildEarlier() {
+  const folder = join(cache, `commit-${EARLIER}`)
+  if (existsSync(folder)) return folder
+  const fresh = `${folder}.part`
+  rmSync(fresh, { recursive: true, force: true })
+  mkdirSync(fresh)
+  run('tar', ['-xC', fresh], { input: execFileSync('git', ['archive', EARLIER], { cwd: root, maxBuffer: 2 ** 28 }) })
+  run('cp', ['--archive', '--link', 'node_modules/.', join(fresh, 'node_modules')])
+  run(process.execPath, ['scripts/build.mjs'], { cwd: fresh })
+  renameSync(fresh, folder)
+  return folder
+}

@@ -1,0 +1,122 @@
+/** Follows docs/operate/single-server.md on hosts with systemd, PostgreSQL and a real Airflow. The tests must run in order. */
+import { afterAll, beforeEach, expect, it } from 'vitest'
+import { blocksIn, commandsIn, declare, follow, pagePart } from './guide.helper.ts'
+import { type Host, newSite, NO_HOSTS, type Site } from './hosts.helper.ts'
+import {
+  FIRST_LOGIN,
+  firstLogin,
+  HUB,
+  isAccepted,
+  leaksInJournals,
+  type Login,
+  lookUpLogin,
+  MAINTENANCE,
+  prepareHub,
+  secretsOn,
+  statusOn,
+} from './production.helper.ts'
+
+const GUIDE = blocksIn(pagePart('operate/single-server.md', { to: '## Maintain the server' }))
+const PATIENT = { timeout: 180_000, interval: 2000 }
+const RENEWAL = `plenum-credentials-${HUB}-prod`
+
+let site: Site | undefined
+let [laptop, server, airflow, database]: Host[] = []
+let rotated: Login
+
+beforeEach(({ skip }) => skip(NO_HOSTS !== undefined, NO_HOSTS))
+afterAll(() => site?.remove())
+
+async function expectGreen(): Promise<void> {
+  await expect.poll(() => statusOn(laptop), PATIENT).toMatchObject({ status: 0 })
+}
+
+it('takes at most ten commands until Airflow reads over TLS', async () => {
+  expect(commandsIn(GUIDE).length).toBeLessThanOrEqual(10)
+  site = newSite()
+  const hosts = await site.start({ laptop: ['operator'], vault: [], airflow: ['airflow'], db: ['postgres'] })
+  ;[laptop, server, airflow, database] = hosts
+  await prepareHub(laptop, database, { every: '90d' })
+  expect(await follow(laptop, GUIDE, { answer: firstLogin })).not.toMatch(/canary|plenum-invitation-/)
+
+  expect(await lookUpLogin(airflow)).toEqual(FIRST_LOGIN)
+  const { stdout } = await airflow.asAirflow('$AIRFLOW__SECRETS__BACKEND_KWARGS_CMD')
+  expect(JSON.parse(stdout)).toMatchObject({ url: 'https://vault.example.com:8200', verify: expect.any(String) })
+})
+
+it('has a backup that passed its restore test, and that the operator can decrypt', async () => {
+  await laptop.run('scp -qr root@vault.example.com:/var/backups/plenum ~/backups')
+  await laptop.run('age --decrypt --identity ~/plenum.key --output /dev/null ~/backups/*.age')
+  const { proof } = JSON.parse((await laptop.run('cat ~/backups/*Z.json')).stdout)
+  expect(proof.versions).toBeGreaterThanOrEqual(3)
+})
+
+it("keeps the host's login, the keys and the backups from other users", async () => {
+  const readable = (host: Host, user: string, files: string[]) =>
+    host.run(`for file in ${files.join(' ')}; do if [ -r $file ]; then echo $file; fi; done`, { user })
+  const [onAirflow, onServer] = [(await secretsOn(airflow)).files, (await secretsOn(server)).files]
+  expect(onAirflow).toContain(`/var/lib/${RENEWAL}/login.json`)
+  const own = (await readable(airflow, 'airflow', onAirflow)).stdout
+  expect(own).toMatch(new RegExp(`^(?:/etc/${RENEWAL}/(?:secret_id|backend_kwargs\\.json)\\n)+$`))
+
+  const forRoot = ['/etc/plenum/cluster/ca.key', '/etc/plenum/unseal.shares']
+  expect(onServer).toEqual(expect.arrayContaining(forRoot))
+  expect((await readable(server, 'nobody', [...onServer, '/var/backups/plenum'])).stdout).toBe('')
+  expect((await readable(server, 'plenum', onServer)).stdout).toBe('/etc/plenum/server.key\n')
+  const notTheService = [...forRoot, '/etc/plenum/server.key', '/var/lib/plenum']
+  expect((await readable(server, 'plenum-maintenance', notTheService)).stdout).toBe('')
+})
+
+it('reports an outdated service, and updates it with an invitation that works once', async () => {
+  await declare(laptop, {
+    environments: { prod: { maintenance: { interval: '5s', rotate_every: '5s', retire_after: '5s' } } },
+    projects: { shop: { connections: { shop_db: { rotate: { every: '20s', grace: '1s' } } } } },
+  })
+  await laptop.run('plenum apply -e prod --yes')
+  expect(await statusOn(laptop)).toEqual({ status: 1, text: expect.stringContaining('outdated plenum.yaml') })
+  const invitation = { stdin: (await laptop.run('plenum monitor invite -e prod --host vault.example.com')).stdout }
+  await server.run('plenum monitor join --yes', invitation)
+  const state = async () => (await server.run(`systemctl show ${MAINTENANCE} -p InvocationID -p ActiveState`)).stdout
+  const before = await state()
+  const again = await server.attempt('plenum monitor join --yes', invitation)
+  expect(again).toMatchObject({ status: 1, stderr: expect.stringContaining('[invitation-') })
+  expect(await state()).toBe(before)
+})
+
+it('rotates the password in PostgreSQL, and Airflow gets the new one', async () => {
+  await expect.poll(() => isAccepted(database, FIRST_LOGIN), PATIENT).toBe(false)
+  // Back to a long period, so that the password holds still.
+  await declare(laptop, { projects: { shop: { connections: { shop_db: { rotate: { every: '90d' } } } } } })
+  await laptop.run(`plenum apply -e prod --yes
+    plenum monitor invite -e prod --host vault.example.com | ssh root@vault.example.com plenum monitor join --yes`)
+  rotated = await lookUpLogin(airflow)
+  expect(await isAccepted(database, rotated)).toBe(true)
+})
+
+it('starts every unit and unseals itself after Node has moved and the server has rebooted', async () => {
+  const move = 'mv /opt/node/bin/node /usr/bin/node && rm /usr/local/bin/node'
+  await Promise.all([server.run(move), airflow.run(move)])
+  await server.reboot()
+  const serving = 'curl --fail --silent --cacert ca.pem https://vault.example.com:8200/v1/sys/health'
+  await expect.poll(async () => (await laptop.attempt(serving)).status, PATIENT).toBe(0)
+  await server.run(`systemctl start plenum-certificate.service && systemctl is-active plenum-certificate.timer`)
+  await server.run(`systemctl is-active ${MAINTENANCE}`)
+  await airflow.run(`systemctl start ${RENEWAL}.service && systemctl is-active ${RENEWAL}.timer`)
+  expect(await lookUpLogin(airflow)).toEqual(rotated)
+  await expectGreen()
+  for (const host of [server, airflow]) expect((await host.run('systemctl --failed --no-legend')).stdout).toBe('')
+})
+
+it("turns `status` red on the operator's machine while the service is stopped or hangs", async () => {
+  const red = { status: 1, text: expect.stringMatching(/no\s+job\s+runs/) }
+  await server.run(`systemctl stop ${MAINTENANCE}`)
+  expect(await statusOn(laptop)).toEqual(red)
+  await server.run(`systemctl start ${MAINTENANCE}`)
+  await expectGreen()
+  await server.run(`systemctl kill --signal=STOP ${MAINTENANCE}`)
+  await expect.poll(() => statusOn(laptop), PATIENT).toEqual(red)
+})
+
+it('has no secret in any journal', async () => {
+  expect(await leaksInJournals([server, airflow, database], [rotated.password])).toEqual([])
+})
