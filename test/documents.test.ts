@@ -232,6 +232,7 @@ describe('commands', async () => {
   const spans = DOCUMENTS.flatMap(({ name, text }) => captures(text, /`([^`\n]+)`/g).map((code) => ({ name, code })))
   const lines = BLOCKS.flatMap(({ where, text }) => text.split('\n').map((code) => ({ name: where, code })))
   const calls = [...spans, ...lines]
+    .flatMap(({ name, code }) => code.split(/ \| ssh \S+ |^ssh \S+ /).map((part) => ({ name, code: part })))
     .map(({ name, code }) => ({
       name,
       words: code.trim().replace(/^\$ /, '').replace(/ #.*/, '').split(/\s+/),

@@ -22,6 +22,7 @@ const READ_ONLY = [
   'backup list',
   'ci plan',
   'cluster check',
+  'cluster export',
   'cluster status',
   'compare',
   'credentials',

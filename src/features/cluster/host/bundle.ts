@@ -32,7 +32,15 @@ export interface Bundle {
 
 const FORMAT = 'plenum-node'
 
-const SCHEMA = z.object({
+interface BundleDocument {
+  readonly format: typeof FORMAT
+  readonly version: 1
+  readonly cluster: unknown
+  readonly node: string
+  readonly files: Readonly<Record<string, string>>
+}
+
+const SCHEMA: z.ZodType<BundleDocument> = z.object({
   format: z.literal(FORMAT),
   version: z.literal(1),
   cluster: z.unknown(),
@@ -90,7 +98,7 @@ export function readBundle({ path, ...cluster }: ClusterFolder, name: string): B
   return bundleOf(cluster, node, (file) => readExistingKeyFile(resolve(path, placeOf(cluster, node, file))))
 }
 
-export function bundleDocument({ cluster, node, file }: Bundle): Sensitive<z.infer<typeof SCHEMA>> {
+export function bundleDocument({ cluster, node, file }: Bundle): Sensitive<BundleDocument> {
   const files = Object.fromEntries(fileNamesOf(cluster).map((name) => [name, file(name)]))
   return sensitive({ format: FORMAT, version: 1, cluster, node: node.name, files })
 }
