@@ -20,7 +20,7 @@ import { declaredFiles } from '../../core/schedule/hub-copy.ts'
 import { accessOf, roleOf } from '../../hub/index.ts'
 import { listenAddressOf } from '../../hub/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
-import { openKeyFiles } from '../cluster/index.ts'
+import { openKeyFiles, requireWorkingShares } from '../cluster/index.ts'
 import { settingsOf } from './maintenance.ts'
 import { type Delivery, isDeliverable } from './model/delivery.ts'
 
@@ -111,9 +111,14 @@ async function unsealShares(session: Session, given: NonNullable<InviteOptions['
   const found =
     given.shares ?? (given.identities.files.length > 0 ? await openKeyFiles(keys, 'share', given.identities) : [])
   const shares = [...new Set(found.map((share) => share.reveal().trim()))]
-  if (shares.length >= threshold) return shares.slice(0, threshold)
-  throw usageError(
-    `--auto-unseal needs ${threshold} of the unseal shares, but got ${shares.length}`,
-    'pass --identity or --shares for each holder',
-  )
+  if (shares.length < threshold)
+    throw usageError(
+      `--auto-unseal needs ${threshold} of the unseal shares, but got ${shares.length}`,
+      'pass --identity or --shares for each holder',
+    )
+  const chosen = shares.slice(0, threshold)
+  // Otherwise, a wrong or replaced share would show only at the next restart.
+  const { observer, signal } = session
+  await requireWorkingShares(session, { observer, signal, shares: async () => chosen.map((share) => sensitive(share)) })
+  return chosen
 }

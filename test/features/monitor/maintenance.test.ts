@@ -205,12 +205,21 @@ it('notices a new entry in plenum.yaml, but not a new comment', async () => {
   expect(await section('maintenance')).toContain('has an outdated plenum.yaml')
 })
 
-it('refuses to unseal automatically without enough shares, or to send a file from outside the hub', async () => {
+it('refuses to unseal automatically with too few or wrong shares, or to send a file from outside the hub', async () => {
   expect(await plenum('monitor', 'invite', '--host', 'three', '--auto-unseal')).toMatchObject({
     status: 2,
     stdout: '',
     stderr: expect.stringContaining('needs 1 of the unseal shares, but got 0'),
   })
+  writeFileSync(at('wrong-share'), `${Buffer.alloc(32, 7).toString('base64')}\n`, { mode: 0o600 })
+  const wrong = await plenum('monitor', 'invite', '--host', 'three', '--auto-unseal', '--shares', at('wrong-share'))
+  expect(wrong).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('[unseal-shares]') })
+  // The check of the right share, in an earlier test, left no root token behind.
+  const { keys } = (await (await api('auth/token/accessors?list=true')).json()).data
+  const tokens = await Promise.all(
+    keys.map(async (accessor) => (await api('auth/token/lookup-accessor', { accessor })).json()),
+  )
+  expect(tokens.filter(({ data }) => data?.policies.includes('root'))).toHaveLength(1)
   writeFileSync(at('backup.pub'), `${recipient}\n`)
   writeFileSync(
     at('hub/plenum.yaml'),

@@ -9,6 +9,7 @@ import {
   generateRoot,
   lookupSelf,
   noToken,
+  revokeSelf,
   staticToken,
   type TokenInfo,
   type TokenProvider,
@@ -49,6 +50,16 @@ export async function firstRootToken(
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function newRootToken(hub: OpenHub, options: ShareOptions): Promise<Sensitive<string>> {
   return withRootGeneration(hub, options, generateRoot)
+}
+
+/**
+ * Checks key shares against an unsealed Vault. The only way to do that is to generate a root token, which is revoked at once.
+ * @throws {CommandError | ProblemsError | VaultError}
+ */
+export async function requireWorkingShares(hub: OpenHub, options: ShareOptions): Promise<void> {
+  const { endpoint } = await findOwnCluster(hub, options)
+  const token = await newRootToken(hub, options)
+  await withClient(openClient(endpoint, staticToken(token)), (client) => revokeSelf(client))
 }
 
 /**
