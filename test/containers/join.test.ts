@@ -1,0 +1,62 @@
+/** `plenum credentials join` under systemd, with a real Airflow: what it refuses, undoes and waits for. */
+import { expect, it, onTestFinished } from 'vitest'
+import { newSite, NO_HOSTS } from './hosts.helper.ts'
+
+const UNIT = 'plenum-credentials-demo-prod'
+
+const SET_UP = `plenum server install --host airflow.example.com --yes
+mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
+cat >plenum.yaml <<END
+version: 1
+hub: demo
+airflow: { version: "3.3", provider: "4.8" }
+environments:
+  prod: { vault: { address: "https://airflow.example.com:8200", ca_cert: /etc/plenum/ca.pem } }
+projects:
+  shop:
+    variables: { day: monday }
+    secrets: { api: { key: { generate: {} } } }
+    env_vars: { API_KEY: { secret: api, field: key } }
+END
+plenum cluster init --holder "$(age-keygen -y ~/key)"
+plenum cluster harden --identity ~/key --password-file ~/password --yes
+plenum up --yes
+echo 'AIRFLOW__SECRETS__BACKEND_KWARGS={}' >/etc/default/airflow`
+
+it('joins only if Airflow can read, and revokes an old secret ID only after a restart', async ({ skip }) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: ['airflow'] })
+  await host.run(SET_UP)
+  const invite = async () => (await host.run('plenum credentials invite --host airflow.example.com')).stdout
+  const join = (stdin: string, flags = '', user = 'root') =>
+    host.attempt(`plenum credentials join --yes ${flags}`, { stdin, user })
+  const failure = (text: string) => ({ status: 1, stderr: expect.stringContaining(text) })
+  const issued = async () => (await host.run('plenum credentials')).stdout.match(/^airflow .* host:/gm)?.length ?? 0
+  const installed = async () =>
+    (await host.run(`find /etc /var/lib -maxdepth 4 -name '${UNIT}*' -o -name zz-plenum.conf`)).stdout
+
+  const invitation = await invite()
+  expect(await join(invitation, '', 'airflow')).toMatchObject(failure('must run as root'))
+  expect(await join(invitation, '--user missing')).toMatchObject(failure('no user "missing"'))
+  expect(await join(invitation)).toMatchObject(failure('AIRFLOW__SECRETS__BACKEND_KWARGS in airflow.service'))
+  await host.run('echo HTTPS_PROXY=http://127.0.0.1:1 >>/etc/default/airflow')
+  expect(await join(invitation, '--replace')).toMatchObject(failure('failed; the installation was undone'))
+  expect([await installed(), await issued()]).toEqual(['', 0])
+
+  await host.run('sed -i /PROXY/d /etc/default/airflow')
+  expect(await join(await invite(), '--replace')).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('reads 2 entries from Vault'),
+  })
+  const access = `[ ! -r /var/lib/${UNIT}/login.json ] && find /etc/${UNIT} -writable`
+  expect((await host.run(access, { user: 'airflow' })).stdout).toBe('')
+
+  const again = await invite()
+  expect(await join(again, '--user nobody')).toMatchObject(failure('one user and one role'))
+  expect((await join(again)).status).toBe(0)
+  expect(await issued()).toBe(2)
+  await host.run(`systemctl restart airflow && systemctl start ${UNIT}.service`)
+  expect(await issued()).toBe(1)
+})
