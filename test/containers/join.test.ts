@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { newSite, NO_HOSTS } from './hosts.helper.ts'
 
-const UNIT = 'plenum-credentials-demo-prod'
+const UNIT = 'plenum-credentials-demo-dev'
 
 const SET_UP = `plenum server install --host airflow.example.com --yes
 mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
@@ -11,7 +11,7 @@ version: 1
 hub: demo
 airflow: { version: "3.3", provider: "4.8" }
 environments:
-  prod: { vault: { address: "https://airflow.example.com:8200", ca_cert: /etc/plenum/ca.pem } }
+  dev: { vault: { address: "https://airflow.example.com:8200", ca_cert: /etc/plenum/ca.pem } }
 projects:
   shop:
     variables: { day: monday }

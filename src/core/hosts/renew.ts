@@ -4,7 +4,8 @@
  * Invariants: a process may be killed at any point, because a secret ID is on disk before a client needs it, and the
  * next run finishes the work. Roles' secret IDs are only looked up, never tried, so no role is locked out.
  */
-import { dirname } from 'node:path'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { makePrivateFolder, writeDurably } from '../../base/system/private-files.ts'
@@ -77,10 +78,18 @@ export function renewHost(options: RenewHostOptions, signal: AbortSignal): Promi
   const { loginFile } = options
   return withLoginLock(loginFile, signal, () => {
     const login = readHostLogin(loginFile)
+    removeDrafts([loginFile, ...login.roles.map(({ short }) => credentialFiles(options.folderOf(short)).secretId)])
     return asHost(login, { signal, refusalFolder: dirname(loginFile) }, async (session) =>
       renewAll({ ...options, ...session, login, now: await serverTime(session.client, signal) }),
     )
   })
+}
+
+/** A killed run may leave a temporary file with secret IDs. */
+function removeDrafts(files: readonly string[]): void {
+  for (const file of files)
+    for (const name of existsSync(dirname(file)) ? readdirSync(dirname(file)) : [])
+      if (name.replace(/\.\d+\.new$/, '.new') === `${basename(file)}.new`) rmSync(join(dirname(file), name))
 }
 
 async function renewAll(at: Renewal): Promise<RenewedHost> {

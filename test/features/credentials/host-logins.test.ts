@@ -204,7 +204,9 @@ it('cleans up after a killed run and after a restore, and fails over', async () 
       { role, secretId: sensitive('revived'), state: 'destroyed' },
     ],
   })
+  writeFileSync(`${host.loginFile}.123.new`, '')
   expect(await host.renew()).toMatchObject({ kept: ['airflow'], waiting: [] })
+  expect(readdirSync(host.folder)).not.toContain('login.json.123.new')
   expect([await issuedBy(hub, 'a'), await issuedBy(hub, 'a', 'host.airflow.a')]).toEqual([1, 1])
   expect(await logIn(hub, login.roleId, readHostLogin(host.loginFile).secretId.reveal())).toBeDefined()
 })
