@@ -42,11 +42,11 @@ it('joins only if Airflow can read, and revokes an old secret ID only after a re
   expect(await join(invitation, '--user missing')).toMatchObject(failure('no user "missing"'))
   expect(await join(invitation)).toMatchObject(failure('AIRFLOW__SECRETS__BACKEND_KWARGS in airflow.service'))
   await host.run('echo HTTPS_PROXY=http://127.0.0.1:1 >>/etc/default/airflow')
-  expect(await join(invitation, '--replace')).toMatchObject(failure('failed; the installation was undone'))
+  expect(await join(invitation, '--overwrite')).toMatchObject(failure('failed; the installation was undone'))
   expect([await installed(), await issued()]).toEqual(['', 0])
 
   await host.run('sed -i /PROXY/d /etc/default/airflow')
-  expect(await join(await invite(), '--replace')).toMatchObject({
+  expect(await join(await invite(), '--overwrite')).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('reads 2 entries from Vault'),
   })

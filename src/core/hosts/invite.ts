@@ -76,19 +76,36 @@ export function requireInvitable(
     )
 }
 
+async function checkOrder(session: InvitingSession, order: Omit<InvitationOrder, 'details'>): Promise<HostVault> {
+  requireInvitable(session, order)
+  const vault = vaultOf(session, order.purpose)
+  await requireOwnServer(session, session.endpoint)
+  for (const role of order.roles) {
+    if (purposeOfRole(role.short) !== order.purpose) throw new RangeError(`a host cannot obtain role ${role.short}`)
+    const found = await readIssuable(session, role)
+    if (found instanceof CommandError) throw found
+  }
+  return vault
+}
+
+/** Returns the changes that `createInvitation` would make. @throws {CommandError | VaultError} */
+export async function previewInvitation(
+  session: InvitingSession,
+  order: Omit<InvitationOrder, 'details'>,
+): Promise<string[]> {
+  await checkOrder(session, order)
+  return [
+    `write policy and role ${hostRoleName(session.hub, order)}, which obtains ${order.roles.map(({ short }) => short).join(', ')}`,
+    `print an invitation for ${order.host}, and cancel any earlier one`,
+  ]
+}
+
 /** An earlier login of the host keeps working until the host has joined again. @throws {CommandError | VaultError} */
 export async function createInvitation(session: InvitingSession, order: InvitationOrder): Promise<CreatedInvitation> {
   const { hub, environment, endpoint, client, signal } = session
   const { purpose, host, lifetimeMs } = order
   const roles = order.roles.map(({ name, short }) => ({ name, short }))
-  requireInvitable(session, order)
-  const vault = vaultOf(session, purpose)
-  await requireOwnServer(session, endpoint)
-  for (const role of roles) {
-    if (purposeOfRole(role.short) !== purpose) throw new RangeError(`a host cannot obtain role ${role.short}`)
-    const found = await readIssuable(session, role)
-    if (found instanceof CommandError) throw found
-  }
+  const vault = await checkOrder(session, order)
   const identity = { hub: hub.name, environment, purpose, host }
   const metadata = hostMetadata(identity)
   const inherited = (await listHubSecretIds(session)).secretIds

@@ -11,7 +11,7 @@ import { readValueFile } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { inviteAirflowHost } from '../host/invite.ts'
+import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, planJoin } from '../host/join.ts'
 import { renewAirflowHost } from '../host/renew.ts'
 import type { InviteFlags, JoinFlags, RenewFlags } from './options.ts'
@@ -20,9 +20,10 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
   const { host, lifetime: lifetimeMs } = options
   if (host === undefined) throw usageError('missing --host <name>', 'for example, --host airflow.example.com')
   const hub = openHub(options, screen, 'unchecked')
-  const { token, expiresAt, role } = await interruptible((signal) =>
-    inviteAirflowHost(hub, { host, role: name, lifetimeMs, observer: screen, signal }),
-  )
+  const how = { host, role: name, lifetimeMs, observer: screen }
+  if (options.dryRun === true)
+    return concludeDryRun(screen, await interruptible((signal) => previewAirflowInvitation(hub, { ...how, signal })))
+  const { token, expiresAt, role } = await interruptible((signal) => inviteAirflowHost(hub, { ...how, signal }))
   screen.print(token.reveal())
   screen.say(`invited ${host} for role ${role}: the invitation works once, until ${isoSecond(expiresAt)}`)
   if (screen.io.stdout.isTTY === true) screen.say('run `plenum credentials join` on that host as root, and paste it')
@@ -38,7 +39,7 @@ export async function join(options: JoinFlags, screen: Screen): Promise<number> 
       : await interruptible((signal) => readValueFile('-', io, signal))
   const invitation = parseInvitation(text.reveal(), 'airflow')
   const python = options.python === undefined ? undefined : resolve(options.python)
-  const how = { user: options.user ?? 'airflow', python, replace: options.replace, observer: screen }
+  const how = { user: options.user ?? 'airflow', python, overwrite: options.overwrite, observer: screen }
   const plan = await interruptible((signal) => planJoin(invitation, { ...how, signal }))
   if (options.dryRun === true) return concludeDryRun(screen, plan.changes)
   for (const change of plan.changes) screen.say(change)

@@ -36,13 +36,14 @@ export const INVITE_OPTIONS = {
     help: "how long the host's login lasts without renewal, and how often Airflow's secret ID is replaced (default: 90d)",
     parse: parseDuration,
   },
+  ...DRY_RUN,
 } as const
 export type InviteFlags = Flags<typeof INVITE_OPTIONS>
 
 export const JOIN_OPTIONS = {
   '--user <name>': 'the user that Airflow runs as (default: airflow)',
   '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
-  '--replace': 'override a secrets backend that was set up in another way, or for another user or role',
+  '--overwrite': 'override a secrets backend that was set up in another way, or for another user or role',
   ...DRY_RUN,
   ...YES,
 } as const

@@ -12,6 +12,7 @@ import {
   type CreatedInvitation,
   createInvitation,
   DEFAULT_LIFETIME_MS,
+  previewInvitation,
   requireInvitable,
 } from '../../../core/hosts/invite.ts'
 import { credentialFiles } from '../../../core/runtime/credential-files.ts'
@@ -34,20 +35,29 @@ export async function inviteAirflowHost(
   hub: OpenHub,
   options: InviteOptions,
 ): Promise<CreatedInvitation & { readonly role: string }> {
-  const { host, lifetimeMs = DEFAULT_LIFETIME_MS } = options
+  const { order, ...roles } = orderOf(hub, options)
+  // An external entry may be missing without anything being wrong with this host.
+  const lookups = lookupsOf(hub.hub, roles.reader).flatMap(({ kind, id, external }) => (external ? [] : { kind, id }))
+  return inSession(hub, options, 'change', async (session) => {
+    const files = templatesOf(hub, roles, endpointForClients(hub, session.endpoint), options)
+    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups })))
+    return { ...(await createInvitation(session, { ...order, details })), role: shortRoleName(roles.reader) }
+  })
+}
+
+/** Returns the changes that `inviteAirflowHost` would make. @throws {CommandError | VaultError} */
+export async function previewAirflowInvitation(hub: OpenHub, options: InviteOptions): Promise<string[]> {
+  const { order } = orderOf(hub, options)
+  return inSession(hub, { ...options, isDryRun: true }, 'change', (session) => previewInvitation(session, order))
+}
+
+function orderOf(hub: OpenHub, { host, role: name, lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
   requireInvitable(hub, { host, lifetimeMs })
-  const reader = readerCalled(hub, options.role)
+  const reader = readerCalled(hub, name)
   const hasPage = hub.hub.airflow.page === true && servesPage(reader)
   const page = hasPage ? roleOf(accessOf(hub.hub, hub.target), { kind: 'page' }) : undefined
   const roles = [reader, page ?? []].flat().map((role) => ({ name: role.name, short: shortRoleName(role) }))
-  // An external entry may be missing without anything being wrong with this host.
-  const lookups = lookupsOf(hub.hub, reader).flatMap(({ kind, id, external }) => (external ? [] : { kind, id }))
-  return inSession(hub, options, 'change', async (session) => {
-    const files = templatesOf(hub, { reader, page }, endpointForClients(hub, session.endpoint), options)
-    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups })))
-    const created = await createInvitation(session, { purpose: 'airflow', host, roles, lifetimeMs, details })
-    return { ...created, role: shortRoleName(reader) }
-  })
+  return { reader, page, order: { purpose: 'airflow', host, roles, lifetimeMs } as const }
 }
 
 function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRole {

@@ -37,7 +37,7 @@ export interface JoinOptions extends OperationOptions {
   /** Airflow's interpreter. Default: the one that its services use. */
   readonly python?: string | undefined
   /** Allows overriding a secrets backend that was set up in another way. */
-  readonly replace?: boolean | undefined
+  readonly overwrite?: boolean | undefined
 }
 
 export interface JoinPlan {
@@ -75,11 +75,11 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
   }
   const isNew = !existsSync(layout.loginFile)
   const earlier = isNew ? otherSetUps(services) : otherJoin(layout, account, invitation)
-  if (earlier.length > 0 && options.replace !== true)
+  if (earlier.length > 0 && options.overwrite !== true)
     throw new CommandError('host-unfit', `Airflow is already set up with ${earlier.join(', ')}; nothing was changed`, {
       hint: isNew
-        ? 'to override that, pass --replace. The old files stay, and their secret ID works until you run `plenum credentials retire`'
-        : 'a host has one user and one role for each environment. To take the credentials away from the earlier ones, pass --replace',
+        ? 'to override that, pass --overwrite. The old files stay, and their secret ID works until you run `plenum credentials retire`'
+        : 'a host has one user and one role for each environment. To take the credentials away from the earlier ones, pass --overwrite',
     })
   const roles = invitation.roles.map(({ short }) => short).join(', ')
   const changes = [

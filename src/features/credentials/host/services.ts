@@ -76,7 +76,10 @@ export async function servicesOf({ name, uid }: Account): Promise<AirflowService
 /** Returns the arguments for `systemd-run`. */
 export function launchArguments({ properties }: Launch, ...command: readonly string[]): string[] {
   return [
-    ...['--quiet', '--pipe', '--wait', '--collect'],
+    '--quiet',
+    '--pipe',
+    '--wait',
+    '--collect',
     ...properties.map((one) => `--property=${one}`),
     ...['/usr/bin/env', ...command].map((word) => word.replaceAll('$', () => '$$')),
   ]
@@ -96,7 +99,7 @@ export async function environmentOf(service: AirflowService): Promise<Map<string
 export function pythonOf(
   { home }: Account,
   service: AirflowService | undefined,
-  path = SYSTEM_PATH,
+  path: string = SYSTEM_PATH,
 ): string | undefined {
   const running = service === undefined || service.pid === 0 ? '' : readProcFile(service.pid, 'cmdline')
   const words = `${service?.command ?? ''} ${running}`.split(/[\s\0'";]+/)
