@@ -76,6 +76,7 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'access-control-request-method',
   'cluster-admin',
   'container-number',
+  'host-gateway',
   'role-id',
   'role-logins',
   'server-status',

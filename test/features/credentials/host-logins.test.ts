@@ -81,7 +81,7 @@ it("prints an invitation that works once, with the `operator` role's policy", as
     body: { policies: [`plenum-${hub.name}-operator`] },
   })
   const token = String(field(created, 'auth', 'client_token'))
-  expect((await plenum(hub, 'credentials invite --host a.example.com --dry-run')).stdout).toContain(
+  expect((await plenum(hub, 'credentials invite --host a.example.com --dry-run --trust')).text).toContain(
     'would write policy',
   )
   expect((await hub.target.request('GET', rolePath(hub, 'host.airflow.a.example.com'))).status).toBe(404)
