@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { parseDocument } from 'yaml'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
 import { recordLogin } from '../../src/core/rotation/login.ts'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
@@ -263,8 +264,23 @@ it('detects that sync is unavailable', async () => {
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
+function declareMaintenance(): plenum.OpenHub {
+  const text = readFileSync(hub.hub.file, 'utf8')
+  onTestFinished(() => writeFileSync(hub.hub.file, text))
+  const document = parseDocument(text)
+  document.setIn(['environments', 'prod', 'maintenance'], {})
+  writeFileSync(hub.hub.file, String(document))
+  return plenum.openHub({ hub: hub.hub.file, environment: 'prod' }, plenum.silent)
+}
+
+it('detects that no maintenance service runs', async () => {
+  const options = { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal }
+  expect(await look(new Monitor(declareMaintenance(), { ...options, skip: ['audit'] }))).toEqual(['MaintenanceFailing'])
+})
+
 it('is scraped by Prometheus, which fires an alert, fills every panel, and notices when it stops', async ({ skip }) => {
   skip(lacks('prometheus') || lacks('promtool'), 'prometheus is not installed')
+  declareMaintenance()
   const [target, prometheus] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
   // Remove the rules' `for` durations, which take minutes. Only the promtool test uses them.
   writeFileSync(c.at('at-once.yml'), readFileSync(c.at(RULES), 'utf8').replaceAll(/for: \d+m/g, 'for: 0m'))

@@ -165,7 +165,7 @@ it("shows the maintenance service's heartbeat, and its newer result for backups"
   await write(heartbeatPath(hub.name), { ...beat, at: Date.now() - 600_000, declarations: 'd0' })
   await person.press('Refresh')
   await person.inspects('the last heartbeat came from ops-1 10 minutes ago')
-  await person.sees('has an outdated plenum.yaml')
+  expect(await textOf(person, 'Status of prod')()).toContain('has an outdated plenum.yaml')
   await person.sees('Needs attention in prod')
   await write(statusPath(hub.name), { json: statusText([]) })
   await hub.apply('prod')
