@@ -74,6 +74,7 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'vault-ahead',
   'vault-wins',
   'access-control-request-method',
+  'audit-log',
   'cluster-admin',
   'container-number',
   'host-gateway',

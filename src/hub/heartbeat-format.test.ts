@@ -20,7 +20,7 @@ it.each([
   [{ at: 2_000_000 }, /^problem: .*dated in the future/],
   [{ isStopped: true }, /^problem: .*stopped/],
   [{ declarations: 'd0' }, /^problem: .*outdated plenum.yaml/],
-  [{ jobs: { backup: null } }, /^not-checked: the first backup job/],
+  [{ jobs: { backup: null } }, /^not-checked: the backup job/],
   [{ jobs: { backup: { at: 0, failures: 3, error: 'disk full' } } }, /^problem: backup failed 3 times.*disk full$/],
   [{ jobs: { backup: { at: 0 } } }, /^problem: no maintenance service/],
   [{ version: 2 }, /^problem: no maintenance service/],

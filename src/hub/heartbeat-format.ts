@@ -8,7 +8,7 @@ import { catalogFolder } from './catalog-format.ts'
 import { WHOLE_HUB } from './entry-index.ts'
 import { section, type StatusFinding, type StatusSection } from './status-format.ts'
 
-export const JOBS = ['backup', 'rotate', 'sync', 'renew'] as const
+export const JOBS = ['backup', 'revocations', 'rotate', 'sync', 'renew'] as const
 export type JobName = (typeof JOBS)[number]
 
 export interface JobResult {
@@ -28,7 +28,7 @@ export interface Heartbeat {
   readonly isStopped: boolean
   /** The digest of the service's plenum.yaml. */
   readonly declarations: string
-  /** Null if the job has not finished its first run. */
+  /** Null while there is no current result. */
   readonly jobs: Readonly<Partial<Record<JobName, JobResult | null>>>
   /** The current Backup section for the web UI, in the format of the published status. */
   readonly status?: string | undefined
@@ -38,8 +38,8 @@ export interface Heartbeat {
 export const MISSED_BEATS = 4
 const MAX_CLOCK_SKEW_MS = 300_000
 
-export const INSTALL_MAINTENANCE =
-  'run `plenum monitor invite --host HOST`, and pass the invitation to `plenum monitor join` there'
+const invite = (host: string): string =>
+  `run \`plenum monitor invite --host ${/^[\w.-]+$/.test(host) ? host : 'HOST'}\`, and pass the invitation to \`plenum monitor join\` there`
 
 export function heartbeatPath(hub: string): string {
   return `${catalogFolder(hub)}/${WHOLE_HUB}/maintenance`
@@ -82,7 +82,7 @@ export function maintenanceSection(
   now: number,
 ): StatusSection {
   if (beat === undefined)
-    return section('maintenance', null, [problem('no maintenance service has reported to Vault', INSTALL_MAINTENANCE)])
+    return section('maintenance', null, [problem('no maintenance service has reported to Vault', invite('HOST'))])
   const jobs = JOBS.filter((job) => beat.jobs[job] !== undefined)
   const findings = [
     ...silenceOf(beat, now),
@@ -94,12 +94,13 @@ export function maintenanceSection(
 
 const problem = (message: string, hint: string): StatusFinding => ({ state: 'problem', message, hint })
 const journalOn = (host: string): string => `on ${host}, run \`journalctl -u 'plenum-maintenance-*'\``
+const startOn = (host: string): string => `on ${host}, run \`systemctl start --all 'plenum-maintenance-*'\``
 const ago = (at: number, now: number): string => `${spanText((now - at) / 1000)} ago`
 
 function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number): StatusFinding[] {
-  if (isStopped) return [problem(`the service on ${host} stopped ${ago(at, now)}, so no job runs`, journalOn(host))]
+  if (isStopped) return [problem(`the service on ${host} stopped ${ago(at, now)}, so no job runs`, startOn(host))]
   if (now - at > MISSED_BEATS * intervalMs)
-    return [problem(`the last heartbeat came from ${host} ${ago(at, now)}, so no job runs`, journalOn(host))]
+    return [problem(`the last heartbeat came from ${host} ${ago(at, now)}, so no job runs`, startOn(host))]
   if (at - now > MAX_CLOCK_SKEW_MS)
     return [problem(`the heartbeat from ${host} is dated in the future`, 'compare the clocks of both machines')]
   return []
@@ -107,12 +108,12 @@ function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number):
 
 function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: ExpectedDeclarations): StatusFinding[] {
   if (declarations !== (applied ?? declarations))
-    return [problem(`the service on ${host} has an outdated plenum.yaml`, INSTALL_MAINTENANCE)]
+    return [problem(`the service on ${host} has an outdated plenum.yaml`, invite(host))]
   if (declarations !== (checkout ?? declarations))
     return [
       problem(
         `the plenum.yaml on ${host} differs from this checkout's`,
-        `update this checkout, or apply it and then ${INSTALL_MAINTENANCE}`,
+        `update this checkout, or apply it and then ${invite(host)}`,
       ),
     ]
   return []
@@ -120,7 +121,7 @@ function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: Ex
 
 function findingsOfJob(job: JobName, { host, jobs }: Heartbeat, now: number): StatusFinding[] {
   const result = jobs[job]
-  if (!result) return [{ state: 'not-checked', message: `the first ${job} job has not finished`, hint: null }]
+  if (!result) return [{ state: 'not-checked', message: `the ${job} job has not finished`, hint: null }]
   if (result.failures === 0) return []
   const times = result.failures === 1 ? '' : ` ${result.failures} times, last`
   return [problem(`${job} failed${times} ${ago(result.at, now)}: ${result.error}`, journalOn(host))]

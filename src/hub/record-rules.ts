@@ -32,6 +32,10 @@ export function activeRevocationsPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/active-revocations`
 }
 
+export function revocationLogPath(hub: Pick<Hub, 'name'>): string {
+  return `${ownFolder(hub)}/revocation-log`
+}
+
 const WRITE = ['create', 'read', 'update'] as const
 
 function optional(path: PolicyRule['path'], capabilities: PolicyRule['capabilities'], why: string): PolicyRule {
@@ -51,6 +55,11 @@ export function monitorRecordRules(hub: Hub): PolicyRule[] {
     activeRevocationsRule(hub),
     optional({ exact: dataAt(hub, statusPath(hub.name)) }, ['read'], 'the last probe of Airflow'),
     optional({ exact: dataAt(hub, heartbeatPath(hub.name)) }, WRITE, "the maintenance service's heartbeat"),
+    optional(
+      { exact: `${hub.vault.mount}/metadata/${revocationLogPath(hub)}` },
+      ['read'],
+      'when to copy the revocation log',
+    ),
     optional({ exact: dataAt(hub, leasePath(hub)) }, ['read'], why),
     optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, ['read'], why),
     optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),

@@ -69,7 +69,9 @@ export async function logRevocation(
     ),
   )
   const failures = [known, ...sent].flatMap(({ why }) => why ?? [])
-  if (destinations.length > 0 && failures.length === 0) return
+  // The maintenance service copies Vault's log at its next heartbeat.
+  const isCopied = open.target.maintenance?.backup !== undefined && inVault.why === undefined
+  if ((destinations.length > 0 || isCopied) && failures.length === 0) return
   const why = failures.join('; ') || 'this machine has not taken any backups'
   const hint =
     inVault.why === undefined

@@ -1,5 +1,5 @@
 /** Vault's copy of the revocation log. Uses no Node APIs, because the web UI also writes to the log. */
-import { ownFolder } from '../../hub/index.ts'
+import { revocationLogPath } from '../../hub/record-rules.ts'
 import { mergeEvents, parseEvents, type RevocationEvent } from './revocation-events.ts'
 import { changeRecord, readRecord, type RecordTarget, type VaultRecord } from '../records/vault-record.ts'
 import { refuseDamagedRecord } from './errors.ts'
@@ -13,7 +13,7 @@ type Events = readonly RevocationEvent[]
 const MAX_RETIREMENTS = 1000
 
 const IN_VAULT: VaultRecord<{ events: Events }> = {
-  pathOf: (hub) => `${ownFolder(hub)}/revocation-log`,
+  pathOf: revocationLogPath,
   schema: {
     safeParse(stored) {
       const events = parseEvents(stored['events'])

@@ -36,7 +36,7 @@ export async function checkSecretIds(
       ...check,
       state: 'problem',
       message: `role ${subject} has no live secret ID, so its clients cannot log in`,
-      hint: `run \`${commandLineFor('up', session)}\` to issue one, and give it to the role's clients. If \`plenum revoke\` lists the role, lift the revocation first`,
+      hint: `run \`${commandLineFor('up', session)}\` to issue one, and give it to the role's clients, or invite their host again. If \`plenum revoke\` lists the role, lift the revocation first`,
     }
   })
 }

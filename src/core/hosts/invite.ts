@@ -94,8 +94,12 @@ export async function previewInvitation(
   order: Omit<InvitationOrder, 'details'>,
 ): Promise<string[]> {
   await checkOrder(session, order)
+  return describeInvitation(session.hub, order)
+}
+
+export function describeInvitation(hub: OpenHub['hub'], order: Omit<InvitationOrder, 'details'>): string[] {
   return [
-    `write policy and role ${hostRoleName(session.hub, order)}, which obtains ${order.roles.map(({ short }) => short).join(', ')}`,
+    `write policy and role ${hostRoleName(hub, order)}, which obtains ${order.roles.map(({ short }) => short).join(', ')}`,
     `print an invitation for ${order.host}, and cancel any earlier one`,
   ]
 }

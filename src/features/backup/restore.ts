@@ -14,6 +14,8 @@ import type { BackupRestored, Replaced, RestoreBackupOptions, RestoreRun } from 
 import { requireExistingStore } from './running-vault.ts'
 
 const NEXT = 'next, run `plenum login --admin`, `plenum cluster renew` and `plenum verify`, then take a new backup'
+const NEXT_WITH_HOSTS =
+  "next, run `plenum login --admin`, and repeat `plenum monitor invite` for each new host. If the CA is new, repeat `plenum credentials invite` for Airflow's hosts too"
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   const backup = await backupToRestore(hub, options)
@@ -24,7 +26,8 @@ export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions)
   const after = await finishRestore(hub, backup, { restore, digests }, options)
   const isReady = after.unfinished === null && options.entry === undefined
   if (isReady && usesService(hub)) await (await import('./restore-service.ts')).serveRestored(hub, options)
-  return { ...done, ...after, notes: isReady && !usesLocalVault(hub) ? [...done.notes, NEXT] : done.notes }
+  const next = hub.target.maintenance === undefined ? NEXT : NEXT_WITH_HOSTS
+  return { ...done, ...after, notes: isReady && !usesLocalVault(hub) ? [...done.notes, next] : done.notes }
 }
 
 /** Returns the name of the backup that `restoreBackup` would restore, and the changes that it would make. */

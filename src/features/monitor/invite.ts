@@ -13,7 +13,12 @@ import { backupTimerRole, monitorRole, rotateRole } from '../../core/credentials
 import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
 import { declarationsDigest } from '../../core/health/maintenance.ts'
 import { changePublished } from '../../core/health/published.ts'
-import { type CreatedInvitation, createInvitation, requireInvitable } from '../../core/hosts/invite.ts'
+import {
+  type CreatedInvitation,
+  createInvitation,
+  describeInvitation,
+  requireInvitable,
+} from '../../core/hosts/invite.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { declaredFiles } from '../../core/schedule/hub-copy.ts'
@@ -37,33 +42,47 @@ export interface InviteOptions extends EntryOptions {
 
 /** @throws {CommandError | VaultError} */
 export async function inviteMaintenanceHost(open: OpenHub, options: InviteOptions): Promise<CreatedInvitation> {
-  const { hub, target } = open
-  const { host, lifetimeMs, variables, autoUnseal } = options
-  const settings = settingsOf(open)
-  const { backup } = settings
-  requireInvitable(open, options)
-  const recipients = (backup?.recipients ?? []).map((one) => (isAgeRecipient(one) ? one : resolve(hub.folder, one)))
-  if (recipients.length > 0) kindOf((await Promise.all(recipients.map(readRecipients))).flat())
-  const files = filesToSend(open, recipients, options.observer)
+  const { variables, autoUnseal } = options
+  const { timers, order, delivery } = await planInvitation(open, options)
   return inChangeSession(open, options, async (session) => {
     const shares = autoUnseal && (await unsealShares(session, autoUnseal))
-    const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
     for (const role of timers) await writeTimerRole(open, role, session)
-    const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []
-    const delivery = {
-      files,
-      hubFile: relative(hub.folder, hub.file),
-      listen: listenAddressOf(settings),
-      backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
-      variables: variables?.reveal(),
-      shares,
-    }
-    const details = sensitive(JSON.parse(JSON.stringify(delivery)))
-    const order = { purpose: 'maintenance', host, lifetimeMs, roles: [...timers, ...sync], details } as const
-    const invitation = await createInvitation(session, order)
+    const details = sensitive(JSON.parse(JSON.stringify({ ...delivery, variables: variables?.reveal(), shares })))
+    const invitation = await createInvitation(session, { ...order, details })
     await changePublished(session, async () => ({ maintenance: declarationsDigest(open) }))
     return invitation
   })
+}
+
+/** Returns the changes that `inviteMaintenanceHost` would make. Tests no unseal share. @throws {CommandError | VaultError} */
+export async function previewMaintenanceInvitation(open: OpenHub, options: InviteOptions): Promise<string[]> {
+  const { timers, order, delivery } = await planInvitation(open, options)
+  const changes: string[] = []
+  const preview = (change: string): void => void changes.push(change)
+  await inChangeSession(open, { ...options, preview }, async (session) => {
+    for (const role of timers) await writeTimerRole(open, role, session)
+  })
+  const secrets = [options.variables && 'the variables', options.autoUnseal && 'the unseal shares']
+  const sent = [...delivery.files.map(({ path }) => path), ...secrets.flatMap((one) => one ?? [])]
+  return [...changes, ...describeInvitation(open.hub, order), `send ${sent.join(', ')} with the invitation`]
+}
+
+async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: InviteOptions) {
+  const { hub, target } = open
+  const settings = settingsOf(open)
+  const { backup } = settings
+  requireInvitable(open, { host, lifetimeMs })
+  const recipients = (backup?.recipients ?? []).map((one) => (isAgeRecipient(one) ? one : resolve(hub.folder, one)))
+  if (recipients.length > 0) kindOf((await Promise.all(recipients.map(readRecipients))).flat())
+  const timers = [monitorRole(open), rotateRole(hub), ...(backup === undefined ? [] : [backupTimerRole(hub)])]
+  const sync = settings.sync ? [{ name: roleOf(accessOf(hub, target), { kind: 'sync' }).name, short: 'sync' }] : []
+  const delivery = {
+    files: filesToSend(open, recipients, observer),
+    hubFile: relative(hub.folder, hub.file),
+    listen: listenAddressOf(settings),
+    backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
+  }
+  return { timers, delivery, order: { purpose: 'maintenance', host, lifetimeMs, roles: [...timers, ...sync] } as const }
 }
 
 /** Returns the declarations, the recipients' key files and the scripts of rotation rules. No value is sent. */

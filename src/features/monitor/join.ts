@@ -10,7 +10,7 @@ import { idOfAccount, isUnitActive, requireFreePort, trySystem } from '../../cor
 import { install } from '../../core/systemd/installation.ts'
 import { readInstalledServer } from '../../core/systemd/installed-server.ts'
 import { serviceFiles } from './job-inputs.ts'
-import type { MaintenanceState } from './maintenance.ts'
+import { isSettled, type MaintenanceState } from './maintenance.ts'
 import { DELIVERY, type Delivery } from './model/delivery.ts'
 import { placeOf, SERVICE_USER, serviceInstallation } from './service-installation.ts'
 
@@ -43,7 +43,9 @@ export async function joinMaintenance(
   const installed = readInstalledServer()
   const server =
     installed !== undefined && invitation.vault.addresses.includes(installed.address) ? installed : undefined
-  const { login, details } = await redeemInvitation(invitation, signal, serviceFiles(hubFolder).login)
+  const loginFile = serviceFiles(hubFolder).login
+  const isNew = !existsSync(loginFile)
+  const { login, details } = await redeemInvitation(invitation, signal, loginFile)
   const { delivery, started } = await orUsedUp(invitation, async () => {
     const { data } = DELIVERY.safeParse(details.reveal())
     if (data === undefined)
@@ -52,18 +54,20 @@ export async function joinMaintenance(
     if (!(await isUnitActive(unit)))
       await requireFreePort(host, port, 'stop an earlier `plenum monitor`, or set `maintenance.listen` in plenum.yaml')
     await requireBackupFolder(data)
+    // Once the service has started, it has ended the host's earlier login, so an earlier installation cannot be put back.
     const state = await install(serviceInstallation(login, data, server), async () => {
+      if (!isNew) return undefined
       await requireBackupFolder(data)
       return awaitStart(unit, data, signal)
     })
-    return { delivery: data, started: state }
+    return { delivery: data, started: state ?? (await awaitStart(unit, data, signal)) }
   })
   if (delivery.shares !== undefined && server === undefined)
     warn(observer, "this host runs no node of the hub's Vault, so only restore tests use the unseal shares")
   const last = await waitUntil(
     { waitMs: FIRST_JOBS_MS, intervalMs: 500, signal },
     () => fetchState(delivery),
-    (state) => state?.role !== 'active' || !Object.values(state.jobs).includes(null),
+    (state) => state === undefined || isSettled(state),
   )
   const unsealsServer = delivery.shares !== undefined && server !== undefined
   return { unit, unsealsServer, ...(last ?? { ...started, role: 'failing', detail: 'the service stopped responding' }) }

@@ -25,7 +25,18 @@ import type { MaintenanceSettings } from '../../hub/maintenance-schema.ts'
 import { statusText, withEnvironment } from '../../hub/status-format.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findJobInputs } from './job-inputs.ts'
-import { inheritedResults, isDue, type Job, jobsOf, mayLead, msOf, reasonIn, resultAfter } from './model/jobs.ts'
+import { readTriggers } from './job-triggers.ts'
+import {
+  inheritedResults,
+  isDue,
+  type Job,
+  jobsOf,
+  mayLead,
+  msOf,
+  reasonIn,
+  resultAfter,
+  type Triggers,
+} from './model/jobs.ts'
 import { sectionsOf } from './model/sections.ts'
 import { ownRenewalOf } from './own-login.ts'
 
@@ -49,6 +60,11 @@ export interface MaintenanceState {
 const JOB_TIMEOUT_MS = 3_600_000
 const RETRY_MS = 5000
 
+/** Whether the instance has reached Vault or failed to, and every job that it runs has a result. */
+export function isSettled({ role, jobs }: MaintenanceState): boolean {
+  return role === 'active' ? !Object.values(jobs).includes(null) : role !== 'starting'
+}
+
 /** @throws {CommandError} */
 export function settingsOf({ target, environment }: OpenHub): MaintenanceSettings {
   if (target.maintenance !== undefined) return target.maintenance
@@ -62,6 +78,7 @@ export class Maintenance {
   #hub: OpenHub
   readonly #options: MaintenanceOptions
   readonly #instance = randomUUID()
+  readonly #host: string
   readonly #running = new Map<JobName, { readonly stop: AbortController; readonly ended: Promise<void> }>()
   #state: MaintenanceState = { role: 'starting', jobs: {} }
   /** The last heartbeat that this instance wrote, unless another instance has taken over. */
@@ -69,11 +86,14 @@ export class Maintenance {
   #seen: { readonly cas: number; readonly since: number } | undefined
   #renewed: JobResult | undefined
   #renewAt = Infinity
+  /** The trigger with which each job was last started. */
+  readonly #triggered = new Map<JobName, string | undefined>()
   #wake = new AbortController()
 
   constructor(hub: OpenHub, options: MaintenanceOptions) {
     this.#hub = hub
     this.#options = options
+    this.#host = ownRenewalOf(hub)?.host ?? hostname()
   }
 
   state(): MaintenanceState {
@@ -132,36 +152,52 @@ export class Maintenance {
     const hub = reopenHub(this.#hub, 'unchecked')
     const settings = settingsOf(hub)
     this.#hub = hub
-    const jobs = jobsOf(hub.hub, settings, findJobInputs(hub))
     const intervalMs = msOf(settings.interval)
     const declarations = declarationsDigest(hub) ?? ''
-    const leader = await this.#inVault(this.#options.signal, async (at) => {
-      const { content: stored, cas } = await readRecord(HEARTBEAT, at)
+    const own = { instance: this.#instance, host: this.#host, isStopped: false, intervalMs, declarations }
+    const turn = await this.#inVault(this.#options.signal, async (session) => {
+      const { content: stored, cas } = await readRecord(HEARTBEAT, session)
       if (this.#seen?.cas !== cas) this.#seen = { cas, since: performance.now() }
-      if (!mayLead(stored, this.#instance, performance.now() - this.#seen.since)) return stored?.host
+      if (stored !== undefined && !mayLead(stored, { ...own, at: Date.now() }, performance.now() - this.#seen.since))
+        return Date.now() - stored.at > 2 * stored.intervalMs
+          ? `waiting to take over from ${stored.host}`
+          : `${stored.host} runs the jobs`
+      const [triggers, status] = [await readTriggers(session), await backupStatus(session)]
+      const jobs = jobsOf(hub.hub, settings, findJobInputs(hub), triggers)
       const earlier = stored?.instance === this.#instance ? this.#state.jobs : inheritedResults(stored, declarations)
-      const results = Object.fromEntries(jobs.map(({ name }) => [name, earlier[name] ?? null]))
+      const results = Object.fromEntries(
+        jobs.map(({ name }) => [name, this.#unlessTriggered(name, earlier[name], triggers)]),
+      )
       this.#state = { ...this.#state, jobs: { ...results, ...(this.#renewed && { renew: this.#renewed }) } }
-      const own = { instance: this.#instance, host: hostname(), isStopped: false, intervalMs, declarations }
-      const content = { ...own, status: await backupStatus(at), at: Date.now(), jobs: this.#state.jobs }
+      const content = { ...own, status, at: Date.now(), jobs: this.#state.jobs }
       try {
-        await writeRecord(HEARTBEAT, at, { content, cas })
+        await writeRecord(HEARTBEAT, session, { content, cas })
       } catch (error) {
-        if (isLostRace(error)) return 'another host'
+        if (isLostRace(error)) return 'another instance runs the jobs'
         throw error
       }
       this.#written = content
-      return undefined
+      return { jobs, triggers }
     })
-    if (leader !== undefined) {
+    if (typeof turn === 'string') {
       this.#written = undefined
       await this.#stopJobs()
-      return this.#become('standby', `${leader} runs the jobs`)
+      return this.#become('standby', turn)
     }
     this.#become('active')
-    for (const job of jobs)
-      if (!this.#running.has(job.name) && isDue(job.everyMs, this.#state.jobs[job.name], intervalMs, Date.now()))
-        this.#start(job)
+    for (const job of turn.jobs) {
+      // Two jobs with one role would write the same files.
+      const isBusy = turn.jobs.some(({ name, role }) => role === job.role && this.#running.has(name))
+      if (isBusy || !isDue(job.everyMs, this.#state.jobs[job.name], intervalMs, Date.now())) continue
+      this.#triggered.set(job.name, turn.triggers[job.name])
+      this.#start(job)
+    }
+  }
+
+  /** Discards a success if the job has a new trigger. A failed job keeps its time for a retry. */
+  #unlessTriggered(name: JobName, last: JobResult | null | undefined, triggers: Triggers): JobResult | null {
+    const isTriggered = triggers[name] !== undefined && triggers[name] !== this.#triggered.get(name)
+    return isTriggered && last?.failures === 0 ? null : (last ?? null)
   }
 
   async #inVault<T>(signal: AbortSignal, work: (at: Session) => Promise<T>): Promise<T> {
@@ -193,17 +229,18 @@ export class Maintenance {
   }
 
   /** Returns why the job failed, or undefined if it succeeded. */
-  async #runJob({ name, args }: Job, signal: AbortSignal): Promise<string | undefined> {
+  async #runJob({ role, args }: Job, signal: AbortSignal): Promise<string | undefined> {
     const { hub, environment, run: folder, env: variables } = this.#hub
     // Without its own login, the command would use a person's.
-    if (readCredentials(folder.credentials(environment, name)) === undefined)
-      return `this host has no credentials for the ${name} role`
+    if (readCredentials(folder.credentials(environment, role)) === undefined)
+      return `this host has no credentials for the ${role} role`
     const [program = '', ...first] = this.#options.program
     const { VAULT_TOKEN: _token, BAO_TOKEN: _baoToken, ...env } = variables.all()
     const line = [...first, ...args, `--hub=${hub.file}`, `--env=${environment}`, '-q', ...this.#options.flags]
     const options = { env, cwd: hub.folder, stderr: 'pipe', timeoutMs: JOB_TIMEOUT_MS, signal } as const
     const ran = await run(program, line, options)
-    for (const text of `${ran.stdout}${ran.stderr}`.split('\n')) if (text !== '') this.#options.log(`${name}: ${text}`)
+    for (const text of `${ran.stdout}${ran.stderr}`.split('\n'))
+      if (text !== '') this.#options.log(`${args[0]}: ${text}`)
     if (ran.failure === undefined) return undefined
     return (ran.status === 1 || ran.status === 2 ? reasonIn(ran) : undefined) ?? `\`plenum ${args[0]}\` ${ran.failure}`
   }

@@ -6,6 +6,7 @@ import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { serviceFiles } from './job-inputs.ts'
 
 export interface OwnRenewal {
+  readonly host: string
   readonly everyMs: number
   /** @throws {CommandError | VaultError} */
   readonly run: (signal: AbortSignal) => Promise<void>
@@ -20,8 +21,10 @@ export function ownRenewalOf({ hub, run, environment }: OpenHub): OwnRenewal | u
   if (!existsSync(loginFile)) return undefined
   const folderOf = (role: string): string => run.credentials(environment, role).folder
   const mayRetire = (replacedAt: number): boolean => Date.now() - replacedAt > IN_FLIGHT_MS
+  const { host, lifetimeMs } = readHostLogin(loginFile)
   return {
-    everyMs: renewalPeriodMs(readHostLogin(loginFile).lifetimeMs),
+    host,
+    everyMs: renewalPeriodMs(lifetimeMs),
     async run(signal) {
       const [denied] = (await renewHost({ loginFile, folderOf, mayRetire }, signal)).denied
       if (denied !== undefined) throw denied.error

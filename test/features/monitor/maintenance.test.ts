@@ -195,6 +195,22 @@ it("copies Airflow's rows with the sync role, and reports a database that it can
   await stop(service)
 })
 
+it('copies a revocation next to the backups at once, and replaces a backup that was lost', async () => {
+  declare({ listen: `127.0.0.1:${await freePort()}` })
+  const service = (await enroll('one')).start()
+  await eventually(async () => expect(await section('maintenance')).toMatch(/^ok/))
+  const taken = backups()
+  const revoked = await plenum('revoke', 'host:two', '--yes')
+  expect(revoked.status).toBe(0)
+  expect(revoked.stderr).not.toContain('revocation-unlogged')
+  await eventually(() => expect(readFileSync(at('backups/harbour.prod.revocations.json'), 'utf8')).toContain('two'))
+  expect(backups()).toEqual(taken)
+  for (const name of taken) rmSync(at('backups', name))
+  await eventually(() => expect(backups()).toHaveLength(1))
+  await stop(service)
+  expect(service.stderr()).not.toContain('PlenumMaintenanceFailing')
+})
+
 it('notices a new entry in plenum.yaml, but not a new comment', async () => {
   const text = readFileSync(at('hub/plenum.yaml'), 'utf8')
   writeFileSync(at('hub/plenum.yaml'), `# A comment\n${text}`)

@@ -1,4 +1,5 @@
 /** `plenum backup` and its subcommands: runs the operations and prints their results. */
+import { copyLog } from '../copy-log.ts'
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
 import { originNoun } from '../model/choice.ts'
@@ -61,6 +62,12 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
       flags,
       screen,
     )
+  }
+  if (flags.logOnly === true) {
+    const place = await run(flags, flags.to, screen, copyLog)
+    screen.say(`updated the revocation log in ${place}`)
+    screen.document({ place })
+    return 0
   }
   if (flags.dryRun === true) return concludeDryRun(screen, await run(flags, flags.to, screen, previewBackup))
   const taken = await run(flags, flags.to, screen, takeBackup)

@@ -44,6 +44,10 @@ export const BACKUP_OPTIONS = {
     help: 'run a restore test every N backups; 0 disables it (default: 7)',
     parse: parseNumber,
   },
+  '--log-only': {
+    help: 'take no backup, and only update the revocation log at --to',
+    conflicts: ['prove', 'schedule', 'dryRun'],
+  },
   ...SIZE_ONLY,
   ...KEYS,
   ...scheduleOptions(),

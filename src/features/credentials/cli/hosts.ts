@@ -3,13 +3,11 @@ import { resolve } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
-import { parseInvitation } from '../../../core/hosts/invitation.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
-import { readValueFile } from '../../../terminal/input.ts'
+import { readInvitation } from '../../../terminal/invitation.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
-import { askSecret } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, planJoin } from '../host/join.ts'
@@ -32,12 +30,7 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
 }
 
 export async function join(options: JoinFlags, screen: Screen): Promise<number> {
-  const { io } = screen
-  const text =
-    io.stdin.isTTY === true
-      ? await askSecret('invitation', io, { hint: 'nothing was changed' })
-      : await interruptible((signal) => readValueFile('-', io, signal))
-  const invitation = parseInvitation(text.reveal(), 'airflow')
+  const invitation = await readInvitation('airflow', screen)
   const python = options.python === undefined ? undefined : resolve(options.python)
   const how = { user: options.user ?? 'airflow', python, overwrite: options.overwrite, observer: screen }
   const plan = await interruptible((signal) => planJoin(invitation, { ...how, signal }))

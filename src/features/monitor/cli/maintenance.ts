@@ -12,7 +12,7 @@ import { readInvitation } from '../../../terminal/invitation.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { sharesFromFiles } from '../../../terminal/unseal-shares.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
-import { inviteMaintenanceHost } from '../invite.ts'
+import { inviteMaintenanceHost, previewMaintenanceInvitation } from '../invite.ts'
 import { type JoinedService, joinMaintenance, previewJoin } from '../join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
 
@@ -25,9 +25,13 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
   const shares = flags.shares && (await sharesFromFiles(flags.shares, identities, screen.io))
   const autoUnseal = flags.autoUnseal === true ? { shares, identities } : undefined
   const variables = flags.variables === undefined ? undefined : readTextFile(flags.variables)
-  const { token, expiresAt } = await interruptible((signal) =>
-    inviteMaintenanceHost(hub, { host, lifetimeMs, autoUnseal, variables, observer: screen, signal }),
-  )
+  const how = { host, lifetimeMs, autoUnseal, variables, observer: screen }
+  if (flags.dryRun === true)
+    return concludeDryRun(
+      screen,
+      await interruptible((signal) => previewMaintenanceInvitation(hub, { ...how, signal })),
+    )
+  const { token, expiresAt } = await interruptible((signal) => inviteMaintenanceHost(hub, { ...how, signal }))
   if (autoUnseal !== undefined)
     screen.warn(
       `${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`,
@@ -58,7 +62,7 @@ function report({ unit, role, detail, jobs, unsealsServer }: JoinedService, scre
   const results = role === 'active' ? Object.entries(jobs) : []
   for (const [name, result] of results)
     screen.print(
-      `  ${name.padEnd(8)}${result === null ? 'still running' : result.error ? `FAILED: ${result.error}` : 'ok'}`,
+      `  ${name.padEnd(12)}${result === null ? 'still running' : result.error ? `FAILED: ${result.error}` : 'ok'}`,
     )
   if (unsealsServer) screen.say('the server on this host now unseals itself at every start')
   if (role !== 'failing' && results.every(([, result]) => !result?.failures)) return 0

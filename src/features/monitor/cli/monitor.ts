@@ -5,7 +5,8 @@
 import { setMaxListeners } from 'node:events'
 import { listenAddressOf } from '../../../hub/maintenance-schema.ts'
 import { findJobInputs } from '../job-inputs.ts'
-import { Maintenance, settingsOf } from '../maintenance.ts'
+import { waitUntil } from '../../../base/system/wait-until.ts'
+import { isSettled, Maintenance, settingsOf } from '../maintenance.ts'
 import { msOf } from '../model/jobs.ts'
 import { ownRenewalOf } from '../own-login.ts'
 import { TIMER } from '../../../hub/index.ts'
@@ -27,6 +28,7 @@ import type { ConfigFlags, MonitorFlags } from './options.ts'
 import type { CheckResult } from '../../../hub/check-result.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
 
+const FIRST_JOBS_MS = 120_000
 const MAX_NOTES = 10
 const DAY = 86_400_000
 
@@ -53,7 +55,7 @@ export function monitor(options: MonitorFlags, screen: Screen): Promise<number> 
   return interruptible(async (signal) => {
     const watch = new Monitor(hub, { ...options, syncUrl: sync === 'none' ? undefined : urlOf(sync), signal })
     if (once) return report(await watch.once(), watch.checks(), screen)
-    return serve(watch, listen, undefined, screen)
+    return serve(watch, listen, undefined, signal, screen)
   })
 }
 
@@ -82,7 +84,7 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
       signal,
     })
     const run = (): Promise<void> => jobs.run().finally(() => ended.abort())
-    return serve(watch, listenAddressOf(settings) ?? 'none', { run, state: () => jobs.state() }, screen)
+    return serve(watch, listenAddressOf(settings) ?? 'none', { run, state: () => jobs.state() }, signal, screen)
   })
 }
 
@@ -90,6 +92,7 @@ async function serve(
   watch: Monitor,
   listen: MonitorFlags['listen'],
   jobs: Pick<Maintenance, 'run' | 'state'> | undefined,
+  signal: AbortSignal,
   screen: Screen,
 ): Promise<number> {
   // /healthz reports only that the process is alive, because restarting the monitor would not fix a problem in the hub.
@@ -100,8 +103,14 @@ async function serve(
   const listener = listen === 'none' ? undefined : await listenForStatus(listen, status)
   if (listener !== undefined) screen.say(`metrics are at ${listener.url}/metrics`)
   screen.document({ url: listener?.url ?? null })
+  const watchAfterFirstJobs = async (): Promise<void> => {
+    // Otherwise, every start would raise alerts about the service's own stop, or about the backup that it is taking.
+    const isReady = (): boolean => jobs === undefined || signal.aborted || isSettled(jobs.state())
+    await waitUntil({ waitMs: FIRST_JOBS_MS }, isReady)
+    await watch.run(logChanges(screen))
+  }
   try {
-    await Promise.all([watch.run(logChanges(screen)), jobs?.run()])
+    await Promise.all([jobs?.run(), watchAfterFirstJobs()])
   } finally {
     await listener?.close()
   }

@@ -18,9 +18,11 @@ it('does not wait for a result that is dated in the future', () => {
 })
 
 it("takes over only after a silence or a stop, whatever the other host's clock says", () => {
+  const b = { instance: 'b', host: 'elsewhere', at: DAY }
   const other = { instance: 'a', host: 'h', at: 0, intervalMs: 1000, isStopped: false, declarations: '', jobs: {} }
-  expect([mayLead(other, 'b', 2999), mayLead(other, 'b', 3000)]).toEqual([false, true])
-  expect([mayLead({ ...other, isStopped: true }, 'b', 0), mayLead(other, 'a', 0)]).toEqual([true, true])
+  expect([mayLead(other, b, 2999), mayLead(other, b, 3000)]).toEqual([false, true])
+  expect([mayLead({ ...other, isStopped: true }, b, 0), mayLead(other, other, 0)]).toEqual([true, true])
+  expect([2999, 3000].map((at) => mayLead(other, { ...b, host: 'h', at }, 0))).toEqual([false, true])
 })
 
 it('explains a failure with the error, or with the report of a command that ran to its end', () => {

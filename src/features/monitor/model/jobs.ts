@@ -4,12 +4,15 @@ import { type Heartbeat, type JobName, type JobResult, MISSED_BEATS } from '../.
 import type { Hub } from '../../../hub/index.ts'
 import type { MaintenanceSettings } from '../../../hub/maintenance-schema.ts'
 
-/** The job logs in with the role of the same name. */
 export interface Job {
   readonly name: JobName
+  readonly role: string
   readonly everyMs: number
   readonly args: readonly string[]
 }
+
+/** A job runs early once for each value of its trigger. */
+export type Triggers = Readonly<Partial<Record<JobName, string | undefined>>>
 
 /** What the service's host provides. */
 export interface JobInputs {
@@ -26,7 +29,12 @@ const MAX_ERROR_LENGTH = 500
 
 export const msOf = (duration: string): number => durationMs(duration) ?? 0
 
-export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceSettings, inputs: JobInputs): Job[] {
+export function jobsOf(
+  { entries }: Pick<Hub, 'entries'>,
+  settings: MaintenanceSettings,
+  inputs: JobInputs,
+  triggers: Triggers,
+): Job[] {
   // The `=` form keeps a value that starts with a dash from being read as an option.
   const flag = (name: string, ...values: readonly (string | number | undefined)[]): string[] =>
     values.flatMap((value) => (value === undefined ? [] : `--${name}=${value}`))
@@ -35,6 +43,7 @@ export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceS
   if (backup !== undefined)
     jobs.push({
       name: 'backup',
+      role: 'backup',
       everyMs: msOf(backup.every),
       args: [
         'backup',
@@ -46,9 +55,17 @@ export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceS
         ...flag('dir', inputs.clusterFolder),
       ],
     })
+  if (backup !== undefined && triggers.revocations !== undefined)
+    jobs.push({
+      name: 'revocations',
+      role: 'backup',
+      everyMs: 24 * HOUR_MS,
+      args: ['backup', '--log-only', ...flag('to', backup.to)],
+    })
   if (entries.some(({ rotate }) => rotate !== undefined))
     jobs.push({
       name: 'rotate',
+      role: 'rotate',
       everyMs: msOf(settings.rotate_every),
       args: [
         'rotate',
@@ -58,8 +75,9 @@ export function jobsOf({ entries }: Pick<Hub, 'entries'>, settings: MaintenanceS
         ...flag('audit-log', ...inputs.auditLogs),
       ],
     })
-  if (settings.sync) jobs.push({ name: 'sync', everyMs: msOf(settings.interval), args: ['sync', '--once'] })
-  if (inputs.canRenew) jobs.push({ name: 'renew', everyMs: 24 * HOUR_MS, args: ['cluster', 'renew'] })
+  if (settings.sync)
+    jobs.push({ name: 'sync', role: 'sync', everyMs: msOf(settings.interval), args: ['sync', '--once'] })
+  if (inputs.canRenew) jobs.push({ name: 'renew', role: 'renew', everyMs: 24 * HOUR_MS, args: ['cluster', 'renew'] })
   return jobs
 }
 
@@ -86,12 +104,17 @@ export function reasonIn({ stdout, stderr }: { readonly stdout: string; readonly
 }
 
 /**
- * Whether `instance` may write the heartbeat and run the jobs. `unchangedMs` is how long it has seen the same heartbeat,
+ * Whether this instance may write the heartbeat and run the jobs. `unchangedMs` is how long it has seen the same heartbeat,
  * so the clocks of two hosts are never compared.
  */
-export function mayLead(stored: Heartbeat | undefined, instance: string, unchangedMs: number): boolean {
+export function mayLead(
+  stored: Heartbeat | undefined,
+  { instance, host, at }: Pick<Heartbeat, 'instance' | 'host' | 'at'>,
+  unchangedMs: number,
+): boolean {
   if (stored === undefined || stored.isStopped || stored.instance === instance) return true
-  return unchangedMs >= (MISSED_BEATS - 1) * stored.intervalMs
+  const silentMs = Math.max(unchangedMs, stored.host === host ? at - stored.at : 0)
+  return silentMs >= (MISSED_BEATS - 1) * stored.intervalMs
 }
 
 /** Returns the results that a new leader continues from. A failed job runs again, and with another plenum.yaml every job does. */
