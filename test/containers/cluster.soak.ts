@@ -16,6 +16,7 @@ import {
   lookUpLogin,
   MAINTENANCE,
   prepareHub,
+  RENEWAL,
   statusOn,
   VARIABLE,
 } from './production.helper.ts'
@@ -177,6 +178,8 @@ it('kept taking backups, testing them and rotating the password', async () => {
   const times = [...backups.map(({ takenAt }) => takenAt), Date.now()]
   const gaps = times.slice(1).map((time, n) => time - times[n])
   expect(Math.max(...gaps)).toBeLessThan(270_000)
+  // One instance's worth. The reboot of a node may repeat a backup.
+  expect(backups.length).toBeLessThanOrEqual(1 + (Date.now() - times[0]) / 120_000 + nodes.length)
   expect(backups.filter(({ proof }) => proof).length).toBeGreaterThanOrEqual(4)
   const logins = observer.logins()
   expect(logins.length).toBeGreaterThanOrEqual(4)
@@ -225,5 +228,6 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   await follow(laptop, [again(/cluster export/), ...restore, again(/monitor invite/)], { command: withLifetimes })
   await expectReaderToWork()
   await expectWorkingLogin()
+  await airflow.run(`systemctl start ${RENEWAL}.service`)
   await expectGreen()
 })

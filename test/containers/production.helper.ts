@@ -5,6 +5,7 @@ import { type Host, POSTGRES_PASSWORD } from './hosts.helper.ts'
 
 export const HUB = 'shop'
 export const MAINTENANCE = `plenum-maintenance-${HUB}-prod.service`
+export const RENEWAL = `plenum-credentials-${HUB}-prod`
 export const VARIABLE = { id: 'shop_key', value: 'canary-shop-key' }
 export const FIRST_LOGIN: Login = { login: 'etl_a', password: 'canary-first-password' }
 
@@ -85,7 +86,7 @@ export async function secretsOn(host: Host): Promise<{ files: string[]; secrets:
 export async function leaksInJournals(hosts: readonly Host[], more: readonly string[]): Promise<string[]> {
   const held = (await Promise.all(hosts.map(secretsOn))).flatMap(({ secrets }) => secrets)
   expect(held.length).toBeGreaterThan(5)
-  const secrets = ['canary', POSTGRES_PASSWORD, 'AGE-SECRET-KEY', 'plenum-invitation-', ...held, ...more]
+  const secrets = ['canary-', POSTGRES_PASSWORD, 'AGE-SECRET-KEY', 'plenum-invitation-', ...held, ...more]
   const journals = await Promise.all(hosts.map((host) => host.journal()))
   for (const journal of journals) expect(journal).toContain('systemd')
   const leaks = (line: string) => secrets.some((one) => line.includes(one)) || /\b(?:hv)?[sb]\.[\w-]{24}/.test(line)

@@ -5,20 +5,19 @@ import { type Host, newSite, NO_HOSTS, type Site } from './hosts.helper.ts'
 import {
   FIRST_LOGIN,
   firstLogin,
-  HUB,
   isAccepted,
   leaksInJournals,
   type Login,
   lookUpLogin,
   MAINTENANCE,
   prepareHub,
+  RENEWAL,
   secretsOn,
   statusOn,
 } from './production.helper.ts'
 
 const GUIDE = blocksIn(pagePart('operate/single-server.md', { to: '## Maintain the server' }))
 const PATIENT = { timeout: 180_000, interval: 2000 }
-const RENEWAL = `plenum-credentials-${HUB}-prod`
 
 let site: Site | undefined
 let [laptop, server, airflow, database]: Host[] = []
