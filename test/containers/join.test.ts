@@ -59,4 +59,11 @@ it('joins only if Airflow can read, and revokes an old secret ID only after a re
   expect(await issued()).toBe(2)
   await host.run(`systemctl restart airflow && systemctl start ${UNIT}.service`)
   expect(await issued()).toBe(1)
+
+  const status = async () => (await host.attempt('plenum status --json')).stdout
+  expect(await status()).not.toContain('settings are missing')
+  await host.run(
+    `rm -r /etc/systemd/system/airflow.service.d; systemctl daemon-reload; systemctl start ${UNIT}.service`,
+  )
+  expect(await status()).toContain("on airflow.example.com, Vault's settings are missing from airflow.service")
 })

@@ -55,7 +55,7 @@ export async function hostLogins(
     if (!accessors.includes(accessor)) return { ...own, state: 'valid' }
     const left = (expiresAt - now) / (expiresAt - createdAt)
     const state = left <= 0 ? 'ended' : left < ENDING_FRACTION ? 'ending' : 'valid'
-    return { ...own, state, accessor, issuer: `host:${host.host}`, createdAt, expiresAt }
+    return { ...own, ...content, state, issuer: `host:${host.host}` }
   })
   return { credentials: found, hidden: found.flatMap(({ name, state }) => (state === 'hidden' ? name : [])) }
 }

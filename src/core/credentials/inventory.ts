@@ -42,6 +42,8 @@ export interface ListedCredential extends Partial<Issuer> {
   readonly createdAt?: number | undefined
   readonly lastUsedAt?: number | undefined
   readonly expiresAt?: number | undefined
+  /** For a host's login: the services of Airflow's user that lack Vault's settings. */
+  readonly unconnected?: readonly string[] | undefined
 }
 
 export interface CredentialList {

@@ -1,6 +1,6 @@
 /** Checks the hub's secret IDs, certificates and credential files. */
 import { existsSync } from 'node:fs'
-import { plural } from '../../base/text/plural.ts'
+import { abridged, plural } from '../../base/text/plural.ts'
 import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
 import { type HostName, hostOfShortRole, inviteCommand, shortHostRole } from '../../hub/host-roles.ts'
 import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
@@ -62,6 +62,7 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   const findings = [
     ...stalled.map((one) => stalledHost(session, one, one.left)),
     ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
+    ...credentials.flatMap((one) => unconnectedServices(session, one)),
     ...ending.flatMap(certificateFindings),
   ]
   if (hidden.length > 0) findings.push(notChecked(`${plural(hidden.length, 'role')} that your token cannot see`))
@@ -142,6 +143,18 @@ function stalledHost({ hub, environment }: CheckContext['session'], login: HostN
     `${hint}; if the host is gone, run \`plenum revoke host:${host}\``,
     { subject: shortHostRole(login) },
   )
+}
+
+function unconnectedServices(
+  { environment }: CheckContext['session'],
+  { name, unconnected }: ListedCredential,
+): Finding[] {
+  const login = hostOfShortRole(name)
+  if (login === undefined || unconnected === undefined) return []
+  const hint = `join again with an invitation from \`${inviteCommand({ ...login, environment })}\`, and restart Airflow`
+  return [
+    problem(`on ${login.host}, Vault's settings are missing from ${abridged(unconnected, 3)}`, hint, { subject: name }),
+  ]
 }
 
 function certificateFindings({ value, labels, notes }: Sample): Finding[] {

@@ -33,6 +33,8 @@ export interface RenewHostOptions {
   mayRetire(replacedAt: number): boolean
   /** Copies the credentials in the roles' folders to where clients read them. Called on every run. */
   deliver?(): void
+  /** Reported to Vault, for `plenum status`. */
+  readonly unconnected?: readonly string[] | undefined
 }
 
 /** The lists have short role names. */
@@ -154,11 +156,13 @@ async function renewLogin(at: Renewal): Promise<SecretIdInfo | undefined> {
   return info
 }
 
-function recordExpiry({ login, client, signal }: Renewal, info: SecretIdInfo): Promise<void> {
+function recordExpiry({ login, client, signal, unconnected = [] }: Renewal, info: SecretIdInfo): Promise<void> {
   const { accessor, createdAt, expiresAt = 0 } = info
   const hub = { name: login.hub, vault: { mount: login.mount } }
   return changeVaultRecord(hostExpiry(login), { client, hub, signal }, (stored) =>
-    stored.accessor === accessor ? undefined : { accessor, createdAt, expiresAt },
+    stored.accessor === accessor && String(stored.unconnected ?? []) === String(unconnected)
+      ? undefined
+      : { accessor, createdAt, expiresAt, unconnected },
   )
 }
 

@@ -10,6 +10,8 @@ export interface HostExpiry {
   readonly accessor: string
   readonly createdAt: number
   readonly expiresAt: number
+  /** The services of Airflow's user that lack the settings from `plenum credentials join`. */
+  readonly unconnected?: readonly string[] | undefined
 }
 
 const UNKNOWN: HostExpiry = { accessor: '', createdAt: 0, expiresAt: 0 }
@@ -18,14 +20,19 @@ export function hostExpiry(host: HostName): VaultRecord<HostExpiry> {
   return {
     pathOf: (hub) => hostRecordPath(hub, host),
     schema: {
-      safeParse: ({ accessor, createdAt, expiresAt }) =>
+      safeParse: ({ accessor, createdAt, expiresAt, unconnected }) =>
         typeof accessor === 'string' && isTime(createdAt) && isTime(expiresAt)
-          ? { data: { accessor, createdAt, expiresAt } }
+          ? { data: { accessor, createdAt, expiresAt, ...namesIn(unconnected) } }
           : {},
     },
     empty: UNKNOWN,
     ifDamaged: () => UNKNOWN,
   }
+}
+
+function namesIn(stored: unknown): Pick<HostExpiry, 'unconnected'> {
+  const names = Array.isArray(stored) ? stored.filter((one) => typeof one === 'string') : []
+  return names.length === 0 ? {} : { unconnected: names }
 }
 
 function isTime(value: unknown): value is number {

@@ -21,7 +21,7 @@ import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { type RotationHalt, Stages } from './stages.ts'
 import { readSubject, type Subject, testAtProvider } from './subject.ts'
-import { BlockedError, ProviderError, UnchangedError } from './model/rotator.ts'
+import { BlockedError, ProviderError, RejectedError, UnchangedError } from './model/rotator.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
@@ -65,14 +65,40 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     if (!isOpen && begin === 'due' && subject.rule.admin === undefined && mayLockAccount(rotation)) return UNCHANGED
     await requireChangeable(session, subject.entry)
     const stages = new Stages(session, subject, journal, options)
-    if (preview !== undefined) return (await stages.preview(preview)) ?? DECLINED
-    if ((await approve?.(rotation, subject.rule)) === false) return DECLINED
-    if (isOpen) {
+    const isDeadEnd = begin !== 'due' && (await needsFreshStart(session, subject, rotation))
+    if (isDeadEnd)
+      preview?.(`drop the unfinished rotation of ${titleOf(rotation)}, whose value is rejected, and start a new one`)
+    if (preview !== undefined) return (isDeadEnd ? undefined : await stages.preview(preview)) ?? DECLINED
+    if ((await approve?.(isDeadEnd ? { ...rotation, stage: null } : rotation, subject.rule)) === false) return DECLINED
+    if (isDeadEnd) {
+      await journal.holding(() => journal.save({ open: null }))
+      warn(
+        session.observer,
+        `dropped the unfinished rotation of ${titleOf(rotation)}, whose value is rejected. The value before that one was not retired`,
+      )
+    } else if (isOpen) {
       const halt = await waitIfRequested(await stages.resume(), stages, options)
       if (halt.status !== 'rotated' || begin !== 'anew') return halt
     }
     return waitIfRequested(await stages.begin(), stages, options)
   })
+}
+
+/**
+ * Whether a rotation can never finish, because the value that it wrote is rejected, as after a restore of Vault. Setting
+ * that value again could revive a revoked password, so only a new rotation helps.
+ */
+async function needsFreshStart(session: Session, subject: Subject, { stage, login }: Rotation): Promise<boolean> {
+  const { by, admin } = subject.rule
+  if ((stage !== 'wait' && stage !== 'retire') || login !== 'stale' || (by !== 'command' && admin === undefined))
+    return false
+  try {
+    await testAtProvider(session, subject)
+    return false
+  } catch (error) {
+    if (error instanceof RejectedError) return true
+    throw error
+  }
 }
 
 export interface RotatedDue {

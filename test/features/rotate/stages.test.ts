@@ -46,6 +46,19 @@ it('previews each stage of a rotation in a dry run, without running the command'
   expect(await changesOf(hub, 'rotate key --abandon')).toMatch(/^abandon the rotation of variable key at stage wait/)
 })
 
+it('starts over if the value of a waiting rotation is rejected, as after a restore', async () => {
+  const provider = 'case $1 in set) cat > valid;; test) test "$(cat)" = "$(cat valid)";; esac'
+  const hub = (await withKey(COMMAND)).put('provider.sh', provider)
+  await hub.rotate('key')
+  const restored = await hub.reveal('key', 'value')
+  hub.put('valid', 'set after the backup')
+  await expect(hub.rotate('key', NOW)).rejects.toMatchObject(refused('test exited'))
+  expect(await changesOf(hub, 'rotate key')).toMatch(/^drop the unfinished rotation/)
+  expect(await hub.rotate('key')).toMatchObject({ status: 'waiting', login: 'works' })
+  expect(await hub.reveal('key', 'value')).toBe(hub.text('valid'))
+  expect(hub.text('valid')).not.toBe(restored)
+})
+
 it('does not prompt for a value in a dry run of a manual rotation', async () => {
   const hub = await withKey({ by: 'hand' })
   expect(await changesOf(hub, 'rotate key')).toMatch(/^ask for the new value of variable key/)

@@ -1,7 +1,7 @@
 /** `plenum credentials invite` and `join`, and the renewal on a host that has joined. */
 import { resolve } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
-import { usageError } from '../../../base/findings/failure.ts'
+import { describeFailure, usageError } from '../../../base/findings/failure.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
@@ -11,7 +11,7 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, planJoin } from '../host/join.ts'
-import { renewAirflowHost } from '../host/renew.ts'
+import { findUnconnected, renewAirflowHost } from '../host/renew.ts'
 import type { InviteFlags, JoinFlags, RenewFlags } from './options.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
@@ -72,7 +72,13 @@ export async function renewOnHost(
       '--host-login cannot be combined with a role, --due, --older-than, --dry-run or --schedule',
       'to replace the secret IDs of a host now, invite it again',
     )
-  const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal }))
+  // The renewal must not depend on this check.
+  const unconnected = await findUnconnected(resolve(loginFile)).catch((error: unknown) => {
+    screen.warn(`could not check Airflow's services: ${describeFailure(error).problems[0]?.message}`)
+    return []
+  })
+  for (const unit of unconnected) screen.warn(`Vault's settings are missing from ${unit}`, 'invite this host again')
+  const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal, unconnected }))
   const { expiresAt, issued, retired, waiting, denied } = renewed
   for (const role of issued) screen.say(`issued a new secret ID for role ${role}: Airflow uses it after a restart`)
   for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)

@@ -2,17 +2,25 @@
 import { dirname, join } from 'node:path'
 import { usageError } from '../../../base/findings/failure.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
-import { type RenewedHost, renewHost } from '../../../core/hosts/renew.ts'
+import { type RenewedHost, renewHost, type RenewHostOptions } from '../../../core/hosts/renew.ts'
 import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
 import { airflowProcesses, seesAllProcesses } from '../processes.ts'
 import { deliver, readDelivery } from './delivery.ts'
+import { requireAccount, servicesOf } from './services.ts'
 
 export const roleFolder = (loginFile: string, short: string): string => join(dirname(loginFile), short)
 
 /** `pids` limits the processes that count. Default: all. @throws {CommandError | VaultError} */
 export async function renewAirflowHost(
   loginFile: string,
-  { signal, pids }: { readonly signal: AbortSignal; readonly pids?: readonly number[] | undefined },
+  {
+    signal,
+    pids,
+    unconnected,
+  }: Pick<RenewHostOptions, 'unconnected'> & {
+    readonly signal: AbortSignal
+    readonly pids?: readonly number[] | undefined
+  },
 ): Promise<RenewedHost> {
   if (readHostLogin(loginFile).purpose !== 'airflow')
     throw usageError('this login belongs to the maintenance service', 'that service renews it')
@@ -21,6 +29,7 @@ export async function renewAirflowHost(
     {
       loginFile,
       folderOf,
+      unconnected,
       deliver: () => deliver(readDelivery(loginFile), (role) => readCredentials(credentialFiles(folderOf(role)))),
       // A running Airflow keeps the secret ID that it started with.
       mayRetire: (replacedAt) =>
@@ -28,4 +37,12 @@ export async function renewAirflowHost(
     },
     signal,
   )
+}
+
+/** Asks systemd which services of Airflow's user would start without the settings, such as a new or redeployed one. @throws {CommandError} */
+export async function findUnconnected(loginFile: string): Promise<string[]> {
+  const { folder, uid } = readDelivery(loginFile)
+  const settings = `EnvironmentFile=${credentialFiles(folder).settings}`
+  const services = await servicesOf(await requireAccount(String(uid)))
+  return services.flatMap(({ unit, properties }) => (properties.includes(settings) ? [] : unit))
 }
