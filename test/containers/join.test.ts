@@ -57,13 +57,24 @@ it('joins only if Airflow can read, and revokes an old secret ID only after a re
   expect(await join(again, '--user nobody')).toMatchObject(failure('one user and one role'))
   expect((await join(again)).status).toBe(0)
   expect(await issued()).toBe(2)
-  await host.run(`systemctl restart airflow && systemctl start ${UNIT}.service`)
+  await host.run(`systemctl restart airflow && systemctl restart ${UNIT}.service`)
   expect(await issued()).toBe(1)
 
-  const status = async () => (await host.attempt('plenum status --json')).stdout
-  expect(await status()).not.toContain('settings are missing')
+  const status = async () => JSON.stringify(JSON.parse((await host.attempt('plenum status --json')).stdout).sections)
+  expect(await status()).not.toContain('missing or overridden')
   await host.run(
-    `rm -r /etc/systemd/system/airflow.service.d; systemctl daemon-reload; systemctl start ${UNIT}.service`,
+    `rm -r /etc/systemd/system/airflow.service.d; systemctl daemon-reload; systemctl restart ${UNIT}.service`,
   )
-  expect(await status()).toContain("on airflow.example.com, Vault's settings are missing from airflow.service")
+  expect(await status()).toContain(
+    "on airflow.example.com, Vault's settings are missing or overridden in airflow.service",
+  )
+
+  const restarted =
+    'systemctl daemon-reload; systemctl restart airflow; until grep -qa ^/.*python /proc/$(systemctl show -P MainPID airflow)/cmdline; do sleep 0.2; done'
+  await host.run(`printf '#!/bin/sh\\nexport AIRFLOW__SECRETS__BACKEND_KWARGS={}\\nexec /home/airflow/.local/bin/airflow scheduler\\n' >/opt/start
+rm /etc/default/airflow; chmod +x /opt/start
+sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.service; ${restarted}`)
+  expect(await join(await invite())).toMatchObject(failure('its start script sets AIRFLOW__SECRETS__BACKEND_KWARGS'))
+  await host.run(`${restarted}; systemctl restart ${UNIT}.service`)
+  expect(await status()).toContain('missing or overridden in airflow.service')
 })

@@ -26,6 +26,6 @@ export function createHubFlagInserter({ hub, environment }: HubSelection): (text
       // Do not replace an `-e` that the command already has. Insert the flags before `--`, because the arguments after
       // `--` belong to another program.
       const [, own = '', program = ''] = /^(.*?)( --(?: .*)?)?$/s.exec(call) ?? []
-      return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${ofHub}${program}\``
+      return `\`${own}${own.includes(' -e ') ? '' : ofEnvironment}${own.includes(' --hub ') ? '' : ofHub}${program}\``
     })
 }

@@ -151,9 +151,11 @@ function unconnectedServices(
 ): Finding[] {
   const login = hostOfShortRole(name)
   if (login === undefined || unconnected === undefined) return []
-  const hint = `join again with an invitation from \`${inviteCommand({ ...login, environment })}\`, and restart Airflow`
+  const hint = `remove other settings from any start script, join again with an invitation from \`${inviteCommand({ ...login, environment })}\`, and restart Airflow`
   return [
-    problem(`on ${login.host}, Vault's settings are missing from ${abridged(unconnected, 3)}`, hint, { subject: name }),
+    problem(`on ${login.host}, Vault's settings are missing or overridden in ${abridged(unconnected, 3)}`, hint, {
+      subject: name,
+    }),
   ]
 }
 

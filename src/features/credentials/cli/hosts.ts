@@ -77,7 +77,11 @@ export async function renewOnHost(
     screen.warn(`could not check Airflow's services: ${describeFailure(error).problems[0]?.message}`)
     return []
   })
-  for (const unit of unconnected) screen.warn(`Vault's settings are missing from ${unit}`, 'invite this host again')
+  for (const unit of unconnected)
+    screen.warn(
+      `Vault's settings are missing or overridden in ${unit}`,
+      'check its start script, or invite this host again',
+    )
   const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal, unconnected }))
   const { expiresAt, issued, retired, waiting, denied } = renewed
   for (const role of issued) screen.say(`issued a new secret ID for role ${role}: Airflow uses it after a restart`)

@@ -29,7 +29,15 @@ import {
 } from './delivery.ts'
 import { dropIn, dropInPath, type HostLayout, layoutOf, renewalService, renewalTimer } from './layout.ts'
 import { roleFolder } from './renew.ts'
-import { type Account, type AirflowService, environmentOf, pythonOf, requireAccount, servicesOf } from './services.ts'
+import {
+  type Account,
+  type AirflowService,
+  environmentOf,
+  otherBackendVariables,
+  pythonOf,
+  requireAccount,
+  servicesOf,
+} from './services.ts'
 
 export interface JoinOptions extends OperationOptions {
   /** The user that Airflow runs as. */
@@ -143,7 +151,7 @@ async function redeemAndInstall(plan: JoinPlan, options: JoinOptions): Promise<J
         settingsOf(layout, details) + (plan.services.length === 0 ? pythonPathOf(layout, details, undefined) : ''),
       settingsFile: credentialFiles(layout.airflowFolder).settings,
       timer: `${layout.unit}.timer`,
-      checks,
+      checks: await Promise.all(checks.map((check) => withStartScript(check, plan))),
     }
   } catch (error) {
     await withdrawRoleCredentials(login, issued).catch((cause: unknown) =>
@@ -155,6 +163,20 @@ async function redeemAndInstall(plan: JoinPlan, options: JoinOptions): Promise<J
     )
     throw error
   }
+}
+
+/** The probe gets a service's variables from systemd, so it says nothing about what a start script does with them. */
+async function withStartScript(check: HostCheck, { services, layout }: JoinPlan): Promise<HostCheck> {
+  const planned = services.find(({ service }) => service.unit === check.name)
+  if (planned === undefined || check.state !== 'ok' || /^\S*\b(?:airflow|python[\d.]*)\s/.test(planned.service.command))
+    return check
+  const { service, env } = planned
+  const names = [...(await otherBackendVariables(service, layout.airflowFolder))].flatMap(([name, value]) =>
+    env.get(name) === value ? [] : name,
+  )
+  if (names.length === 0) return { ...check, message: `${check.message}, unless its start script changes the settings` }
+  const message = `its start script sets ${names.join(', ')}, which overrides the new settings`
+  return { ...check, state: 'problem', message, hint: 'remove that from the script before you restart Airflow' }
 }
 
 function settingsOf({ airflowFolder }: HostLayout, { files }: AirflowDetails): string {

@@ -1,12 +1,13 @@
 /** The renewal on Airflow's host, which its timer runs. */
+import { statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { usageError } from '../../../base/findings/failure.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
 import { type RenewedHost, renewHost, type RenewHostOptions } from '../../../core/hosts/renew.ts'
 import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
 import { airflowProcesses, seesAllProcesses } from '../processes.ts'
-import { deliver, readDelivery } from './delivery.ts'
-import { requireAccount, servicesOf } from './services.ts'
+import { deliver, deliveryFile, readDelivery } from './delivery.ts'
+import { otherBackendVariables, requireAccount, servicesOf } from './services.ts'
 
 export const roleFolder = (loginFile: string, short: string): string => join(dirname(loginFile), short)
 
@@ -39,10 +40,14 @@ export async function renewAirflowHost(
   )
 }
 
-/** Asks systemd which services of Airflow's user would start without the settings, such as a new or redeployed one. @throws {CommandError} */
+/** Returns the services of Airflow's user that would start without the settings, or that run with others. @throws {CommandError} */
 export async function findUnconnected(loginFile: string): Promise<string[]> {
   const { folder, uid } = readDelivery(loginFile)
   const settings = `EnvironmentFile=${credentialFiles(folder).settings}`
-  const services = await servicesOf(await requireAccount(String(uid)))
-  return services.flatMap(({ unit, properties }) => (properties.includes(settings) ? [] : unit))
+  const joinedAt = statSync(deliveryFile(loginFile)).mtimeMs
+  const found: string[] = []
+  for (const one of await servicesOf(await requireAccount(String(uid))))
+    if (!one.properties.includes(settings) || (await otherBackendVariables(one, folder, joinedAt)).size > 0)
+      found.push(one.unit)
+  return found
 }

@@ -5,10 +5,12 @@
  */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
+import { BACKEND_VARIABLE } from '../../../airflow/settings.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { readProcFile } from '../../../base/system/proc.ts'
 import { isExecutable } from '../../../base/system/programs.ts'
 import { runSystem, SYSTEM_PATH, trySystem } from '../../../core/systemd/host.ts'
+import { airflowProcesses } from '../processes.ts'
 
 export interface Account {
   readonly name: string
@@ -92,7 +94,31 @@ export async function environmentOf(service: AirflowService): Promise<Map<string
     throw new CommandError('host-unfit', `systemd cannot start a program with the settings of ${service.unit}`, {
       hint: `check its environment files and working directory with \`systemctl cat ${service.unit}\``,
     })
-  return new Map([...stdout.matchAll(/([^\0=]+)=([^\0]*)\0/g)].map(([, name = '', value = '']) => [name, value]))
+  return variablesIn(stdout)
+}
+
+/**
+ * Returns the variables with which the service's running Airflow uses other settings than those in `folder`. Only this
+ * shows what a start script sets. The values may be secret.
+ */
+export async function otherBackendVariables(
+  service: AirflowService,
+  folder: string,
+  startedAfter = 0,
+): Promise<Map<string, string>> {
+  const [first] = airflowProcesses()
+    .filter(({ pid }) => readProcFile(pid, 'cgroup').split(/[/\n]/).includes(service.unit))
+    .sort((a, b) => a.startedAt - b.startedAt)
+  if (first === undefined || first.startedAt <= startedAfter) return new Map()
+  // As Airflow's user, because root would need CAP_SYS_PTRACE. The output is empty if the process has just ended.
+  const { stdout } = await trySystem('systemd-run', ...launchArguments(service, 'cat', `/proc/${first.pid}/environ`))
+  const variables = [...variablesIn(stdout)]
+  const isOwn = (value: string): boolean => value.endsWith('.VaultBackend') || value.includes(`${folder}/`)
+  return new Map(variables.filter(([name, value]) => BACKEND_VARIABLE.test(name) && !isOwn(value)))
+}
+
+function variablesIn(text: string): Map<string, string> {
+  return new Map([...text.matchAll(/([^\0=]+)=([^\0]*)\0/g)].map(([, name = '', value = '']) => [name, value]))
 }
 
 /** Returns the interpreter of the service's `airflow` command, or of the user's if there is no service. */
