@@ -21,6 +21,7 @@ const LOGS_IN =
   /\b(?:appRoleToken|platformToken|issuedPlatformToken|loginAppRole|loginPlatform|serviceClient)\b|\.login\(\s*[`']auth\/|new VaultClient\(\{[^)]*\bsecretId\b/
 
 const LOGINS = {
+  'core/hosts/session.ts': "has a host's login and no hub, and uses only the invitation's addresses and CA",
   'core/runtime/connect.ts': 'is `connect`',
   'features/agent/model/login.ts': 'has a credential folder and no hub, and ignores VAULT_ADDR',
   'features/ci/sign-in.ts': "logs in once with the job's own variables, after `requireOwnServer`",
@@ -39,6 +40,7 @@ const LOOKUPS = {
   'core/credentials/credentials.ts': 'only at a declared address, or where the role ID matches',
   'core/credentials/holdings.ts': 'after `requireOwnServer`',
   'core/health/role-files.ts': 'after `requireOwnServer`',
+  'core/hosts/renew.ts': "only where the host's own login has worked",
   'core/reconcile/login-facts.ts': 'only after `connect` has tried to log in there',
   'core/runtime/other-credentials.ts': 'asks a copy of the embedded store in this process',
 }

@@ -73,6 +73,23 @@ const WRONG: readonly Case[] = [
     'error hub-address at environments.prod.listen',
   ],
   [
+    'maintenance for the embedded server',
+    hub(`${HEAD}environments: { dev: { vault: embedded, maintenance: { sync: true } } }`),
+    'error hub-maintenance at environments.dev.maintenance',
+  ],
+  [
+    'a backup folder with a relative path',
+    hub(
+      `${HEAD}environments: { prod: { vault: { address: "https://v" }, maintenance: { backup: { to: b, recipients: [k] } } } }`,
+    ),
+    'error hub-maintenance at environments.prod.maintenance.backup.to',
+  ],
+  [
+    'a heartbeat without a pause',
+    hub(`${HEAD}environments: { prod: { vault: { address: "https://v" }, maintenance: { interval: 0s } } }`),
+    'error hub-maintenance at environments.prod.maintenance.interval',
+  ],
+  [
     'an outage that is not a duration',
     hub(`${HEAD}environments: { dev: { vault: embedded, agent: { outage: long } } }`),
     'error hub-agent at environments.dev.agent.outage',
