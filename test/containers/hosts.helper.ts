@@ -179,7 +179,7 @@ function hostIn(container: string, name: string, usualUser: string, installed: s
       const only = unit === undefined ? '' : `--unit='${unit}'`
       return (await host.run(`journalctl --no-pager --all ${only}`, { user: 'root' })).stdout
     },
-    installPlenum: (from) => linkPackage(from, installed),
+    installPlenum: (from) => placePackage(from, installed),
     async reboot() {
       await succeed(['restart', '--time=120', container])
       await booted(host)
@@ -198,17 +198,20 @@ async function booted(host: Host): Promise<void> {
   await host.run(wait, { user: 'root' })
 }
 
-/** Fills `to` with hard links to what npm would install: the package's files and its production dependencies. */
-function linkPackage(from: string, to: string): void {
+/** Fills `to` with what npm would install: the package's files and its production dependencies. */
+function placePackage(from: string, to: string): void {
   const read = (file: string) => JSON.parse(readFileSync(join(from, file), 'utf8'))
   const { packages } = read('package-lock.json')
   const needed = Object.keys(packages).filter((path) => path.lastIndexOf('node_modules/') === 0 && !packages[path].dev)
-  const paths = ['package.json', ...read('package.json').files, ...needed].filter((path) =>
-    existsSync(join(from, path)),
-  )
+  const copy = (paths: string[], ...how: string[]) => {
+    const present = paths.filter((path) => existsSync(join(from, path)))
+    execFileSync('cp', ['--recursive', '--dereference', '--parents', ...how, ...present, to], { cwd: from })
+  }
   mkdirSync(to, { recursive: true })
   for (const entry of readdirSync(to)) rmSync(join(to, entry), { recursive: true })
-  execFileSync('cp', ['--recursive', '--link', '--dereference', '--parents', ...paths, to], { cwd: from })
+  // A new link changes a file's ctime, which the maintenance service would take for an upgrade.
+  copy(['package.json', ...read('package.json').files])
+  copy(needed, '--link')
 }
 
 function inTerminal(script: string): string {
