@@ -27,7 +27,7 @@ function addBroker({ hub }) {
 
 afterAll(() => plenum(place, ['down']))
 
-it('runs every command on the page, and ends with a working hub', async () => {
+it('runs the commands on the page, and ends with a working hub', async () => {
   addBroker(place)
   const run = async (args: readonly string[]): Promise<string> => {
     const { status, stdout, stderr } = await plenum(place, args, { input: NEW })
@@ -40,7 +40,9 @@ it('runs every command on the page, and ends with a working hub', async () => {
   expect((await plenum(place, ['revoke', 'broker'])).status).toBe(2)
 
   const said: Record<string, string> = {}
-  for (const call of callsIn(page)) {
+  // The embedded server has no hosts or administrators: see host-logins.test.ts and test/openbao/lost-machine.test.ts.
+  const sections = page.split('\n## ').filter((one) => !/^(?:Lose an administrator|Revoke a host)/.test(one))
+  for (const call of callsIn(sections.join('\n'))) {
     if (call === 'revoke broker --lift') {
       await run(['down'])
       expect((await plenum(place, ['up', '--detach', '--port', '0'])).stderr).toContain(
