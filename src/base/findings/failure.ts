@@ -70,6 +70,13 @@ export function describeFailure(error: unknown): Failure {
   return { problems: [describeOne(error)], status: 1 }
 }
 
+/** Returns an error's messages as one line, without their hints. */
+export function messageOf(error: unknown): string {
+  return describeFailure(error)
+    .problems.map(({ message }) => message)
+    .join('; ')
+}
+
 function describeOne(error: unknown): Problem {
   const message = error instanceof Error ? error.message : String(error)
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined

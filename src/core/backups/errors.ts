@@ -1,5 +1,5 @@
 /** Backup errors. The advice for each error code is in `base/findings/backup.ts`. */
-import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { CommandError, messageOf } from '../../base/findings/failure.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 
 export class BackupError extends Error {
@@ -12,9 +12,7 @@ export class BackupError extends Error {
 
 /** Formats any error as one line, for operations that continue after one part has failed. */
 export function reasonOf(error: unknown): string {
-  const text = describeFailure(error)
-    .problems.map(({ message }) => message)
-    .join('; ')
+  const text = messageOf(error)
   return error instanceof CommandError && error.hint !== undefined ? `${text} (${error.hint})` : text
 }
 

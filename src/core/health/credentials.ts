@@ -14,6 +14,7 @@ import { type Finding, findingsOf, note, notChecked, type Outcome, problem } fro
 import { checkRoleFiles } from './role-files.ts'
 import { checkSecretIds } from './secret-ids.ts'
 import { findStaleContainers } from '../workloads/stale-mounts.ts'
+import { hostUnitName } from '../systemd/unit-name.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
 
 const RENEW = 'run `plenum credentials renew`'
@@ -133,7 +134,7 @@ function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
 
 function stalledHost({ hub, environment }: CheckContext['session'], login: HostName, left: Sample): Finding {
   const { host, purpose } = login
-  const unit = `plenum-${purpose === 'airflow' ? 'credentials' : purpose}-${hub.name}-${environment}`
+  const unit = hostUnitName(purpose, hub.name, environment)
   const hint =
     left.value < 1
       ? `invite it again with \`${inviteCommand({ ...login, environment })}\``

@@ -2,13 +2,13 @@
  * Writes the files for a timer or service to the hub's `schedule/` folder. The user installs them, because that
  * requires root.
  */
-import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { type KubernetesJob, planCronJob, type PlannedFiles } from './kubernetes.ts'
 import { requireTimerLogin, type TimerLogin } from './login.ts'
 import type { Scheduler } from './periods.ts'
+import { timerName } from '../systemd/unit-name.ts'
 import { withStableProgram } from './program.ts'
 import { type Service, serviceUnit } from './service.ts'
 import { type Invocation, isSchedulable, timerFiles, variablesFile } from './timer.ts'
@@ -60,9 +60,6 @@ const INHERITED_SERVICE_VARIABLES = [
   'VAULT_TLS_SERVER_NAME',
   'NODE_EXTRA_CA_CERTS',
 ]
-
-/** The maximum length of a CronJob name in Kubernetes. */
-const MAX_NAME_LENGTH = 52
 
 /** @throws {CommandError | VaultError} */
 export async function scheduleJob(
@@ -191,14 +188,4 @@ function writeFiles(
 
 export function jobName({ hub, environment }: OpenHub, command: string): string {
   return timerName(`plenum-${command}-${hub.name}-${environment}`)
-}
-
-/**
- * Returns a valid timer name. If the name must be altered or shortened, a digest is appended so that two hubs never
- * share a timer.
- */
-export function timerName(wanted: string): string {
-  const name = wanted.toLowerCase().replaceAll(/[^a-z\d]+/g, '-')
-  if (name === wanted && name.length <= MAX_NAME_LENGTH) return name
-  return `${name.slice(0, MAX_NAME_LENGTH - 7)}-${createHash('sha256').update(wanted).digest('hex').slice(0, 6)}`
 }

@@ -9,7 +9,7 @@ import { randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { CommandError, messageOf } from '../../base/findings/failure.ts'
 import { run } from '../../base/system/run.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { measure } from '../../core/health/checks.ts'
@@ -105,7 +105,7 @@ export class Maintenance {
     const { log, signal } = this.#options
     const renewal = ownRenewalOf(this.#hub)
     if (renewal === undefined) return
-    const error = await renewal.run(signal).then(() => undefined, reasonOf)
+    const error = await renewal.run(signal).then(() => undefined, messageOf)
     if (signal.aborted) return
     if (error !== this.#renewed?.error) log(error === undefined ? 'renew succeeded' : `renew failed: ${error}`)
     this.#renewed = resultAfter(this.#renewed, error, Date.now())
@@ -138,7 +138,7 @@ export class Maintenance {
   #fail(error: unknown): false {
     // While Vault is unavailable, the active instance cannot write either.
     this.#seen = undefined
-    if (!this.#options.signal.aborted) this.#become('failing', reasonOf(error))
+    if (!this.#options.signal.aborted) this.#become('failing', messageOf(error))
     return false
   }
 
@@ -211,7 +211,7 @@ export class Maintenance {
   #start(job: Job): void {
     const stop = new AbortController()
     const ended = this.#runJob(job, stop.signal)
-      .catch(reasonOf)
+      .catch(messageOf)
       .then((error) => this.#finish(job.name, error, stop.signal.aborted))
     this.#running.set(job.name, { stop, ended })
   }
@@ -260,7 +260,7 @@ export class Maintenance {
       const { content: stored, cas } = await readRecord(HEARTBEAT, at)
       const content = { ...written, at: Date.now(), isStopped: true, jobs: this.#state.jobs }
       if (stored?.instance === this.#instance) await writeRecord(HEARTBEAT, at, { content, cas })
-    }).catch((error: unknown) => this.#options.log(`could not record the stop in Vault: ${reasonOf(error)}`))
+    }).catch((error: unknown) => this.#options.log(`could not record the stop in Vault: ${messageOf(error)}`))
   }
 }
 
@@ -269,12 +269,6 @@ async function backupStatus(session: Session): Promise<string> {
   const at = Date.now()
   const sections = sectionsOf(outcomes, at).filter(({ name }) => name === 'backup')
   return statusText(withEnvironment(sections, session.environment).map((one) => ({ ...one, at })))
-}
-
-function reasonOf(error: unknown): string {
-  return describeFailure(error)
-    .problems.map(({ message }) => message)
-    .join('; ')
 }
 
 /** Changes when one of the program's files is replaced or moved. */

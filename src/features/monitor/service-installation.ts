@@ -6,7 +6,7 @@ import { readClusterFolder, readText } from '../../core/cluster/folder.ts'
 import { type HostLogin, hostLoginText } from '../../core/hosts/login-file.ts'
 import { serviceUnit } from '../../core/schedule/service.ts'
 import { variablesFile } from '../../core/schedule/timer.ts'
-import { timerName } from '../../core/schedule/write.ts'
+import { hostUnitName } from '../../core/systemd/unit-name.ts'
 import { SYSTEM_PROGRAM } from '../../core/systemd/host.ts'
 import { type Installation, type SystemFile, type SystemPath, unitFile } from '../../core/systemd/installation.ts'
 import { AUDIT_GROUP, type InstalledServer, UNSEAL_SHARES_FILE } from '../../core/systemd/installed-server.ts'
@@ -23,7 +23,7 @@ export interface ServicePlace {
 }
 
 export function placeOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environment'>): ServicePlace {
-  const name = timerName(`plenum-maintenance-${hub}-${environment}`)
+  const name = hostUnitName('maintenance', hub, environment)
   return { name, unit: `${name}.service`, home: `/var/lib/${name}`, hubFolder: `/var/lib/${name}/hub` }
 }
 

@@ -4,6 +4,7 @@ import type { HostLogin } from '../../../core/hosts/login-file.ts'
 import { renewalPeriodMs } from '../../../core/hosts/renew.ts'
 import { NODE_SANDBOX } from '../../../core/schedule/service.ts'
 import { SYSTEM_PROGRAM } from '../../../core/systemd/host.ts'
+import { hostUnitName } from '../../../core/systemd/unit-name.ts'
 
 export interface HostLayout {
   /** The name of the timer and its service, without a suffix. */
@@ -16,7 +17,7 @@ export interface HostLayout {
 }
 
 export function layoutOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environment'>): HostLayout {
-  const unit = `plenum-credentials-${hub}-${environment}`
+  const unit = hostUnitName('airflow', hub, environment)
   const stateFolder = `/var/lib/${unit}`
   return { unit, airflowFolder: `/etc/${unit}`, stateFolder, loginFile: join(stateFolder, 'login.json') }
 }
