@@ -1,6 +1,6 @@
 /**
- * The test suites; CONTRIBUTING.md says what each covers. `unit` and `containers` run alone. All others share one pool
- * of workers, in the order of `START_ORDER`.
+ * The test suites; CONTRIBUTING.md says what each covers. `unit`, `connections` and `containers` run alone. All others
+ * share one pool of workers, in the order of `START_ORDER`.
  */
 import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -203,6 +203,7 @@ const config: ViteUserConfig = defineConfig({
       // `overview` shows the results of checks that the `vault` project runs on Vault.
       pooled('web-vault', ['test/web/*.test.ts', '!test/web/{overview,states}.test.ts'], withOwn('vault')),
       pooled('python', ['test/python/**/*.test.ts']),
+      pooled('connections', ['test/connections/*.test.ts']),
       // Go compiles its standard library first, once on a machine.
       pooled('interop', ['test/interop/**/*.test.ts'], { hookTimeout: 400_000 }),
       // Containers get little CPU time on a busy machine. A hook may have to pull images.

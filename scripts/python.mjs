@@ -31,12 +31,28 @@ export async function makePythonEnvironments() {
   for (const line of AIRFLOW_LINES) {
     const failed = installAirflow(line, python)
     if (failed !== undefined) return failed
-    const lib = join(cache, `airflow-${line}`, 'lib')
-    const packages = join(lib, readdirSync(lib)[0], 'site-packages')
+    const packages = packagesOf(`airflow-${line}`)
     copyFileSync(join(root, 'test/airflow/quick_start.py'), join(packages, 'quick_start.py'))
     writeFileSync(join(packages, 'quick_start.pth'), 'import quick_start\n')
   }
   return undefined
+}
+
+/** Creates an environment that adds real drivers to Airflow 3.3. Returns an error message on failure. */
+export function installDrivers() {
+  const requirements = join(root, 'test/connections/requirements.txt')
+  const problem = makeEnvironment('airflow-drivers', 'the drivers of the hooks', requirements, findPython())
+  if (problem !== undefined) return problem
+  writeFileSync(
+    join(packagesOf('airflow-drivers'), 'airflow.pth'),
+    `${packagesOf('airflow-3.3')}\nimport quick_start\n`,
+  )
+  return undefined
+}
+
+function packagesOf(environment) {
+  const lib = join(cache, environment, 'lib')
+  return join(lib, readdirSync(lib)[0], 'site-packages')
 }
 
 /** Creates the environment (pip, pytest, ruff, mypy) that checks `python/`. Returns an error message on failure. */

@@ -6,13 +6,13 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findChromium, NO_CHROMIUM } from './chromium.mjs'
-import { installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
-import { build, cache, checkNode } from './setup.mjs'
+import { installDrivers, installOpenBao, installPythonTools, makePythonEnvironments } from './python.mjs'
+import { build, cache, checkNode, root } from './setup.mjs'
 import { check, CHECK_NAMES, execute, finish, skip, step, suites } from './stages.mjs'
 import { LONG, MAIN, NODE_SMOKE, SELF_CONTAINED } from './suites.mjs'
 import { installVault } from './vault.mjs'
 
-const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web']
+const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web', 'connections']
 const QUICK = [...CHECK_NAMES, 'unit', 'main']
 /** `main` is a subset of `integration`. */
 const ALL = [...CHECK_NAMES, 'unit', ...SUITES, 'node-smoke', 'containers']
@@ -55,6 +55,7 @@ await suites(
         : ['--exclude=test/airflow/**', '--exclude=**/{airflow-auth,kubernetes/guide}.test.ts'],
   },
 )
+if (wanted.has('connections')) await connectionTests()
 if (wanted.has('node')) {
   await suites(['unit'], { node, as: 'node (unit)' })
   await suites(['integration'], { as: 'node (integration)' })
@@ -93,6 +94,15 @@ function runnableProjects(isWanted) {
   ].filter(isWanted)
   for (const { name, problem } of projects) if (problem !== undefined) skip(name, problem)
   return projects.filter(({ problem }) => problem === undefined).map(({ name }) => name)
+}
+
+async function connectionTests() {
+  const loopbackOnly = join(root, 'test/connections/loopback-only')
+  const { status, output } = await execute(loopbackOnly, ['true'])
+  const noNamespace = status === 0 ? undefined : `needs unshare and ip: ${output.trim()}`
+  const problem = noNamespace ?? noAirflow ?? (await step('drivers', installDrivers))
+  if (problem === undefined) await suites(['connections'], { node, wrapper: loopbackOnly })
+  else skip('connections', problem)
 }
 
 /** The compose tests share this machine's ports, so they take turns. They often wait, which leaves time for the others. */
