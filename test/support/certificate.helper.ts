@@ -18,16 +18,19 @@ export interface CertificateOptions {
   readonly altNames?: string
   /** Default 2. */
   readonly days?: number
+  /** Marks the certificate as not a CA. Clients built on rustls reject a CA's certificate from a server. */
+  readonly isLeaf?: boolean
 }
 
 export function certify(
   folder: string,
   name: string,
-  { commonName = 'localhost', altNames = 'DNS:localhost,IP:127.0.0.1', days = 2 }: CertificateOptions = {},
+  { commonName = 'localhost', altNames = 'DNS:localhost,IP:127.0.0.1', days = 2, isLeaf }: CertificateOptions = {},
 ): TestCertificate {
   const [certificateFile, keyFile] = [join(folder, `${name}.pem`), join(folder, `${name}.key`)] as const
   const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', String(days)]
   const subject = ['-subj', `/CN=${commonName}`, '-addext', `subjectAltName=${altNames}`]
+  if (isLeaf) subject.push('-addext', 'basicConstraints=critical,CA:FALSE')
   execFileSync('openssl', ['req', '-x509', ...kind, ...subject, '-keyout', keyFile, '-out', certificateFile], {
     stdio: 'ignore',
   })
