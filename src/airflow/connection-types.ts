@@ -1,6 +1,6 @@
 /**
- * Describes the edit form for each connection type. A form lists the standard fields and the `extra` keys that the
- * type's hook reads, with their labels. It also says which of them are secret. Based on the providers of Airflow 3.3.
+ * The table of connection types: the fields that each type's hook reads, which of them are secret, which belong
+ * together, and what form each takes. Based on the providers of Airflow 3.3.
  * Pure; this file also runs in the browser.
  */
 import { normalizeConnType } from './connection.ts'
@@ -10,10 +10,21 @@ export interface FormField {
   /** The name of a standard field such as `host`, or of one key in `extra`. A dot in the name does not mean nesting. */
   readonly name: string
   readonly label: string
-  readonly kind: 'text' | 'number' | 'boolean'
+  /** `json` means that the hook needs an object, and fails on JSON text. */
+  readonly kind: 'text' | 'number' | 'boolean' | 'json'
   readonly isSecret: boolean
   /** Whether most connections of this type set the field. */
   readonly isUsual: boolean
+}
+
+/** How a type logs in with a private key. Fields are dotted names. */
+export interface KeyLogin {
+  readonly field: string
+  /** The code that loads the key. Google's key is part of a JSON file. */
+  readonly reader: 'snowflake' | 'google' | 'paramiko' | 'openssh' | 'cryptography'
+  readonly passphrase?: string
+  /** The field for the path of a key file, if the hook refuses to have both. */
+  readonly path?: string
 }
 
 export interface ConnectionForm {
@@ -27,11 +38,15 @@ export interface ConnectionForm {
   readonly extra: readonly FormField[]
   /** The label of the `extra` field for this type, such as "Headers" for HTTP. */
   readonly extraLabel: string
-  /**
-   * The name of the `extra` field that holds the private key for key-pair authentication. If that field is set, the
-   * connection's password is the key's passphrase.
-   */
-  readonly keyPair?: string | undefined
+  readonly key?: KeyLogin | undefined
+  /** Whether the user chooses the password, or the service issues it. A `signing` one is issued and never sent. */
+  readonly password: 'chosen' | 'issued' | 'signing'
+  /** Alternative groups of fields that change together. A field that ends in `?` is optional. */
+  readonly credentials: readonly (readonly string[])[]
+  /** The fields without which the hook fails. */
+  readonly required: readonly string[]
+  /** Whether projects use the type for any API, with field names of their own. */
+  readonly isApi: boolean
 }
 
 const STANDARD = { host: 'Host', port: 'Port', schema: 'Schema', login: 'Login', password: 'Password' }
@@ -41,21 +56,33 @@ interface FormDefinition extends Partial<Record<keyof typeof STANDARD, string | 
   readonly title: string
   /**
    * The keys of `extra`, separated by spaces. Each key may have these suffixes: `!` commonly set, `*` secret, `#`
-   * number, `?` boolean.
+   * number, `?` boolean, `{` object.
    */
   readonly extra?: string
   readonly extraLabel?: string
-  readonly keyPair?: string
+  readonly key?: KeyLogin
+  /** By default, a password is `issued` if it has its own label, such as "API token". */
+  readonly passwordIs?: ConnectionForm['password']
+  readonly credentials?: readonly string[]
+  readonly required?: readonly string[]
+  readonly isApi?: true
 }
 
 const NO_ADDRESS = { host: false, port: false, schema: false } as const
 const ONLY_EXTRA = { ...NO_ADDRESS, login: false, password: false } as const
-const GOOGLE =
-  'project! keyfile_dict!* key_path credential_config_file* scope impersonation_chain num_retries# is_anonymous?'
+const GOOGLE = {
+  ...ONLY_EXTRA,
+  extra:
+    'project! keyfile_dict!* key_path credential_config_file* scope impersonation_chain num_retries# is_anonymous?',
+  key: { field: 'extra.keyfile_dict', reader: 'google', path: 'extra.key_path' },
+} as const
+const SSH_KEY = { field: 'extra.private_key', passphrase: 'extra.private_key_passphrase', path: 'extra.key_file' }
+const PLAIN_KEY = { field: 'extra.private_key', reader: 'cryptography' } as const
 const SSH = {
   schema: false,
   login: 'Username',
-  extra: 'key_file private_key* private_key_passphrase* host_key no_host_key_check? conn_timeout#',
+  extra: 'key_file private_key* private_key_passphrase* host_key no_host_key_check? conn_timeout# disabled_algorithms{',
+  key: { ...SSH_KEY, reader: 'paramiko' },
 } as const
 
 const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
@@ -72,14 +99,19 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
     ...NO_ADDRESS,
     login: 'Access key ID',
     password: 'Secret access key',
-    extra: 'region_name! role_arn! endpoint_url aws_session_token*',
+    extra: 'region_name! role_arn! endpoint_url aws_session_token* config_kwargs{ service_config{ assume_role_kwargs{',
+    passwordIs: 'signing',
+    credentials: [
+      'login password extra.aws_session_token?',
+      'extra.aws_access_key_id extra.aws_secret_access_key extra.aws_session_token?',
+    ],
   },
   azure: {
     title: 'Azure',
     ...NO_ADDRESS,
     login: 'Client ID',
     password: 'Secret',
-    extra: 'tenantId! subscriptionId! key_path key_json*',
+    extra: 'tenantId! subscriptionId! key_path key_json*{',
   },
   databricks: {
     title: 'Databricks',
@@ -92,19 +124,21 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
   elasticsearch: { title: 'Elasticsearch' },
   fs: { title: 'File path', ...ONLY_EXTRA, extra: 'path!' },
   ftp: { title: 'FTP', extra: 'passive?' },
-  gcpbigquery: { title: 'Google BigQuery', ...ONLY_EXTRA, extra: `${GOOGLE} location priority use_legacy_sql?` },
-  generic: { title: 'Generic' },
+  gcpbigquery: { title: 'Google BigQuery', ...GOOGLE, extra: `${GOOGLE.extra} location priority use_legacy_sql?` },
+  generic: { title: 'Generic', isApi: true },
   git: {
     title: 'Git',
     host: 'Repository URL',
     schema: false,
     password: 'Access token',
     extra: 'key_file private_key*',
+    key: { ...SSH_KEY, reader: 'openssh' },
   },
-  google_cloud_platform: { title: 'Google Cloud', ...ONLY_EXTRA, extra: GOOGLE },
+  github: { title: 'GitHub', password: 'Access token', key: PLAIN_KEY },
+  google_cloud_platform: { title: 'Google Cloud', ...GOOGLE },
   hive_cli: { title: 'Hive client', extra: 'use_beeline? proxy_user principal high_availability?' },
   hiveserver2: { title: 'Hive Server 2' },
-  http: { title: 'HTTP', schema: 'Scheme', extraLabel: 'Headers' },
+  http: { title: 'HTTP', schema: 'Scheme', extraLabel: 'Headers', isApi: true },
   imap: { title: 'IMAP', extra: 'use_ssl?' },
   jdbc: { title: 'JDBC', ...NO_ADDRESS, host: 'Connection URL', extra: 'driver_class driver_path' },
   kafka: {
@@ -121,9 +155,9 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
   mongo: { title: 'MongoDB', schema: 'Default database', login: 'Username', extra: 'srv? ssl? allow_insecure?' },
   mssql: { title: 'Microsoft SQL Server', schema: 'Database' },
   mysql: { title: 'MySQL', schema: 'Database', extra: 'charset' },
-  odbc: { title: 'ODBC', schema: 'Database', extra: 'driver' },
+  odbc: { title: 'ODBC', schema: 'Database', extra: 'driver connect_kwargs{' },
   oracle: { title: 'Oracle', extra: 'service_name! sid' },
-  postgres: { title: 'Postgres', schema: 'Database', extra: 'sslmode' },
+  postgres: { title: 'Postgres', schema: 'Database', extra: 'sslmode sqlalchemy_query{' },
   redis: { title: 'Redis', schema: false, extra: 'db# ssl? ssl_cert_reqs ssl_ca_certs ssl_check_hostname?' },
   redshift: { title: 'Amazon Redshift', schema: 'Database', login: 'User', extra: 'iam? cluster_identifier' },
   salesforce: {
@@ -131,9 +165,17 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
     ...NO_ADDRESS,
     login: 'Username',
     extra: 'security_token!* domain instance_url consumer_key consumer_secret* private_key*',
+    key: PLAIN_KEY,
+    credentials: ['password extra.security_token?', 'extra.consumer_key extra.consumer_secret'],
   },
   sftp: { title: 'SFTP', ...SSH },
-  slack: { title: 'Slack API', ...ONLY_EXTRA, password: 'API token', extra: 'base_url timeout#' },
+  slack: {
+    title: 'Slack API',
+    ...ONLY_EXTRA,
+    password: 'API token',
+    extra: 'base_url timeout#',
+    required: ['password'],
+  },
   slackwebhook: {
     title: 'Slack webhook',
     host: 'Endpoint',
@@ -141,6 +183,7 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
     login: false,
     password: 'Webhook token',
     extra: 'timeout#',
+    required: ['password'],
   },
   smtp: {
     title: 'SMTP',
@@ -151,8 +194,15 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
     title: 'Snowflake',
     host: false,
     port: false,
-    extra: 'account! warehouse! database! role! region private_key_file private_key_content!* insecure_mode?',
-    keyPair: 'private_key_content',
+    extra:
+      'account! warehouse! database! role! region private_key_file private_key_content!* insecure_mode? session_parameters{',
+    key: {
+      field: 'extra.private_key_content',
+      reader: 'snowflake',
+      passphrase: 'password',
+      path: 'extra.private_key_file',
+    },
+    required: ['extra.account'],
   },
   spark: {
     title: 'Spark',
@@ -164,10 +214,11 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
   sqlite: { title: 'SQLite', host: 'File path' },
   ssh: { title: 'SSH', ...SSH },
   tableau: { title: 'Tableau', extra: 'site_id' },
-  trino: { title: 'Trino', extra: 'auth jwt__token* timezone' },
+  trino: { title: 'Trino', extra: 'auth jwt__token* timezone session_properties{' },
   vault: {
     title: 'HashiCorp Vault',
     schema: 'Mount',
+    passwordIs: 'issued',
     extra: 'auth_type! auth_mount_point kv_engine_version# use_tls?',
   },
   wasb: {
@@ -187,7 +238,7 @@ export const OTHER_CONNECTION_TYPES: readonly string[] = `
   adb_spark adls alibaba_cloud apprise arangodb asana athena azure_batch azure_container_instance azure_container_registry
   azure_container_volume azure_cosmos azure_data_explorer azure_data_factory azure_data_lake azure_fileshare
   azure_service_bus azure_synapse cassandra chime clickhouse cloudant cohere datadog dataprep dingding discord drill druid
-  emr exasol facebook_social gcp_looker gcpcloudsql gcpcloudsqldb gcpspanner gcpssh github google_ads gremlin grpc
+  emr exasol facebook_social gcp_looker gcpcloudsql gcpcloudsqldb gcpspanner gcpssh google_ads gremlin grpc
   hive_metastore iceberg impala influxdb jenkins jira kylin leveldb livy maxcompute msgraph neo4j openai openfaas opsgenie
   oss package_index pagerduty pagerduty_events pig_cli pinecone pinot pinot_admin powerbi presto psrp qdrant samba segment
   spark_connect spark_jdbc spark_sql telegram teradata vertica weaviate webhdfs winrm yandexcloud ydb zendesk`
@@ -220,7 +271,11 @@ export function formOf(connType: string): ConnectionForm {
     hidden: standard.filter(({ isUsual }) => !isUsual),
     extra: known?.extra?.split(' ').map(extraField) ?? [],
     extraLabel: known?.extraLabel ?? 'Extra',
-    keyPair: known?.keyPair,
+    key: known?.key,
+    password: known?.passwordIs ?? (known?.password === undefined ? 'chosen' : 'issued'),
+    credentials: known?.credentials?.map((group) => group.split(' ')) ?? [],
+    required: known?.required ?? [],
+    isApi: known === undefined || known.isApi === true,
   }
 }
 
@@ -233,9 +288,7 @@ export function formOf(connType: string): ConnectionForm {
  */
 export function isSecretField(connType: string, [first = '', ...below]: readonly string[]): boolean {
   if (first !== 'extra') return !['conn_type', 'description', 'host', 'port', 'schema', 'login'].includes(first)
-  // Before Airflow 2.3, the connection forms stored keys with an `extra__<type>__` prefix, which many hooks still
-  // accept.
-  const key = below[0]?.replace(/^extra__.+?__/, '')
+  const key = below[0] && withoutPrefix(below[0])
   return (
     key === undefined ||
     below.some(isSensitiveName) ||
@@ -243,8 +296,16 @@ export function isSecretField(connType: string, [first = '', ...below]: readonly
   )
 }
 
+/**
+ * Removes `extra__<type>__` from a key of `extra`, or from its dotted name. The connection forms added this prefix before
+ * Airflow 2.3, and many hooks still accept it.
+ */
+export function withoutPrefix(name: string): string {
+  return name.replace(/^(extra\.)?extra__.+?__/, '$1')
+}
+
 function extraField(written: string): FormField {
-  const name = written.replaceAll(/[!*#?]/g, '')
+  const name = written.replaceAll(/[!*#?{]/g, '')
   const words = name
     .replaceAll(/[_.-]+|(?=[A-Z])/g, ' ')
     .toLowerCase()
@@ -255,7 +316,13 @@ function extraField(written: string): FormField {
     label: words.replaceAll(/\b(?:arn|aws|ca|db|http|iam|id|json|jwt|kv|sasl?|sid|sql|srv|ssl|tls|url)\b|^./g, (part) =>
       part.toUpperCase(),
     ),
-    kind: written.includes('#') ? 'number' : written.includes('?') ? 'boolean' : 'text',
+    kind: written.includes('#')
+      ? 'number'
+      : written.includes('?')
+        ? 'boolean'
+        : written.includes('{')
+          ? 'json'
+          : 'text',
     isSecret: written.includes('*') || isSensitiveName(name),
     isUsual: written.includes('!'),
   }

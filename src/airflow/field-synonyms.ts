@@ -29,7 +29,7 @@ export function suggestConnectionField(key: string): string | undefined {
  * type uses the field for a different purpose.
  */
 export function fieldLabelled(connType: string, label: string): readonly string[] | undefined {
-  const { fields, hidden, extra, extraLabel, keyPair } = formOf(connType)
+  const { fields, hidden, extra, extraLabel, key } = formOf(connType)
   const labels: (readonly [label: string, ...keys: string[]])[] = [
     ['Connection type', 'conn_type'],
     ['Type', 'conn_type'],
@@ -38,7 +38,7 @@ export function fieldLabelled(connType: string, label: string): readonly string[
     [`${extraLabel} as JSON`, 'extra'],
     ...[...fields, ...hidden].map((field) => [field.label, field.name] as const),
     ...extra.flatMap((field) => [field.label, field.name].map((text) => [text, 'extra', field.name] as const)),
-    ...(keyPair === undefined ? [] : [['Passphrase', 'password'] as const]),
+    ...(key?.passphrase === undefined ? [] : [['Passphrase', ...key.passphrase.split('.')] as const]),
     ...[...CONNECTION_SYNONYMS].filter(
       ([, name]) =>
         connType !== '' && fields.some((field) => field.name === name && normalizeLabel(field.label) === name),

@@ -80,6 +80,7 @@ export { type PodTemplate, renderPodTemplate } from './pod-template.ts'
 export { type ProcessKind, type TeamProcess, teamProcess } from './team-process.ts'
 export { fieldLabelled } from './field-synonyms.ts'
 export { CONNECTION_TYPES, type FormField, formOf, isSecretField } from './connection-types.ts'
+export { canGenerate, credentialFields, isSigningSecret } from './credential-fields.ts'
 export { nearestWord, nearIds } from './near-ids.ts'
 export {
   connectionProblems,

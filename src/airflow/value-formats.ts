@@ -2,61 +2,100 @@
  * Validates values that have a known format: key files, PEM data, the Fernet key and `conn_type`. Accepts everything
  * that Airflow 2.11 and 3.3 and their providers accept. Pure.
  *
- * Invariant: messages never include any part of a value.
+ * Invariant: messages never include any part of a secret.
  */
 import type { Json, Sensitive } from '../base/sensitive/index.ts'
 import { isFalsy, isJsonObject, type JsonObject, normalizeConnType, parseJsonText } from './connection.ts'
-import { hasHook } from './connection-types.ts'
-import { type PemDamage, pemDamage } from './pem.ts'
+import { formOf, hasHook, type KeyLogin, withoutPrefix } from './connection-types.ts'
+import { keyProblems, pemProblem, type Problem, WHOLE_FILE } from './key-problems.ts'
+import { pemDamage } from './pem.ts'
 import type { ReadConnection } from './reading.ts'
+import type { InstalledAirflow } from './snowflake.ts'
 
-export interface FormatProblem {
+export interface FormatProblem extends Problem {
   /** The key path of the field, such as `['extra', 'keyfile_dict']`. */
   readonly keys: readonly string[]
-  /** `error` if the value cannot work. `warning` if it may work, depending on the program that reads it. */
-  readonly severity: 'error' | 'warning'
-  /** Describes the problem. Shown directly after the field name. */
-  readonly text: string
-  readonly hint: string
 }
 
-type Problem = Omit<FormatProblem, 'keys'>
-
-const WHOLE_FILE = 'store the whole file unchanged, using `plenum set --from-file` or { file: PATH } in plenum.yaml'
-
-const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
-  'cut-off': 'contains truncated PEM data: a BEGIN or END line is missing',
-  escaped: String.raw`contains PEM data with a literal \n instead of line breaks`,
-  joined: 'contains PEM data whose BEGIN and END markers are not on separate lines',
-  content: 'contains incomplete or corrupted PEM data',
-}
-
-/**
- * Describes how one Python library reacts to each kind of damaged PEM data. A kind is omitted if the library's
- * behaviour is unknown.
- */
-type PemReader = Partial<Record<PemDamage, Problem['severity'] | 'accepted'>>
-/** How paramiko and OpenSSH handle damaged PEM. */
-const SSH: PemReader = { escaped: 'error', joined: 'error' }
-/** How Python's `cryptography` package handles damaged PEM. It ignores whitespace. */
-const CRYPTOGRAPHY: PemReader = { escaped: 'error', joined: 'accepted' }
-
-const PEM_READERS: ReadonlyMap<string, PemReader> = new Map([
-  ['ssh private_key', SSH],
-  ['sftp private_key', SSH],
-  ['git private_key', SSH],
-  ['github private_key', CRYPTOGRAPHY],
-  ['salesforce private_key', CRYPTOGRAPHY],
-  ['snowflake private_key_content', CRYPTOGRAPHY],
-])
-
-export function connectionProblems({ connType, password, extra }: ReadConnection): FormatProblem[] {
+/** Checks each value, and whether the values fit together. In a hint, `ID` stands for the connection's id. */
+export function connectionProblems(connection: ReadConnection, airflow?: InstalledAirflow): FormatProblem[] {
+  const { connType, password, extra } = connection
   const type = typeof connType === 'string' ? connType : ''
+  const { key: login } = formOf(type)
+  const inExtra = Object.entries(extra?.reveal() ?? {}).flatMap(([key, value]) => {
+    const keys = ['extra', key]
+    if (isFalsy(value)) return []
+    if (login === undefined || key !== keyOf(connection, login.field)) return extraProblems(type, key, value)
+    if (login.reader === 'google') return keyFileProblems(keys, value, login)
+    const passphrase = textIn(valueOf(connection, login.passphrase))
+    return keyProblems(login, textIn(value), passphrase, airflow).flatMap((problem) => at(keys, problem))
+  })
   return [
     ...at(['conn_type'], typeProblem(type)),
     ...(password === undefined ? [] : valueProblems(['password'], password)),
-    ...Object.entries(extra?.reveal() ?? {}).flatMap(([key, value]) => extraProblems(type, key, value)),
+    ...inExtra,
+    ...combinationProblems(type, connection),
   ]
+}
+
+function combinationProblems(type: string, connection: ReadConnection): FormatProblem[] {
+  const { title, key, required, credentials, password } = formOf(type)
+  const has = (field: string | undefined) => !isFalsy(valueOf(connection, field))
+  const problem = (field: string, text: string, hint: string, dependsOn: readonly string[]) =>
+    at(field.split('.'), { severity: 'error', text, hint, dependsOn })
+  const problems = required.flatMap((field) =>
+    has(field)
+      ? []
+      : problem(field, `is not set, but the ${title} hook needs it`, missingHint(field, connection), ['conn_type']),
+  )
+  if (key?.path !== undefined && has(key.field) && has(key.path))
+    problems.push(
+      ...problem(
+        key.field,
+        `and ${key.path} are both set, which the hook refuses`,
+        `remove one, for example with \`plenum set ID ${key.path} --unset\``,
+        [key.path],
+      ),
+    )
+  // The AWS hook ignores half of an access key, and logs in with the machine's own credentials instead.
+  const pairs = password === 'signing' ? credentials.map((group) => group.slice(0, 2)) : []
+  const half = pairs.some((pair) => pair.every(has)) ? undefined : pairs.find((pair) => pair.some(has))
+  for (const field of half?.filter((one) => !has(one)) ?? [])
+    problems.push(
+      ...problem(
+        field,
+        `is not set, so the hook ignores ${half?.find(has)}`,
+        missingHint(field, connection),
+        pairs.flat(),
+      ),
+    )
+  return problems
+}
+
+function missingHint(field: string, { host }: ReadConnection): string {
+  const command = `plenum set ID ${field}`
+  if (field !== 'extra.account') return `set it with \`${command}\``
+  const account = /^(?:https:\/\/)?(\w[\w.-]*)\.snowflakecomputing\.com\/?$/i.exec(textIn(host))?.[1]
+  return account === undefined
+    ? `set it with \`${command}\`; an account that a DAG passes to the hook still takes precedence`
+    : `the hook ignores host, so run \`echo ${account} | ${command} --yes\``
+}
+
+/** Returns the key of `extra` that holds a field. Hooks prefer the key without the legacy prefix. */
+function keyOf({ extra }: ReadConnection, field: string | undefined): string | undefined {
+  const keys = Object.keys(extra?.reveal() ?? {})
+  return keys.find((key) => `extra.${key}` === field) ?? keys.find((key) => `extra.${withoutPrefix(key)}` === field)
+}
+
+function valueOf(connection: ReadConnection, field: string | undefined): Json {
+  if (field === 'login') return connection.login ?? null
+  if (field === 'password') return connection.password?.reveal() ?? null
+  const key = keyOf(connection, field)
+  return key === undefined ? null : (connection.extra?.reveal()[key] ?? null)
+}
+
+function textIn(value: Json | undefined): string {
+  return typeof value === 'string' ? value : ''
 }
 
 /**
@@ -115,17 +154,15 @@ function typeProblem(type: string): Problem | undefined {
 
 function extraProblems(type: string, key: string, value: Json): FormatProblem[] {
   const keys = ['extra', key]
-  // Before Airflow 2.3, connection forms added this prefix to their keys. Many hooks still read the prefixed keys.
-  const name = key.replace(/^extra__.+?__/, '')
-  if (isFalsy(value)) return []
+  const name = withoutPrefix(key)
   if (name === 'keyfile_dict' || name === 'service_account_json') return keyFileProblems(keys, value)
+  if (!isJsonObject(value) && formOf(type).extra.some((one) => one.name === name && one.kind === 'json'))
+    return at(keys, NOT_OBJECT)
   if (typeof value !== 'string') return problemsIn(keys, value)
   // `credential_config_file` can be either a path or the contents of the file.
   if (name === 'credential_config_file' && value.trimStart().startsWith('{') && parseJsonText(value) === undefined)
     return at(keys, NOT_JSON)
-  if (name === 'key_json' && type === 'azure') return at(keys, parseJsonText(value) === undefined ? NOT_JSON : AS_TEXT)
-  const reader = PEM_READERS.get(`${type} ${name}`)
-  return reader === undefined ? problemsIn(keys, value) : at(keys, pemProblem(value, reader))
+  return problemsIn(keys, value)
 }
 
 const NOT_JSON: Problem = {
@@ -134,20 +171,32 @@ const NOT_JSON: Problem = {
   hint: WHOLE_FILE,
 }
 
-const AS_TEXT: Problem = {
-  severity: 'warning',
-  text: 'is a string, but the Azure hook needs a JSON object',
-  hint: 'store it with `plenum set --as-json`',
+const NOT_OBJECT: Problem = {
+  severity: 'error',
+  text: 'is not a JSON object, which the hook needs',
+  hint: 'store valid JSON such as {"name": "value"} with `plenum set`, or write a mapping in plenum.yaml',
 }
 
-function keyFileProblems(keys: readonly string[], value: Json): FormatProblem[] {
+/** `login` is set if Google's hook is known to read the file. */
+function keyFileProblems(keys: readonly string[], value: Json, login?: KeyLogin): FormatProblem[] {
   const file = typeof value === 'string' ? parseJsonText(value)?.value : value
   if (!isJsonObject(file)) return at(keys, NOT_JSON)
-  // A missing `private_key` is only a warning. gcloud also accepts a file with user credentials, which has no private
-  // key.
-  if (typeof file['private_key'] !== 'string')
+  const key = file['private_key']
+  // gcloud also accepts a file with user credentials, which has no private key.
+  if (typeof key !== 'string' && (login === undefined || (file['type'] ?? 'service_account') !== 'service_account'))
     return at(keys, { severity: 'warning', text: 'is a key file without a private_key', hint: WHOLE_FILE })
-  return privateKeyProblems(keys, file)
+  if (login === undefined) return privateKeyProblems(keys, file)
+  const [problem] = key === undefined ? [] : keyProblems(login, textIn(key).replaceAll(String.raw`\n`, '\n'), '')
+  const missing = ['private_key', 'client_email', 'token_uri'].filter((name) => !(name in file))
+  if (problem !== undefined || missing.length === 0) return at([...keys, 'private_key'], problem)
+  // An object can be filled in one key at a time.
+  const partial = typeof value === 'string' ? {} : { dependsOn: [] }
+  return at(keys, {
+    severity: 'error',
+    text: `is a key file without ${missing.join(', ')}`,
+    hint: WHOLE_FILE,
+    ...partial,
+  })
 }
 
 /**
@@ -156,7 +205,8 @@ function keyFileProblems(keys: readonly string[], value: Json): FormatProblem[] 
  */
 function privateKeyProblems(keys: readonly string[], { private_key: key }: JsonObject): FormatProblem[] {
   if (typeof key !== 'string') return []
-  return at([...keys, 'private_key'], pemProblem(key.replaceAll(String.raw`\n`, '\n'), CRYPTOGRAPHY))
+  const pem = key.replaceAll(String.raw`\n`, '\n')
+  return pemDamage(pem) === 'joined' ? [] : at([...keys, 'private_key'], pemProblem(pem))
 }
 
 function problemsIn(keys: readonly string[], value: Json): FormatProblem[] {
@@ -168,16 +218,9 @@ function problemsIn(keys: readonly string[], value: Json): FormatProblem[] {
   // Require valid JSON only if the value looks like a service account key file. Other JSON-like strings may be
   // templates or Python dicts.
   const isKeyFile = value.trim() === '{' || /^\s*\{\s*"type":\s*"service_account"/.test(value)
-  if (!isKeyFile) return at(keys, pemProblem(value, {}))
+  if (!isKeyFile) return at(keys, pemProblem(value))
   const file = parseJsonText(value)?.value
   return isJsonObject(file) ? privateKeyProblems(keys, file) : at(keys, { ...NOT_JSON, severity: 'warning' })
-}
-
-function pemProblem(text: string, reader: PemReader): Problem | undefined {
-  const damage = pemDamage(text)
-  if (damage === undefined) return undefined
-  const severity = damage === 'cut-off' ? 'error' : (reader[damage] ?? 'warning')
-  return severity === 'accepted' ? undefined : { severity, text: PEM_TEXTS[damage], hint: WHOLE_FILE }
 }
 
 function at(keys: readonly string[], problem: Problem | undefined): FormatProblem[] {

@@ -58,7 +58,7 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
   return (
     key === undefined ||
     ['boolean', 'number'].includes(typeof value.reveal()) ||
-    formOf(type).extra.some(({ name }) => name === key)
+    formOf(type).extra.some((one) => one.name === key && one.kind !== 'json')
   )
 }
 

@@ -5,10 +5,12 @@ import {
   type FormatProblem,
   type JsonObject,
   nearIds,
+  parseJsonText,
   readStoredConnection,
   valueProblems,
 } from '../airflow/index.ts'
-import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../airflow/connection-types.ts'
+import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES, withoutPrefix } from '../airflow/connection-types.ts'
+import type { InstalledAirflow } from '../airflow/snowflake.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { assembleData } from './entry-data.ts'
 import { joinFieldPath } from './field-path.ts'
@@ -17,16 +19,21 @@ import type { ResolvedEntry } from './resolve.ts'
 
 type Subject = Pick<DeclaredEntry, 'kind' | 'id' | 'isFernetKey'>
 
-export interface ValueProblem extends Pick<FormatProblem, 'severity' | 'hint'> {
+export interface ValueProblem extends Pick<FormatProblem, 'severity' | 'hint' | 'dependsOn'> {
   readonly field: string
   /** The message. It starts with the field name and never includes any part of the value. */
   readonly text: string
 }
 
-export function problemsOfData(entry: Subject, data: Sensitive<JsonObject>): ValueProblem[] {
-  return formatProblems(entry, data).map(({ keys, severity, text, hint }) => {
+export function problemsOfData(
+  entry: Subject,
+  data: Sensitive<JsonObject>,
+  airflow?: InstalledAirflow,
+): ValueProblem[] {
+  return formatProblems(entry, data, airflow).map(({ keys, text, hint, ...rest }) => {
     const field = joinFieldPath(keys)
-    return { field, severity, text: `${visible(field)} ${text}`, hint }
+    const named = /^\w[\w./-]*$/.test(entry.id) ? hint.replace(/(?<=plenum \w+ )ID\b/, entry.id) : hint
+    return { field, ...rest, text: `${visible(field)} ${text}`, hint: named }
   })
 }
 
@@ -38,12 +45,34 @@ export function problemsOfFields(
   entry: Subject,
   fields: ReadonlyMap<string, Sensitive<Json> | undefined>,
   names: readonly string[] = [...fields.keys()],
+  airflow?: InstalledAirflow,
 ): ValueProblem[] {
-  const known = names.filter((name) => fields.get(name) !== undefined)
+  const unknown = [...fields.keys()].filter((name) => fields.get(name) === undefined)
+  const known = names.filter((name) => !unknown.includes(name))
   const data = assembleData(entry.kind, new Map([...fields].map(([name, value]) => [name, value ?? sensitive('')])))
-  return problemsOfData(entry, data).filter(({ field }) =>
-    known.some((name) => `${field}.`.startsWith(`${name}.`) || name.startsWith(`${field}.`)),
-  )
+  return problemsOfData(entry, data, airflow).filter(({ field, dependsOn = [] }) => {
+    const involved = [field, ...dependsOn]
+    return overlap(involved, known) && !overlap(involved, unknown)
+  })
+}
+
+/** Whether a field of one list equals or contains a field of the other. */
+function overlap(some: readonly string[], others: readonly string[]): boolean {
+  const [first = [], second = []] = [some, others].map((names) => names.map((name) => `${withoutPrefix(name)}.`))
+  return first.some((a) => second.some((b) => a.startsWith(b) || b.startsWith(a)))
+}
+
+/** Whether a write is refused. Fields that do not fit together are not, because scripts set one field at a time. */
+export function isRefused({ severity, dependsOn }: ValueProblem): boolean {
+  return severity === 'error' && dependsOn === undefined
+}
+
+/** Whether a change replaces the text of a JSON object or array with text that is not JSON. */
+export function breaksJson(before: Sensitive<Json> | undefined, after: Sensitive<Json> | undefined): boolean {
+  const [old, next] = [before?.reveal(), after?.reveal()]
+  if (typeof next !== 'string' || parseJsonText(next) !== undefined) return false
+  const parsed = typeof old === 'string' ? parseJsonText(old)?.value : old
+  return typeof parsed === 'object' && parsed !== null
 }
 
 /**
@@ -53,11 +82,12 @@ export function problemsOfFields(
 export function problemsOfResolved(
   { entry, fields }: ResolvedEntry,
   answers?: ReadonlyMap<string, Sensitive<string>>,
+  airflow?: InstalledAirflow,
 ): ValueProblem[] {
   const values = [...fields].map(
     ([name, one]) => [name, one.kind === 'value' ? one.value : answers?.get(name)] as const,
   )
-  return problemsOfFields(entry, new Map(values), answers && [...answers.keys()])
+  return problemsOfFields(entry, new Map(values), answers && [...answers.keys()], airflow)
 }
 
 /**
@@ -70,18 +100,29 @@ export function misspeltType(type: string): string[] {
   return near === undefined ? [] : [`unrecognized connection type: did you mean ${near.id}?`]
 }
 
+export const JSON_TYPOS = 'check for a missing quote, a missing comma or a trailing comma'
+
 export const FERNET_KEY_WARNINGS: readonly string[] = [
   "this replaces Airflow's Fernet key: if you drop an old key, Airflow can no longer read the database rows that are encrypted with it",
   'to rotate the key without losing data, set it to NEW,OLD (both keys), restart Airflow, run `airflow rotate-fernet-key`, then set it to NEW',
 ]
 
-function formatProblems({ kind, id, isFernetKey }: Subject, data: Sensitive<JsonObject>): FormatProblem[] {
+function formatProblems(
+  { kind, id, isFernetKey }: Subject,
+  data: Sensitive<JsonObject>,
+  airflow?: InstalledAirflow,
+): FormatProblem[] {
   if (kind === 'connection') {
     // Skip a connection that Airflow cannot parse. A separate check reports that problem.
     const reading = readStoredConnection(id, data, 'constructor')
-    return reading.kind === 'connection' ? connectionProblems(reading.connection) : []
+    return reading.kind === 'connection' ? connectionProblems(reading.connection, airflow) : []
   }
-  return Object.entries(data.reveal()).flatMap(([key, value]) =>
+  const problems = Object.entries(data.reveal()).flatMap(([key, value]) =>
     (key === 'value' && isFernetKey === true ? fernetKeyProblems : valueProblems)([key], sensitive(value)),
   )
+  const text = data.reveal()['value']
+  // Only a warning, because no DAG may parse it. A Jinja template becomes JSON when it is rendered.
+  const looksLikeJson = typeof text === 'string' && /^\s*[{[][\s{[]*"/.test(text) && !/\{[{%]/.test(text)
+  if (problems.length > 0 || !looksLikeJson || parseJsonText(text) !== undefined) return problems
+  return [{ keys: ['value'], severity: 'warning', text: 'looks like JSON, but is not valid JSON', hint: JSON_TYPOS }]
 }

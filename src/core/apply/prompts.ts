@@ -5,6 +5,7 @@
  * The plan determines which values are needed: all values of a new entry, and the values that an update adds. A value
  * that can be recovered is not asked for.
  */
+import { isRefused } from '../../hub/value-problems.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'
 import type { Address, Change, Recovery } from '../plan/index.ts'
@@ -92,7 +93,7 @@ async function ask(
       byField.set(field, answer)
     }
     for (const problem of problemsOfResolved(resolved, byField)) {
-      if (problem.severity === 'error') throw new CommandError('entry-value', problem.text, { hint: problem.hint })
+      if (isRefused(problem)) throw new CommandError('entry-value', problem.text, { hint: problem.hint })
       onSuspectValue?.(resolved.entry, problem)
     }
     return { kind: 'answers', byField: new Map([...recovered, ...byField]) }

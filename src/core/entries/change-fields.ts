@@ -9,6 +9,7 @@ import {
   copyLoginMark,
   type DeclaredEntry,
   flattenData,
+  type Hub,
   mergeMarks,
   parsePort,
   PORT_TEXT,
@@ -29,6 +30,7 @@ import {
   isSame,
   lossOf,
   patchOf,
+  replacing,
   UNREAD,
   type Value,
   type Values,
@@ -43,10 +45,11 @@ import { requireAllowedReferences } from '../reconcile/new-references.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
 import { recordChanged } from './shapes.ts'
 import { twinsNotChanged } from './twins.ts'
-import { checkValues, fernetKeyWarnings, unansweredWarnings, valueWarnings } from './value-checks.ts'
+import { checkValues, fernetKeyWarnings, unansweredWarnings } from './value-checks.ts'
 import { variablePlaces } from './variable-places.ts'
 import { withCurrentCopies, withStoredCopies } from './stored-copies.ts'
 import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, type Write, writeSteps } from './write.ts'
+import { inHookForm } from '../../hub/hook-form.ts'
 import { PROJECT } from '../../hub/marks.ts'
 import { restartNotes } from './restart-notes.ts'
 
@@ -56,6 +59,8 @@ interface FieldChanges {
   readonly changes: Changes
   /** The data of the version being restored. It is written unchanged, unless plenum.yaml defines the entry's values. */
   readonly restored?: SecretData
+  /** Refuses a change that leaves fields incomplete or mismatched, instead of warning. */
+  readonly mustBeComplete?: boolean
 }
 
 /** Proposes the change and saves it if it is approved. @throws {CommandError | ProblemsError | VaultError} */
@@ -64,12 +69,12 @@ export async function changeFields(
   request: FieldChanges,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
-  const { content, restored } = request
+  const { content, restored, mustBeComplete } = request
   const entry = await withStoredCopies(session, request.entry)
   const absent = (request.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
   const undeclared = (entry.copies ?? []).filter((path) => request.entry.copies?.includes(path) !== true)
   const before: Values = content?.fields ?? new Map()
-  const changes = restored === undefined ? inStoredForm(entry, request.changes) : request.changes
+  const changes = restored === undefined ? storedChanges(session.hub, entry, before, request.changes) : request.changes
   const given = withChanges(before, changes)
   if (restored === undefined) requireUsable(session, entry, content, given)
 
@@ -87,7 +92,12 @@ export async function changeFields(
       ? await completeFields(session, edits.result(), declared, given)
       : given
   notes.push(
-    ...(restored === undefined ? checkValues : valueWarnings)(entry, before, after),
+    // Any older version can be restored.
+    ...checkValues(entry, before, after, {
+      hub: session.hub,
+      force: restored !== undefined || options.force,
+      mustBeComplete,
+    }),
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
     ...recordChanged(edits, entry.declared, before, after),
@@ -177,6 +187,29 @@ export async function changeFields(
 
 export function badValue(message: string, hint: string): CommandError {
   return new CommandError('entry-value', message, { hint })
+}
+
+/**
+ * Turns entered values into the changes to store: a key gets the encoding that the provider reads, and JSON text becomes
+ * an object where the hook needs one. A value replaces all the keys below its field.
+ * @throws {CommandError}
+ */
+export function storedChanges({ airflow }: Hub, entry: Entry, before: Values, entered: Changes): Changes {
+  const changes = inStoredForm(entry, entered)
+  if (entry.kind !== 'connection') return changes
+  const type = typeOf(entry, withChanges(before, changes)) || (entry.declared?.shape?.type ?? '')
+  const values = [...withChanges(new Map(), changes)].flatMap(([field, value]) => {
+    const stored = inHookForm({ type, airflow }, field, value, before.get(field))
+    // A reference in plenum.yaml can only supply text.
+    const takesText = (entry.declared?.fields.get(field)?.kind ?? 'literal') !== 'literal'
+    if (stored === value || (takesText && typeof stored.reveal() !== 'string')) return [[field, value] as const]
+    return [...flattenData(entry.kind, assembleData(entry.kind, new Map([[field, stored]])))]
+  })
+  const below = [...before.keys()].filter((name) =>
+    [...changes].some(([field, value]) => value && name.startsWith(`${field}.`)),
+  )
+  const replaced = [...changes.keys()].filter((field) => before.has(field) || changes.get(field) === undefined)
+  return replacing([...replaced, ...below], new Map(values))
 }
 
 /**

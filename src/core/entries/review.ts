@@ -67,6 +67,8 @@ export interface EntryReview {
 export interface ChangeOptions extends EntryOptions {
   /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
+  /** Stores a value that fails a format check, with a warning. */
+  readonly force?: boolean | undefined
 }
 
 export interface EntryChanged extends EntryReview {

@@ -1,23 +1,31 @@
 /** Checks the values that a user enters for an entry before they are written. Pure. */
 import { dropsFernetKey } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { visible } from '../../base/sensitive/index.ts'
-import { problemsOfFields, textOf, type ValueProblem } from '../../hub/index.ts'
-import { FERNET_KEY_WARNINGS } from '../../hub/value-problems.ts'
+import { sensitive, visible } from '../../base/sensitive/index.ts'
+import { type Hub, problemsOfFields, textOf, type ValueProblem } from '../../hub/index.ts'
+import { breaksJson, FERNET_KEY_WARNINGS, isRefused, JSON_TYPOS } from '../../hub/value-problems.ts'
 import { differences, UNREAD, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
+import { typeOf } from './secrecy.ts'
 
-/** Returns warnings about the changed fields. @throws {CommandError} if a value is invalid */
-export function checkValues(entry: Entry, before: Values, after: Values): string[] {
-  const problems = problemsOfChange(entry, before, after)
-  const error = problems.find(({ severity }) => severity === 'error')
-  if (error !== undefined) throw new CommandError('entry-value', error.text, { hint: error.hint })
-  return problems.map(noteOf)
+export interface ValueChecks {
+  /** Tells which encodings the installed providers read. */
+  readonly hub?: Hub
+  /** Turns every error into a warning. Undefined if the command has no --force. */
+  readonly force?: boolean | undefined
+  /** Also refuses a change that leaves fields incomplete or mismatched. */
+  readonly mustBeComplete?: boolean | undefined
 }
 
-/** Like `checkValues`, but returns errors as warnings, so that any older version can be restored. */
-export function valueWarnings(entry: Entry, before: Values, after: Values): string[] {
-  return problemsOfChange(entry, before, after).map(noteOf)
+/** Returns warnings about the changed fields. @throws {CommandError} if a value is invalid */
+export function checkValues(entry: Entry, before: Values, after: Values, checks: ValueChecks = {}): string[] {
+  const problems = problemsOfChange(entry, before, after, checks.hub)
+  const error = problems.find((one) => (checks.mustBeComplete === true ? one.severity === 'error' : isRefused(one)))
+  if (error !== undefined && checks.force !== true) {
+    const insist = checks.force === false ? '\nto store the value anyway, pass --force' : ''
+    throw new CommandError('entry-value', error.text, { hint: `${error.hint}${insist}` })
+  }
+  return problems.map(noteOf)
 }
 
 export function fernetKeyWarnings({ declared }: Entry, before: Values, after: Values): string[] {
@@ -35,9 +43,30 @@ export function unansweredWarnings({ declared }: Entry, name: string, after: Val
     .map(([field]) => `${visible(field)} has no value yet: set it with \`plenum set ${name} ${visible(field)}\``)
 }
 
-function problemsOfChange(entry: Entry, before: Values, after: Values): ValueProblem[] {
+function problemsOfChange(entry: Entry, before: Values, after: Values, hub: Hub | undefined): ValueProblem[] {
   const known = new Map([...after].map(([name, value]) => [name, value === UNREAD ? undefined : value]))
-  return problemsOfFields(entry.declared ?? entry, known, [...differences(before, after).keys()])
+  if (after.get('conn_type') === UNREAD)
+    known.set('conn_type', sensitive(typeOf(entry, after) || (entry.declared?.shape?.type ?? '')))
+  const changed = [...differences(before, after).keys()]
+  const broken = changed.filter(
+    (field) => entry.kind !== 'connection' && breaksJson(before.get(field), known.get(field)),
+  )
+  return [
+    ...broken.map(
+      (field): ValueProblem => ({
+        field,
+        severity: 'error',
+        text: `${visible(field)} holds JSON, but the new value is not valid JSON`,
+        hint: JSON_TYPOS,
+      }),
+    ),
+    ...problemsOfFields(
+      entry.declared ?? entry,
+      known,
+      changed.filter((field) => !broken.includes(field)),
+      hub?.airflow,
+    ),
+  ]
 }
 
 function noteOf({ text, hint }: ValueProblem): string {

@@ -16,12 +16,14 @@ import {
   pathsOfObject,
 } from '../../hub/index.ts'
 import { readConnectionText } from '../../hub/connection-text.ts'
+import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice, usesSnowflakePassword } from '../../airflow/snowflake.ts'
+import { textOf } from '../../hub/stored-fields.ts'
 import { misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { badValue, inStoredForm } from '../../core/entries/change-fields.ts'
+import { badValue, storedChanges } from '../../core/entries/change-fields.ts'
 import { type Values, withChanges } from '../../core/entries/content.ts'
 import { declareExternal, requireNotExcluded } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, type Kind } from '../../core/entries/entry.ts'
@@ -87,7 +89,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     // Validate the edited plenum.yaml before prompting for a value.
     const declaration = declarationIn(edits.result(), entry)
     const text = typeof value === 'function' ? await value(declared?.shape) : value
-    const fields = withChanges(new Map(), inStoredForm(entry, FIELDS_OF[kind](id, text)))
+    const fields = withChanges(new Map(), storedChanges(hub.hub, entry, new Map(), FIELDS_OF[kind](id, text)))
     const data = assembleData(kind, fields)
     const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
     const how = withFieldNames({ kind: 'put', data })
@@ -100,7 +102,8 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
         edits,
         fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
         notes: [
-          ...checkValues(entry, new Map(), fields),
+          ...checkValues(entry, new Map(), fields, { hub: hub.hub, force: options.force }),
+          ...passwordNotes(entry, fieldsOf(entry, data)),
           ...misspeltType(typeOf(entry, fields)),
           ...shapeNotes,
           ...forOtherEnvironments(
@@ -120,6 +123,13 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     const { serveAdded } = await import('./serve-added.ts')
     return { ...added, unfinished: [...added.unfinished, ...(await serveAdded(session))] }
   })
+}
+
+function passwordNotes(entry: Entry, fields: Values): string[] {
+  const text = (field: string) => textOf(fields.get(field)?.map((value) => value ?? '') ?? sensitive('')).reveal()
+  return entry.kind === 'connection' && usesSnowflakePassword(typeOf(entry, fields), [...fields.keys()], text)
+    ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(entry.id)}`]
+    : []
 }
 
 export function pathsOfNew(

@@ -5,7 +5,7 @@
  * Invariant: the options are validated before the first prompt, and each answer is validated before the next prompt.
  */
 import { fieldLabelled, formOf, isJsonObject, normalizeConnType } from '../../../airflow/index.ts'
-import type { ConnectionForm } from '../../../airflow/connection-types.ts'
+import type { ConnectionForm, KeyLogin } from '../../../airflow/connection-types.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
@@ -18,6 +18,8 @@ import { askKeyPair, type KeyPair, readKeyPair } from './key-pair.ts'
 import type { AddConnectionFlags } from './options.ts'
 import type { Shape } from '../../../hub/hub.ts'
 import { describeShape } from '../../../hub/external.ts'
+import { inHookForm } from '../../../hub/hook-form.ts'
+import { isRefused } from '../../../hub/value-problems.ts'
 import { extraKeyOf } from '../../../hub/shape.ts'
 import { askField, type FieldQuestion } from './field-prompt.ts'
 
@@ -70,30 +72,37 @@ export async function enterConnection(
     if (key === undefined) fields.set(name, value)
     else extra.set(key, value)
   }
-  if (options.privateKeyFile !== undefined && form.keyPair === undefined) throw notForType('--private-key-file', type)
+  if (options.privateKeyFile !== undefined && form.key === undefined) throw notForType('--private-key-file', type)
   const problem = problemOf(type, new Map([...extra].map(([key, value]) => [joinFieldPath(['extra', key]), value])))
   if (problem !== undefined) throw badValue(problem.text, problem.hint)
 
   const password = options.passwordStdin === true ? await enterValue('password', true, screen, signal) : undefined
   if (password !== undefined) fields.set('password', password.reveal())
-  const useKey = (name: string, pair: KeyPair | undefined): void => {
+  const useKey = ({ field, passphrase }: KeyLogin, pair: KeyPair | undefined): void => {
     if (pair === undefined) return
-    extra.set(name, pair.key.reveal())
-    fields.set('password', pair.passphrase.reveal())
+    extra.set(keyIn(field), pair.key.reveal())
+    const text = pair.passphrase.reveal()
+    if (passphrase === 'password') fields.set('password', text)
+    else if (passphrase !== undefined && text !== '') {
+      extra.set(keyIn(passphrase), text)
+      fields.set('password', '')
+    } else if (password === undefined) fields.set('password', '')
   }
-  if (form.keyPair !== undefined && options.privateKeyFile !== undefined)
-    useKey(form.keyPair, await readKeyPair(options.privateKeyFile, password, screen))
+  if (form.key !== undefined && options.privateKeyFile !== undefined)
+    useKey(form.key, await readKeyPair(form.key, options.privateKeyFile, password, screen))
   if (interactive) {
     const isRecorded = shape !== undefined && normalizeConnType(shape.type ?? type) === normalizeConnType(type)
     const questions = questionsOf(form, isRecorded ? shape : undefined)
-    const keyPair = questions.map(extraKeyOf).find((key) => key === form.keyPair)
+    // The prompt for a key that has a passphrase comes before the prompt for the password.
+    const isOffered = !isRecorded || questions.some(({ name }) => name === form.key?.field)
+    const login = isOffered && form.key?.passphrase !== undefined ? form.key : undefined
     for (const question of questions) {
-      const hasKey = extra.has(keyPair ?? '') || extra.has('private_key_file')
-      if (question.name === 'password' && keyPair !== undefined && !fields.has('password') && !hasKey)
-        useKey(keyPair, await askKeyPair(screen))
+      const hasKey = [login?.field, login?.path].some((field) => field !== undefined && extra.has(keyIn(field)))
+      if (question.name === 'password' && login !== undefined && !fields.has('password') && !hasKey)
+        useKey(login, await askKeyPair(login, screen))
       const key = extraKeyOf(question)
       const [values, name] = key === undefined ? [fields, question.name] : [extra, key]
-      if (values.has(name) || (key !== undefined && key === keyPair)) continue
+      if (values.has(name) || (key !== undefined && [login?.field, login?.passphrase].includes(question.name))) continue
       const path = key === undefined ? name : joinFieldPath(['extra', key])
       const answer = await askField(question, (value) => validateAnswer(type, path, value), io)
       if (path === 'extra' && isJsonObject(answer)) for (const pair of Object.entries(answer)) extra.set(...pair)
@@ -101,6 +110,10 @@ export async function enterConnection(
     }
   }
   return sensitive(exactJsonText({ conn_type: type, ...Object.fromEntries(fields), extra: Object.fromEntries(extra) }))
+}
+
+function keyIn(field: string): string {
+  return field.slice('extra.'.length)
 }
 
 function notForType(flag: string, type: string): Error {
@@ -128,7 +141,10 @@ function questionsOf(form: ConnectionForm, shape: Shape | undefined): FieldQuest
   if (shape === undefined) return known.filter(({ isUsual }) => isUsual)
   const has = (name: string) => shape.fields.some((field) => field.name === name)
   // The prompt for a private key is part of the prompt for the password.
-  const password = has(`extra.${form.keyPair}`) && !has('password') ? [{ name: 'password', kind: 'text' } as const] : []
+  const password =
+    form.key?.passphrase !== undefined && has(form.key.field) && !has('password')
+      ? [{ name: 'password', kind: 'text' } as const]
+      : []
   return [...shape.fields, ...password].map(({ name, kind }) => {
     const { label = visible(name), isSecret = true } = known.find((field) => field.name === name) ?? {}
     return { name, kind, label, isSecret }
@@ -144,6 +160,11 @@ function validateAnswer(type: string, field: string, answer: Json): string | und
 
 /** Returns the first error that would prevent these fields from being saved. */
 function problemOf(type: string, fields: ReadonlyMap<string, Json>): { text: string; hint: string } | undefined {
-  const values = new Map([['conn_type', type] as const, ...fields].map(([name, value]) => [name, sensitive(value)]))
-  return problemsOfFields({ kind: 'connection', id: 'new' }, values).find(({ severity }) => severity === 'error')
+  const values = new Map(
+    [['conn_type', type] as const, ...fields].map(([name, value]) => [
+      name,
+      inHookForm({ type, airflow: undefined }, name, sensitive(value)),
+    ]),
+  )
+  return problemsOfFields({ kind: 'connection', id: 'new' }, values).find(isRefused)
 }

@@ -1,9 +1,8 @@
-/**
- * Reads the private key and passphrase of a Snowflake connection. The key is stored as base64-encoded PEM. The
- * Snowflake provider supports this format from version 6.3.0, and several provider versions accept no other format.
- */
-import { createPrivateKey } from 'node:crypto'
+/** Reads the private key file of a new connection, and its passphrase. */
 import { join } from 'node:path'
+import type { KeyLogin } from '../../../airflow/connection-types.ts'
+import { keyProblems } from '../../../airflow/key-problems.ts'
+import { encodeSnowflakeKey } from '../../../airflow/snowflake.ts'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { badValue } from '../../../core/entries/change-fields.ts'
@@ -23,20 +22,26 @@ const NONE = sensitive('')
  * Reads a key file. Prompts for the passphrase if the key is encrypted and no passphrase was passed.
  * @throws {CommandError}
  */
-export function readKeyPair(file: string, passphrase: Sensitive<string> | undefined, screen: Screen): Promise<KeyPair> {
-  return keyPairOf(readPem(file, screen), passphrase, screen)
+export function readKeyPair(
+  login: KeyLogin,
+  file: string,
+  passphrase: Sensitive<string> | undefined,
+  screen: Screen,
+): Promise<KeyPair> {
+  return keyPairOf(login, readPem(file, screen), passphrase, screen)
 }
 
 /**
  * Prompts for a private key. Returns undefined if the user chooses a password instead.
  * @throws {CommandError} if the user cancels.
  */
-export async function askKeyPair(screen: Screen): Promise<KeyPair | undefined> {
+export async function askKeyPair(login: KeyLogin, screen: Screen): Promise<KeyPair | undefined> {
   for (;;) {
     const answer = (await askText('Path to the private key PEM file (leave empty to use a password)', screen.io)).trim()
     if (answer === '') return undefined
     try {
       return await keyPairOf(
+        login,
         answer.includes('-----BEGIN') ? sensitive(answer) : readPem(answer, screen),
         undefined,
         screen,
@@ -56,41 +61,32 @@ function readPem(path: string, { io }: Screen): Sensitive<string> {
 }
 
 async function keyPairOf(
-  pem: Sensitive<string>,
+  login: KeyLogin,
+  file: Sensitive<string>,
   given: Sensitive<string> | undefined,
   screen: Screen,
 ): Promise<KeyPair> {
-  const key = pem.map((text) => Buffer.from(`${text.trimEnd()}\n`).toString('base64'))
-  if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(pem.reveal())) {
-    if (!canLoadKey(pem, ''))
-      throw badValue('not a private key in PEM format', 'use the private key file, such as rsa_key.p8')
-    // Airflow's Snowflake hook uses the connection's password as the key's passphrase. If a password is set and the key
-    // is not encrypted, the hook fails.
-    if (given !== undefined)
+  const key = login.reader === 'snowflake' ? file.map((text) => encodeSnowflakeKey(text, undefined)) : file
+  const errorWith = (passphrase: string) =>
+    keyProblems(login, key.reveal(), passphrase).find(({ severity }) => severity === 'error')
+  // Google's key file is JSON, which is checked with the rest of the connection.
+  const error = login.reader === 'google' ? undefined : errorWith('')
+  if (error !== undefined && error.dependsOn === undefined) throw badValue(`the key file ${error.text}`, error.hint)
+  if (error === undefined) {
+    if (given !== undefined && login.passphrase === 'password')
       throw badValue('a password was provided, but the private key is not encrypted', 'omit --password-stdin')
     return { key, passphrase: NONE }
   }
+  const opens = (passphrase: string) => errorWith(passphrase)?.dependsOn === undefined
   if (given === undefined && screen.interactive) {
     const complaintOf = (answer: string) =>
-      answer === '' || canLoadKey(pem, answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
+      answer === '' || opens(answer) ? undefined : 'Wrong passphrase (leave empty to choose another key)'
     const passphrase = await askSecret('Passphrase', screen.io, { hint: NOT_SAVED, complaintOf })
     if (passphrase.reveal() !== '') return { key, passphrase }
     throw badValue('the private key is encrypted', 'enter its passphrase')
   }
   if (given === undefined) throw badValue('the private key is encrypted', 'pass its passphrase with --password-stdin')
-  if (!canLoadKey(pem, given.reveal()))
+  if (!opens(given.reveal()))
     throw badValue('the passphrase does not decrypt the private key', 'check the passphrase and the key file')
   return { key, passphrase: given }
-}
-
-/**
- * Checks whether the key can be loaded with this passphrase. Trims the passphrase, as Airflow's Snowflake hook does.
- */
-function canLoadKey(pem: Sensitive<string>, passphrase: string): boolean {
-  try {
-    createPrivateKey({ key: pem.reveal(), format: 'pem', passphrase: passphrase.trim() })
-    return true
-  } catch {
-    return false
-  }
 }
