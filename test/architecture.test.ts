@@ -130,7 +130,9 @@ const TABLE = parseTable({
   'features/promote': 'features/publish',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
-  'features/rotate/model': 'airflow/db base/system core/audit-log core/rotation node:crypto',
+  'features/rotate': 'features/test',
+  'features/rotate/model':
+    'airflow airflow/db base/system core/audit-log core/rotation hub node:crypto node:timers/promises zod',
   'features/server/cli': 'features/cluster testing',
   'features/services/cli': 'features/lifecycle/cli',
   'features/sync': 'features/import',

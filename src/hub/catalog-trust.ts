@@ -14,6 +14,7 @@ import { fieldsIn } from '../base/json/record.ts'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
 import type { Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
+import { ROTATION_METHODS } from './rotation-methods.ts'
 
 /** The facts that a stored catalog is validated against. They come from sources that teams cannot modify. */
 export interface TrustedCatalogContext extends Pick<Catalog, 'project' | 'vaultName' | 'vault' | 'teams'> {
@@ -143,14 +144,14 @@ function isReference(stored: unknown): boolean {
 }
 
 function isRotationRule(stored: unknown): stored is RotationRule {
-  const { by, field, everyMs, graceMs, admin, users, command } = fieldsIn(stored)
+  const { by, field, fields = [], everyMs, graceMs, admin, users, command } = fieldsIn(stored)
   return (
-    ['postgres', 'mysql', 'generate', 'command', 'hand'].some((one) => one === by) &&
+    ROTATION_METHODS.some((one) => one === by) &&
     isText(field) &&
     (everyMs === undefined || isInRange(everyMs, 1, Number.MAX_SAFE_INTEGER)) &&
     isInRange(graceMs, 0, Number.MAX_SAFE_INTEGER) &&
     (admin === undefined || isText(admin)) &&
-    [users, command].every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string'))
+    [fields, users, command].every((list) => Array.isArray(list) && list.every((one) => typeof one === 'string'))
   )
 }
 

@@ -15,17 +15,21 @@ export const DATABASE_OPTIONS: readonly string[] = [
  */
 export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEntry): boolean {
   const { by, users = [] } = rotated.rotate ?? {}
+  if (by === 'snowflake') {
+    const type = literal(other, 'conn_type') ?? other.shape?.type ?? by
+    return other !== rotated && other.kind === 'connection' && type === by
+  }
   if (other === rotated || (by !== 'postgres' && by !== 'mysql')) return false
   if (other.kind !== 'connection')
     return other.kind === 'secret' && DATABASE_OPTIONS.some((option) => hub.airflow.options.get(option) === other.id)
   if (other.external || other.fields.has('uri')) return true
   if (!other.fields.has('login') || !other.fields.has('host')) return false
-  const own = users.length > 0 ? users : [literalLogin(rotated)]
-  const login = literalLogin(other)
+  const own = users.length > 0 ? users : [literal(rotated, 'login')]
+  const login = literal(other, 'login')
   return login === undefined || own.some((user) => user === undefined || user === login)
 }
 
-function literalLogin({ fields }: DeclaredEntry): string | undefined {
-  const login = fields.get('login')
-  return login?.kind === 'literal' && typeof login.value === 'string' ? login.value : undefined
+function literal({ fields }: DeclaredEntry, name: string): string | undefined {
+  const field = fields.get(name)
+  return field?.kind === 'literal' && typeof field.value === 'string' ? field.value : undefined
 }

@@ -354,12 +354,14 @@ export type ResolvedField =
   | { readonly kind: 'vault'; readonly path: string; readonly field: string }
 
 export interface RotationRule {
-  readonly by: 'postgres' | 'mysql' | 'generate' | 'command' | 'hand'
+  readonly by: 'postgres' | 'mysql' | 'snowflake' | 'generate' | 'command' | 'hand'
   /** The rotation interval. If undefined, the entry is rotated only on request. */
   readonly everyMs: number | undefined
   /** The minimum time for which the old value stays valid after the new one is stored in Vault. */
   readonly graceMs: number
   readonly field: string
+  /** Set if the rule lists its fields. `field` is then the first one. */
+  readonly fields?: readonly string[]
   /**
    * The id of the connection used to change the passwords of `users`. If undefined, the database user changes its own
    * password.

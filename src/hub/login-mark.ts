@@ -7,7 +7,9 @@
  *
  * Invariant: a result applies to one version only. A new version counts as untested until the key is updated.
  */
+import { isSigningSecret } from '../airflow/credential-fields.ts'
 import type { RotationRule } from './hub.ts'
+import { SNOWFLAKE_AUTHENTICATOR, SNOWFLAKE_TARGET } from './rotation-methods.ts'
 
 export const LOGIN = 'plenum-login'
 
@@ -37,9 +39,14 @@ export function readLoginMark(marks: Marks): { readonly state: LoginState; reado
 }
 
 /** Checks whether changing the field `name` can affect whether a login succeeds. */
-export function affectsLogin({ by, field }: Pick<RotationRule, 'by' | 'field'>, name: string): boolean {
+export function affectsLogin(
+  { by, field, fields }: Pick<RotationRule, 'by' | 'field' | 'fields'>,
+  name: string,
+): boolean {
   if (name === field || field.startsWith(`${name}.`) || ['login', 'host', 'port', 'conn_uri', 'uri'].includes(name))
     return true
+  if (by === 'hand') return fields?.includes(name) === true || name === 'password' || isSigningSecret('', name)
+  if (by === 'snowflake') return ['password', SNOWFLAKE_AUTHENTICATOR].includes(name) || SNOWFLAKE_TARGET.test(name)
   return (by === 'postgres' || by === 'mysql') && (['schema', 'extra'].includes(name) || name.startsWith('extra.ssl'))
 }
 

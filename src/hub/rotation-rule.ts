@@ -10,19 +10,27 @@ import type { Json } from '../base/sensitive/index.ts'
 import { durationMs } from '../base/text/index.ts'
 import type { DocPath, Findings } from './messages.ts'
 import type { RotationRule } from './hub.ts'
+import { ROTATION_METHODS, SNOWFLAKE_KEY } from './rotation-methods.ts'
 
 const name = z.string().regex(/^[^\0\n\r]+$/)
 const time = z.string().refine((text) => durationMs(text) !== undefined)
 
 const RULE = z.strictObject({
   by: z
-    .enum(['postgres', 'mysql', 'generate', 'command', 'hand'])
-    .meta({ description: 'How the value is rotated: postgres, mysql, generate, command or hand.' }),
+    .enum(ROTATION_METHODS)
+    .meta({ description: 'How the value is rotated: postgres, mysql, snowflake, generate, command or hand.' }),
   every: time.optional().meta({ description: 'How often to rotate, for example 90d. Default: only on request.' }),
   grace: time.optional().meta({ description: 'The minimum time for which the old value stays valid. Default: 1h.' }),
-  field: name.optional().meta({ description: "The field to rotate. Default: password, or the entry's only field." }),
+  field: z
+    .union([name, z.array(name).min(1)])
+    .optional()
+    .meta({
+      description:
+        "The field to rotate, or with `by: hand` a list of fields. Default: the connection's credential, or the entry's only field.",
+    }),
   admin: name.optional().meta({
-    description: 'The id of the connection that Plenum logs in with to change the passwords of the users in `users`.',
+    description:
+      'The id of the connection that Plenum logs in with to change the passwords or keys of the users in `users`.',
   }),
   users: z
     .array(name)
@@ -67,7 +75,9 @@ export function readRotationRule(
     findings.error({ path, on: 'key' }, { code: 'hub-rotate', text, hint })
   }
   if (data === undefined) return undefined
-  const { by, every, grace = '1h', field = defaultField, admin, users = [], command = [] } = data
+  const { by, every, grace = '1h', admin, users = [], command = [] } = data
+  const [field = by === 'snowflake' ? SNOWFLAKE_KEY : defaultField] = [data.field].flat()
+  const listed = Array.isArray(data.field) && { fields: [...new Set(data.field)] }
   const everyMs = every === undefined ? undefined : durationMs(every)
-  return { by, everyMs, graceMs: durationMs(grace) ?? 0, field, admin, users, command }
+  return { by, everyMs, graceMs: durationMs(grace) ?? 0, field, ...listed, admin, users, command }
 }

@@ -67,10 +67,11 @@ export async function accepts(provider: Provider, login: Login): Promise<boolean
 export class RotatingHub extends EntriesHub {
   /**
    * Declares the projects and runs `up`. A prompt for a user is answered with the first user, and every other prompt
-   * with `FIRST`.
+   * from `answers` or with `FIRST`.
    */
-  having(trading: object, platform: object = { variables: { day: 'monday' } }): Promise<this> {
-    const askSecret = async (question: string) => sensitive(question.includes('which user') ? 'etl_a' : FIRST)
+  having(trading: object, platform: object = { variables: { day: 'monday' } }, answers = {}): Promise<this> {
+    const known = Object.entries({ 'which user': 'etl_a', ...answers })
+    const askSecret = async (question: string) => sensitive(known.find(([one]) => question.includes(one))?.[1] ?? FIRST)
     return this.declare({ projects: JSON.stringify({ trading, platform }) }).up({
       observer: { tell: () => undefined, person: { askSecret } },
     })

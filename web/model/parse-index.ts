@@ -21,6 +21,7 @@ import type {
   SharedEntry,
 } from '../../src/hub/entry-index.ts'
 import { objectPath, SHARED } from '../../src/hub/layout.ts'
+import { ROTATION_METHODS } from '../../src/hub/rotation-methods.ts'
 import { type Entry, entryIn, folderOf, KINDS, nameProblem } from './entry.ts'
 
 const MAX_PARTS = 100
@@ -147,7 +148,7 @@ function versionOf(fields: Fields, now: number): IndexedVersion | undefined {
 }
 
 function rotationOf({ by, field, everyMs, state }: Fields): IndexedRotation | undefined {
-  if (!isOneOf(by, ['postgres', 'mysql', 'generate', 'command', 'hand'])) return undefined
+  if (!isOneOf(by, ROTATION_METHODS)) return undefined
   return {
     by,
     field: textOf(field) ?? '',

@@ -104,6 +104,7 @@ function placesText(uses: readonly IndexedUse[]): string[] {
 const METHODS = {
   postgres: 'in PostgreSQL',
   mysql: 'in MySQL',
+  snowflake: 'in Snowflake',
   generate: 'generated',
   command: 'by a command',
   hand: 'manually',

@@ -10,6 +10,7 @@ import { ApplyError } from './errors.ts'
 import { generateFernetKey, generateValue } from './generate.ts'
 import type { EntryFolder } from './locate.ts'
 import { sourceField } from './source.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 export interface ValueSources {
   readonly client: VaultClient
@@ -33,6 +34,10 @@ export async function entryData(
 ): Promise<SecretData> {
   const values = new Map<string, Sensitive<Json>>()
   for (const [name, field] of fields) values.set(name, await fieldValue(entry, name, field, given, sources))
+  for (const name of fieldsKeptByRule(entry)) {
+    const kept = given.present.get(name) ?? given.answers.get(name)
+    if (kept !== undefined) values.set(name, kept)
+  }
   return assembleData(entry.kind, values)
 }
 

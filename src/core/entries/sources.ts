@@ -38,6 +38,7 @@ import { assignVariable, isUnignoredByGit } from './env-files.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
 import { mayPublish } from './secrecy.ts'
 import { sourceOf } from './summary.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 export interface SourceChange {
   readonly open: OpenHub
@@ -87,6 +88,7 @@ export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind'
  * for an absent field.
  */
 export function agrees(open: OpenHub, declared: DeclaredEntry, field: string, value: Value | undefined): boolean {
+  if (fieldsKeptByRule(declared).includes(field)) return true
   const resolved = resolveOne(open, declared, field)
   const wanted = resolved?.get(field)
   if (wanted === undefined) return resolved !== undefined && value === undefined

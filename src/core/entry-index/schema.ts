@@ -6,6 +6,7 @@ import * as z from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import { checkedSummary } from '../../hub/connection-summary.ts'
 import type { EntryIndex } from '../../hub/entry-index.ts'
+import { ROTATION_METHODS } from '../../hub/rotation-methods.ts'
 import { MAX_PARTS } from '../apply/applied-catalog.ts'
 
 /** A non-negative integer that is small enough to be a valid `Date`. */
@@ -25,7 +26,7 @@ const VERSION = z.object({
 })
 
 const ROTATION = z.object({
-  by: z.enum(['postgres', 'mysql', 'generate', 'command', 'hand']),
+  by: z.enum(ROTATION_METHODS),
   field: text,
   everyMs: whole.optional(),
   state: z

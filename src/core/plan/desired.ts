@@ -26,6 +26,7 @@ import { addressOf } from './address.ts'
 import type { Desired, DesiredEntry, DesiredField } from './plan.ts'
 import { findProject } from '../../hub/layout.ts'
 import { addHint } from '../../hub/external.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 export function desiredState(
   hub: Hub,
@@ -75,6 +76,7 @@ function desiredEntry(hub: Hub, one: ResolvedEntry, key: FingerprintKey): Desire
     external,
     ...(entry.shape && { addHint: addHint(entry) }),
     fields: external ? new Map() : desiredFields(kind, fields, key),
+    ...(entry.rotate && { kept: fieldsKeptByRule(entry) }),
     metadata: entryMarks(hub, one),
   }
 }

@@ -58,7 +58,7 @@ function compareEntry(
   if (actual === undefined || actual.deleted) {
     return { kind: 'change', change: { action: 'create', kind, address, cas: actual?.version ?? 0, fields: [] } }
   }
-  const fields = changedFields(expected, actual.fields)
+  const fields = changedFields(expected, actual.fields).filter(({ field }) => !desired.kept?.includes(field))
   const cas = actual.version
   const reason = driftReason(actual, fields)
   if (reason !== undefined && !overwrite) {

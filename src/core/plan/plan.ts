@@ -57,6 +57,8 @@ export interface DesiredEntry {
   /** How to supply an `external` entry whose shape is recorded. */
   readonly addHint?: string | undefined
   readonly fields: ReadonlyMap<string, DesiredField>
+  /** Undeclared fields that stay if they exist. */
+  readonly kept?: readonly string[]
   /** The custom_metadata that Plenum sets: managed-by, hub, project, owner and source. Excludes `plenum-version`. */
   readonly metadata: Readonly<Record<string, string>>
 }

@@ -38,6 +38,7 @@ import { originalOf } from '../plan/placing.ts'
 import { type Fields, RevokedValues } from '../replaced/index.ts'
 import { isRecoverable, mayHaveHad } from '../replaced/recoverable.ts'
 import { type KvMount, remove, requireUnchanged, undelete, writeMarks } from '../store/index.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 interface RecoveryOptions {
   readonly client: VaultClient
@@ -92,11 +93,12 @@ function refusalOf({ fields }: Recovery): Hold['refusal'] {
   }
 }
 
-function lackingFields({ fields }: ResolvedEntry, planned: Change | undefined): string[] {
+function lackingFields({ entry, fields }: ResolvedEntry, planned: Change | undefined): string[] {
   if (planned?.action !== 'create' && planned?.action !== 'update') return []
   const isAdded = (name: string): boolean =>
     planned.action === 'create' || planned.fields.some(({ field, change }) => field === name && change === 'added')
-  return [...fields].flatMap(([name, { kind }]) => (kind === 'keep' && isAdded(name) ? name : []))
+  const kept = [...fields].flatMap(([name, { kind }]) => (kind === 'keep' ? name : []))
+  return [...kept, ...fieldsKeptByRule(entry)].filter(isAdded)
 }
 
 /** Finds where the entry's history is. The entry may have been deleted before the teams got their own folders. */

@@ -13,6 +13,8 @@ export function expiringFix(name: string): string {
 export function staleFix(name: string, { by, admin }: Pick<RotationRule, 'by' | 'admin'>): string {
   const store = `store the working value with \`plenum set ${name}\` or \`plenum restore ${name} VERSION\``
   const check = `run \`plenum rotate --check ${name}\``
+  if (by === 'snowflake' && admin === undefined)
+    return `${store}, or have an administrator register a key and store that. Then ${check}`
   if (by !== 'postgres' && by !== 'mysql') return `run \`plenum rotate ${name}\`, or ${store}, then ${check}`
   const fix =
     admin === undefined

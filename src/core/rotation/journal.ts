@@ -26,6 +26,7 @@ import {
   type RotationRecord,
   type Change,
 } from './record.ts'
+import { formatValues, parseValues } from './values.ts'
 
 const LEASE_MS = 600_000
 /** The ids of the runs in this process that currently hold a rotation's lock. */
@@ -143,27 +144,16 @@ export class Journal {
   }
 
   /** Stores the old and new values, and returns the version that contains them. */
-  async keepValues({ old, next }: Change): Promise<number> {
+  async keepValues(change: Change): Promise<number> {
     const { client, mount } = this.#session
     const path = this.#path('values')
-    const data = sensitive({
-      old: old.value.reveal(),
-      old_login: old.login,
-      new: next.value.reveal(),
-      new_login: next.login,
-    })
     const stored = await readSecretVersions(client, mount, path)
-    return (await writeSecret(client, mount, path, data, stored?.currentVersion ?? 0)).version
+    return (await writeSecret(client, mount, path, formatValues(change), stored?.currentVersion ?? 0)).version
   }
 
   async values(version: number): Promise<Change> {
     const read = await readSecret(this.#session.client, this.#session.mount, this.#path('values'), { version })
-    const text = (key: string): string => {
-      const value = read.kind === 'found' ? read.data.reveal()[key] : undefined
-      return typeof value === 'string' ? value : this.#unreadable('values')
-    }
-    const credential = (key: string) => ({ login: text(`${key}_login`), value: sensitive(text(key)) })
-    return { old: credential('old'), next: credential('new') }
+    return (read.kind === 'found' ? parseValues(read.data) : undefined) ?? this.#unreadable('values')
   }
 
   /** Releases the lock. A failure is only a warning, so that it does not hide the outcome of the work. */

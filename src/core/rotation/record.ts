@@ -6,11 +6,17 @@
  */
 import * as z from 'zod'
 import type { Sensitive } from '../../base/sensitive/index.ts'
+import type { RotationRule } from '../../hub/index.ts'
+import { ROTATION_METHODS } from '../../hub/rotation-methods.ts'
+import type { Changes } from '../entries/content.ts'
 
 export interface Credential {
   /** The database user name. Empty if the value is not a database password. */
   readonly login: string
+  /** The value of the rule's field. */
   readonly value: Sensitive<string>
+  /** The fields that change with it, such as a key's passphrase. */
+  readonly others?: Changes
 }
 
 export interface Change {
@@ -99,11 +105,10 @@ export function ruleText(
   return JSON.stringify([project, by, field, ...users])
 }
 
-const PROVIDERS = ['postgres', 'mysql', 'generate', 'command', 'hand'] as const
-const RULE = z.tuple([z.string(), z.enum(PROVIDERS)], z.string())
+const RULE = z.tuple([z.string(), z.enum(ROTATION_METHODS)], z.string())
 
 /** Extracts the project and the rotation method (`by`) from a `ruleText` string. */
-export function parseRuleText(text: string): { project: string; by: (typeof PROVIDERS)[number] } {
+export function parseRuleText(text: string): { project: string; by: RotationRule['by'] } {
   const [project, by] = RULE.parse(JSON.parse(text))
   return { project, by }
 }

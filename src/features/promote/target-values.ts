@@ -12,6 +12,7 @@ import { mustDiffer } from '../../hub/field-secrecy.ts'
 import { assembleData, fieldsOf, textOf } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { type EnteredFields, lastPromotion } from './record.ts'
+import { isKeptInVault } from '../../hub/rotation-methods.ts'
 
 export interface TargetValues extends EnteredFields {
   /** The values of the kept and entered fields. A field that was removed in the target stays removed. */
@@ -45,7 +46,7 @@ export function targetValues(target: Entry, { present, answers, replace }: Sourc
 
 /** Whether only Vault has the field's value, so that `plenum apply` leaves it alone. */
 export function isFromVault({ declared }: Entry, field: string): boolean {
-  return declared?.external !== false || ['generate', 'prompt'].includes(declared.fields.get(field)?.kind ?? '')
+  return declared?.external !== false || isKeptInVault(declared, field)
 }
 
 /**

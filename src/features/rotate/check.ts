@@ -15,7 +15,8 @@ import { loginStateOf, mayLockAccount, recordLogin } from '../../core/rotation/l
 import { BlockedError, type Expiry, ProviderError, RejectedError } from './model/rotator.ts'
 import type { LoginCheck } from './outcome.ts'
 import { publishRotations } from './publish.ts'
-import { readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
+import { isTestedByHand, readSubject, ruleOf, type Subject, testAtProvider } from './subject.ts'
+import { requirePassingTest } from './connection-test.ts'
 import { markRestored } from './restored.ts'
 import { expiringFix, staleFix, untestedFix } from '../../core/rotation/hints.ts'
 
@@ -98,13 +99,15 @@ async function checkOne(
   const subject = await readSubject(session, `${declared.kind}:${declared.id}`)
   const { entry } = subject
   const name = nameOf(session, entry)
-  if (by === 'hand' && !tested) return byHand(entry, name)
+  const isManual = isTestedByHand(subject)
+  // A scheduled run has neither the consent nor the access to run a declared test.
+  if (isManual && !tested && (isRoutine || declared.test === undefined)) return byHand(entry, name)
   const before = loginStateOf(entry, subject.rule, null)
   if (isRoutine && mayLockAccount({ by, login: before }))
     return { status: 'stale', cause: null, reason: NOT_REPEATED, fix: staleFix(name, subject.rule) }
   if (session.preview !== undefined) {
     session.preview(
-      by === 'hand'
+      isManual && tested
         ? `record that ${titleOf(entry)} works`
         : `test ${titleOf(entry)} against its database or service and record the result`,
     )
@@ -112,6 +115,7 @@ async function checkOne(
   }
   let result: Result
   try {
+    if (isManual && !tested) await requirePassingTest(session, subject, subject.content.fields)
     const expiry = await testAtProvider(session, subject, !isRoutine || before === 'stale' || before === 'untested')
     result = expiry === undefined ? WORKS : await checkExpiry(session, subject, expiry)
   } catch (error) {
@@ -128,7 +132,7 @@ async function checkOne(
     const [problem] = describeFailure(error).problems
     // A `by: hand` entry is tested by the user, and this command only records the result. So for such an entry, failing
     // to record the result is an error rather than a warning.
-    if (by === 'hand' || !problem?.code.endsWith('-denied')) throw error
+    if ((isManual && tested) || !problem?.code.endsWith('-denied')) throw error
     warn(session.observer, `the result for ${name} was not recorded: ${problem.message}`)
   }
   return result

@@ -6,11 +6,22 @@
  *
  * Invariant: the lines contain no other field's value.
  */
-import { isSecretField } from '../../airflow/index.ts'
-import type { Json, Sensitive } from '../../base/sensitive/index.ts'
-import { type DeclaredEntry, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
+import { storedName } from '../../airflow/credential-fields.ts'
+import { credentialFields, formOf, isSecretField } from '../../airflow/index.ts'
+import { usesSnowflakePassword } from '../../airflow/snowflake.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import type { Values } from '../../core/entries/content.ts'
+import { type DeclaredEntry, type RotationRule, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
+import { isKeptInVault, SNOWFLAKE_KEY } from '../../hub/rotation-methods.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id'> & { readonly declared?: DeclaredEntry | undefined }
+
+interface SuggestedRule {
+  readonly by: RotationRule['by']
+  /** As YAML. Undefined if the default is right. */
+  readonly field?: string | undefined
+  readonly changing: readonly string[]
+}
 
 export interface Suggestion {
   /** Whether the lines replace the whole declaration. If false, they are added to the existing declaration. */
@@ -18,33 +29,81 @@ export interface Suggestion {
   readonly lines: readonly string[]
 }
 
-export function suggestDeclaration(entry: Named, fields: ReadonlyMap<string, Sensitive<Json>>): Suggestion {
+/** Returns advice for an entry that no rule can rotate. */
+export function whyNoRule({ kind, id, declared }: Named, fields: Values): string | undefined {
+  if (declared?.isFernetKey === true)
+    return 'a rule cannot rotate the Fernet key: put a new key before the old one, separated by a comma, and run `airflow rotate-fernet-key`'
+  if (kind !== 'connection' || fields.has('conn_uri')) return undefined
+  const [type, names] = [typeIn(fields), [...fields.keys()]]
+  const { key } = formOf(type)
+  const path = storedName(key?.path, names)
+  if (key !== undefined && path !== undefined && fields.get(path)?.reveal())
+    return `its key is a file on Airflow's machines. To rotate it, replace ${key.path} with ${key.field}, using \`plenum set ${visible(id)}\``
+  const hasSecret = names.some((name) => isSecretField(type, splitFieldPath(name)))
+  return hasSecret ? undefined : 'it stores no secret, so there is nothing to rotate'
+}
+
+export function suggestDeclaration(entry: Named, fields: Values): Suggestion {
   const { kind, id, declared } = entry
-  const stored = kind === 'connection' ? fields.get('conn_type')?.reveal() : undefined
-  const type = typeof stored === 'string' && /^[a-z]\w*(?:\+\w+)?$/i.test(stored) ? stored : 'generic'
-  const names = [...fields.keys()].filter((name) => kind !== 'connection' || !['conn_type', 'port'].includes(name))
+  const type = kind === 'connection' ? typeIn(fields) : 'generic'
   const port = kind === 'connection' ? Number(fields.get('port')?.reveal()) : undefined
-  const secret = names.find((name) => kind !== 'connection' || isSecretField(type, splitFieldPath(name)))
-  const field = names.includes('password') ? 'password' : (secret ?? 'password')
-  const source = declared?.fields.get(field)?.kind
-  const isDatabase = field === 'password' && (type === 'postgres' || type === 'mysql')
-  const isDefault = field === 'password' || (kind !== 'connection' && names.length === 1)
-  const by = isDatabase ? type : source === 'generate' ? 'generate' : 'hand'
-  const rule = `rotate: { every: 90d, by: ${by}${isDefault ? '' : `, field: ${scalar(field)}`} }`
-  const isKept = source === 'generate' || source === 'prompt'
+  const { by, field, changing } = kind === 'connection' ? connectionRule(type, fields) : valueRule(entry, fields)
+  const rule = `rotate: { every: 90d, by: ${by}${field === undefined ? '' : `, field: ${field}`} }`
+  const names = [...fields.keys()].filter((name) => kind !== 'connection' || !['conn_type', 'port'].includes(name))
+  const decided = changing.filter((name) => declared === undefined || !isKeptInVault(declared, name))
   const hasFields = declared?.external === false && !declared.fields.has(URI_FIELD)
-  if (hasFields && (isKept || kind !== 'variable'))
-    return { isWhole: false, lines: [...(isKept ? [] : prompts([splitFieldPath(field)])), rule] }
+  if (hasFields && (decided.length === 0 || kind !== 'variable'))
+    return { isWhole: false, lines: [...prompts(decided.map(splitFieldPath)), rule] }
   const own =
     kind === 'variable'
       ? [`prompt: ${scalar(id)}`]
       : [
           ...(kind === 'connection' ? [`conn_type: ${scalar(type)}`] : []),
           ...(port ? [`port: ${port}`] : []),
-          ...prompts([...new Set([...names, field])].map(splitFieldPath)),
+          ...prompts([...new Set([...names, ...changing])].map(splitFieldPath)),
         ]
+  const test = declared?.test === undefined ? [] : [`test: ${JSON.stringify(declared.test)}`]
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
-  return { isWhole: true, lines: [`${scalar(name)}:`, ...indented([...own, ...sharing(declared), rule])] }
+  return { isWhole: true, lines: [`${scalar(name)}:`, ...indented([...own, ...sharing(declared), ...test, rule])] }
+}
+
+function connectionRule(type: string, fields: Values): SuggestedRule {
+  const names = [...fields].flatMap(([name, value]) => (value.reveal() === '' || value.reveal() === null ? [] : name))
+  // A key file may be stored as an object, whose keys are the fields.
+  const changing = credentialFields(type, names).flatMap((field) => {
+    const below = names.filter((name) => name.startsWith(`${field}.`))
+    return below.length > 0 ? below : field
+  })
+  const main = changing.find((name) => name.endsWith('.private_key')) ?? changing[0] ?? 'password'
+  const isKey = storedName(formOf(type).key?.field, changing) !== undefined
+  if (type === 'snowflake' && isKey)
+    return { by: type, field: main === SNOWFLAKE_KEY ? undefined : scalar(main), changing }
+  if (usesSnowflakePassword(type, names, (name) => fields.get(name)?.map(String).reveal()))
+    return { by: 'snowflake', changing }
+  if (changing.join() !== 'password') return { by: 'hand', field: listed(isKey ? [main] : changing), changing }
+  return { by: type === 'postgres' || type === 'mysql' ? type : 'hand', changing }
+}
+
+/** A variable or service secret. A key and its signing secret are recognised by their names, as in a connection. */
+function valueRule({ declared }: Named, fields: Values): SuggestedRule {
+  const names = [...fields.keys()]
+  const inExtra = (name: string): string => (name === 'password' ? name : `extra.${name}`)
+  const credential = credentialFields('generic', names.map(inExtra))
+  const found = names.filter((name) => credential.includes(inExtra(name)))
+  const changing = found.length > 0 ? found : names.slice(0, 1)
+  const isGenerated = changing.length === 1 && declared?.fields.get(changing.join())?.kind === 'generate'
+  const isDefault = names.length === 1 || changing.join() === 'password'
+  return { by: isGenerated ? 'generate' : 'hand', field: isDefault ? undefined : listed(changing), changing }
+}
+
+function typeIn(fields: Values): string {
+  const stored = fields.get('conn_type')?.reveal()
+  return typeof stored === 'string' && /^[a-z]\w*(?:\+\w+)?$/i.test(stored) ? stored : 'generic'
+}
+
+function listed(names: readonly string[]): string {
+  const text = names.map(scalar).join(', ')
+  return names.length === 1 ? text : `[${text}]`
 }
 
 function prompts(paths: readonly (readonly string[])[]): string[] {

@@ -19,7 +19,9 @@ export interface LoginCheck extends Pick<Rotation, 'kind' | 'id' | 'project' | '
 
 export interface RotateOptions extends EntryOptions, PreviewOptions {
   /** Asks for approval before anything is changed. If omitted, the rotation is approved. */
-  readonly approve?: ((rotation: Rotation, rule: RotationRule | undefined) => Promise<boolean>) | undefined
+  readonly approve?:
+    | ((rotation: Rotation, rule: RotationRule | undefined, fields?: readonly string[]) => Promise<boolean>)
+    | undefined
   /**
    * Retires the old value this long after the new value was written to Vault, even if the old value is still in use.
    */
@@ -38,8 +40,12 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
   readonly wait?: boolean | undefined
   /** The files and folders of Vault's audit log. Defaults to the hub's own logs. */
   readonly auditLog?: readonly string[] | undefined
-  /** For `by: hand`: prompts for the new value. */
+  /** For `by: hand`: prompts for the new value. For several fields, it returns a JSON object. */
   readonly value?: ((question: string) => Promise<Sensitive<string>>) | undefined
+  /** Calls `value` once for each field instead. */
+  readonly asksEachField?: boolean | undefined
+  /** Skips the connection test of a new value, which the user has tested. */
+  readonly tested?: boolean | undefined
   /** For `by: hand`: the user confirms that they revoked the old value in the service that issued it. */
   readonly retired?: boolean | undefined
 }

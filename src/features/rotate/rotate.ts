@@ -21,8 +21,9 @@ import { mayLockAccount, recordLogin } from '../../core/rotation/login.ts'
 import type { LoginCheck, Rotated, RotateOptions } from './outcome.ts'
 import { publishRotations } from './publish.ts'
 import { type RotationHalt, Stages } from './stages.ts'
-import { readSubject, type Subject, testAtProvider } from './subject.ts'
+import { isTestedByHand, movesToKey, readSubject, type Subject, testAtProvider } from './subject.ts'
 import { BlockedError, ProviderError, RejectedError, UnchangedError } from './model/rotator.ts'
+import { rotatedFields } from './new-value.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
@@ -67,13 +68,20 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
     const isOpen = rotation.stage !== null
     if (!isOpen && (retired === true || (begin === 'due' && !rotation.isDue))) return UNCHANGED
     if (!isOpen && begin === 'due' && subject.rule.admin === undefined && mayLockAccount(rotation)) return UNCHANGED
+    // Only a person's run can check that Airflow's hook reads the key.
+    if (begin === 'due' && movesToKey(subject))
+      return {
+        status: 'needs-person',
+        notes: [`move it from its password to a key with \`plenum rotate ${nameOf(session, rotation)}\``],
+      }
     await requireChangeable(session, subject.entry)
     const stages = new Stages(session, subject, journal, options)
     const isDeadEnd = begin !== 'due' && (await needsFreshStart(session, subject, rotation))
     if (isDeadEnd)
       preview?.(`drop the unfinished rotation of ${titleOf(rotation)}, whose value is rejected, and start a new one`)
     if (preview !== undefined) return (isDeadEnd ? undefined : await stages.preview(preview)) ?? DECLINED
-    if ((await approve?.(isDeadEnd ? { ...rotation, stage: null } : rotation, subject.rule)) === false) return DECLINED
+    const intended = isDeadEnd ? { ...rotation, stage: null } : rotation
+    if ((await approve?.(intended, subject.rule, rotatedFields(subject))) === false) return DECLINED
     if (isDeadEnd) {
       await journal.holding(() => journal.save({ open: null }))
       warn(
@@ -218,7 +226,7 @@ async function abandonIn(session: Session, name: string, options: RotateOptions)
     if (!(await mayAbandon(journal, rotationOf(entry, rule, journal.record), rule, options))) return DECLINED
     await journal.holding(async () => {
       await testAtProvider(session, subject)
-      if (rule.by !== 'hand') await recordLogin(session, entry, 'works')
+      if (!isTestedByHand(subject)) await recordLogin(session, entry, 'works')
       await journal.save({ open: null })
     })
     return ABANDONED

@@ -16,6 +16,7 @@ import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
 import { compareLogins, type Login, loginsIn, defaultDatabasePort } from './model/same-user.ts'
 import type { Subject } from './subject.ts'
+import { loadKey } from './model/snowflake-key.ts'
 
 interface Other {
   readonly title: string
@@ -31,6 +32,7 @@ interface Other {
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
   const { rule, content, current } = subject
+  if (rule.by === 'snowflake') return requireOwnKey(subject, await readOthers(session, subject, revokedProject))
   if (rule.by !== 'postgres' && rule.by !== 'mysql') return []
   const text = (name: string): string => content.fields.get(name)?.map(String).reveal() ?? ''
   const server = { host: text('host'), port: Number(text('port')) || defaultDatabasePort(rule.by), engine: rule.by }
@@ -58,6 +60,28 @@ export async function requireOwnUser(session: Session, subject: Subject, revoked
       ? []
       : [`this token cannot read ${plural(unread, 'other value')}, which may use the same database user`]),
   ]
+}
+
+/** A Snowflake key is recognised in any encoding. A password counts only together with the same login. */
+function requireOwnKey(
+  { content, current }: Subject,
+  { others, unread }: { others: Other[]; unread: number },
+): string[] {
+  const [login, password] = ['login', 'password'].map((name) => content.fields.get(name)?.map(String))
+  const key = loadKey(current.value, password)
+  const sharing = others.filter(({ fields }) => {
+    const values = [...fields.values()]
+    if (key !== undefined)
+      return values.some((one) => [password, fields.get('password')].some((by) => loadKey(one, by)?.equals(key)))
+    const isSameLogin = values.some((one) => one.reveal().toUpperCase() === login?.reveal().toUpperCase())
+    const isSnowflake = (fields.get('conn_type')?.reveal() ?? 'snowflake') === 'snowflake'
+    return isSnowflake && isSameLogin && values.some((one) => one.reveal() === password?.reveal())
+  })
+  if (sharing.length > 0)
+    throw new ProviderError(
+      `retiring the old credential would also lock out ${sharing.map(({ title }) => title).join(', ')}. Use one connection for both, or a separate Snowflake user for each`,
+    )
+  return unread === 0 ? [] : [`this token cannot read ${plural(unread, 'other value')}, which may hold the same key`]
 }
 
 /**

@@ -4,26 +4,19 @@
  * Invariant: the new value is saved at a separate Vault path before `set` sends it to the database or service. The
  * entry itself is updated later, by `write`. The old value is retired only if the entry still contains the new value.
  */
-import { randomBytes } from 'node:crypto'
-import { generateValue } from '../../core/apply/index.ts'
-import { DEFAULT_RECIPE } from '../../hub/index.ts'
-import { type Sensitive, visible } from '../../base/sensitive/index.ts'
-import { badValue } from '../../core/entries/change-fields.ts'
-import { isSame } from '../../core/entries/content.ts'
+import { visible } from '../../base/sensitive/index.ts'
 import { titleOf, versionOf } from '../../core/entries/entry.ts'
 import { nameOf, type Session } from '../../core/entries/find.ts'
-import { checkValues } from '../../core/entries/value-checks.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { Preview } from '../../core/runtime/preview.ts'
 import { isHolderActive, type Journal } from '../../core/rotation/journal.ts'
 import { recordLogin } from '../../core/rotation/login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
-import { changedMeanwhile, holds, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
+import { changedMeanwhile, holds, movesToKey, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
 import { type OpenRotation, ruleText, type Stage, STAGES, type Change } from '../../core/rotation/record.ts'
-import { fittingValue, widened } from './model/password-policy.ts'
 import {
-  type PasswordPolicy,
+  ManualStepError,
   type Preflight,
   ProviderError,
   RejectedError,
@@ -33,6 +26,8 @@ import {
 import { requireOwnUser } from './shared-user.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
+import { testNewValue } from './connection-test.ts'
+import { newChange, requireRotatable, rotatedFields } from './new-value.ts'
 
 export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
 
@@ -62,12 +57,15 @@ export class Stages {
     const { open } = this.#journal.record
     const { entry, rule } = this.#subject
     if (open === null) {
-      const { old, login, notes } = await this.#prepare()
+      const { subject, login, notes } = await this.#prepare()
+      const old = subject.current
       this.#journal.requireUnlocked()
       for (const note of notes) warn(this.#session.observer, note)
-      const field = `${visible(rule.field)} of ${titleOf(entry)}`
+      const field = `${visible(rotatedFields(subject).join(' and '))} of ${titleOf(entry)}`
       if (rule.by === 'hand') report(`ask for the new ${field} and write it to Vault`)
       else if (rule.by === 'generate') report(`generate a new ${field} and write it to Vault`)
+      else if (movesToKey(subject))
+        report(`generate a key pair for ${titleOf(entry)}, and switch from the password once Snowflake accepts the key`)
       else {
         const user = login === '' ? '' : ` for user ${visible(login)}`
         report(`generate a new ${field}, set it${user} (by: ${rule.by}), test it and write it to Vault`)
@@ -96,36 +94,32 @@ export class Stages {
   /** Checks that a new rotation can succeed, and chooses the user that gets the new value. */
   async #prepare() {
     const subject = await this.#readAgain()
+    requireRotatable(this.#session, subject)
     const rotator = await rotatorOf(this.#session, subject)
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
     const restart = restartNotes(
       subject.entry.declared,
-      subject.entry.kind === 'secret' ? [subject.rule.field] : [subject.rule.field, 'login'],
+      subject.entry.kind === 'secret' ? rotatedFields(subject) : [...rotatedFields(subject), 'login'],
     )
-    return { old: subject.current, login, notes: [...notes, ...shared, ...restart], policy }
+    return { subject, login, notes: [...notes, ...shared, ...restart], policy }
   }
 
   async begin(): Promise<RotationHalt> {
-    const { old, login, notes, policy } = await this.#prepare()
-    const value = await this.#newValue(policy)
-    if (value === undefined)
+    const { subject, login, notes, policy } = await this.#prepare()
+    const change = await newChange(this.#session, subject, { ...this.#options, login, policy })
+    if (change === undefined)
       return this.#needsManualStep('create a new value in the service that issues it, then enter it with', '')
-    if (value.reveal() === '' || isSame(value, old.value))
-      throw badValue(
-        'the new value is empty or the same as the current value',
-        'create a different value in the service that issues it',
-      )
-    const next = { login, value }
-    await this.#exclusively(async () => {
-      const values = await this.#journal.keepValues({ old, next })
+    if (subject.rule.by === 'hand') notes.push(...(await testNewValue(this.#session, subject, change, this.#options)))
+    for (const note of notes) this.#caveats.add(note)
+    const halt = await this.#exclusively(async () => {
+      const values = await this.#journal.keepValues(change)
       await this.#journal.save({
         open: { stage: 'set', since: Date.now(), rule: this.#ruleText(), values, written: [] },
       })
       await this.#work()
     })
-    for (const note of notes) this.#caveats.add(note)
-    return this.resume()
+    return halt ?? this.resume()
   }
 
   /**
@@ -138,7 +132,7 @@ export class Stages {
     const isEmergency = this.#options.begin === 'anew'
     const neededUntil = Date.now() + (isEmergency ? 0 : (rule.everyMs ?? 0))
     const check = async (login: string) => ({ login, ...(await rotator.check?.({ old, login, neededUntil })) })
-    const idle = rule.users.find((user) => user !== old.login)
+    const idle = rule.by === 'snowflake' ? undefined : rule.users.find((user) => user !== old.login)
     try {
       return await check(idle ?? old.login)
     } catch (error) {
@@ -164,18 +158,27 @@ export class Stages {
         if (holder !== null && !isHolderActive(holder)) await journal.holding(async () => undefined)
         return { ...halt, notes: [...halt.notes, ...this.#caveats] }
       }
-      await this.#exclusively(async () => {
+      const manual = await this.#exclusively(async () => {
         if (open?.stage === 'wait') await this.#advanceTo(open, 'retire')
         await this.#work()
       })
+      if (manual !== undefined) return manual
     }
     return { status: 'rotated', notes: [...this.#caveats] }
   }
 
   /** Runs a step under the project's lease and the rotation's lock. Like Ctrl-C, a lost lease must not stop it. */
-  #exclusively(work: () => Promise<void>): Promise<void> {
+  async #exclusively(work: () => Promise<void>): Promise<RotationHalt | undefined> {
     const how = { project: this.#subject.entry.project, neverWaits: this.#options.begin === 'anew', neverStops: true }
-    return this.#journal.holding(() => withLease(this.#session, how, work))
+    try {
+      await this.#journal.holding(() => withLease(this.#session, how, work))
+      return undefined
+    } catch (error) {
+      if (!(error instanceof ManualStepError)) throw error
+      const { status, notes } = this.#needsManualStep('then continue with', '')
+      const statements = error.statements.map((line) => `  ${visible(line)}`)
+      return { status, notes: [error.message, ...statements, ...notes, ...this.#caveats] }
+    }
   }
 
   /**
@@ -201,7 +204,9 @@ export class Stages {
     if (open.stage === 'set') {
       // Mark the entry as untested in its metadata before changing the credential. If the entry is renamed
       // mid-rotation, the metadata moves with it, while the rotation's progress stays under the old id.
-      if (rotator.set !== undefined) await recordLogin(session, subject.entry, 'untested')
+      // Adding a Snowflake key leaves the current credential as it is.
+      if (rotator.set !== undefined && subject.rule.by !== 'snowflake')
+        await recordLogin(session, subject.entry, 'untested')
       await this.#set(session, subject, rotator, change)
       return this.#advanceTo(open, 'test')
     }
@@ -217,7 +222,11 @@ export class Stages {
       .catch((error: unknown) =>
         open.stage === 'retire' ? this.#failStale(session, subject, error) : Promise.reject(error),
       )
-    if (open.stage === 'test') return this.#advanceTo(open, 'write')
+    if (open.stage === 'test') {
+      if (movesToKey(subject))
+        for (const note of await testNewValue(session, subject, change, this.#options)) this.#caveats.add(note)
+      return this.#advanceTo(open, 'write')
+    }
     await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change)
     for (const note of (await rotator.confirmRetired?.(change)) ?? []) this.#caveats.add(note)
@@ -277,21 +286,6 @@ export class Stages {
     if (holds(subject, change.next) || (open.written.length === 0 && holds(subject, change.old)))
       return { subject, change }
     throw changedMeanwhile(session, subject.entry, 'value')
-  }
-
-  async #newValue(policy: PasswordPolicy | undefined): Promise<Sensitive<string> | undefined> {
-    const { entry, rule, content } = this.#subject
-    if (rule.by === 'hand') {
-      const value = await this.#options.value?.(`new ${visible(rule.field)} of ${titleOf(entry)}`)
-      const after = value === undefined ? content.fields : new Map([...content.fields, [rule.field, value]])
-      for (const text of checkValues(entry, content.fields, after)) warn(this.#session.observer, text)
-      return value
-    }
-    const declared = entry.declared?.fields.get(rule.field)
-    const recipe = declared?.kind === 'generate' ? declared : DEFAULT_RECIPE
-    if (policy === undefined) return generateValue(recipe, randomBytes)
-    const isDefault = recipe.alphabet === DEFAULT_RECIPE.alphabet && recipe.length >= DEFAULT_RECIPE.length
-    return fittingValue(policy, () => generateValue(isDefault ? widened(recipe, policy) : recipe, randomBytes))
   }
 
   #advanceTo(open: OpenRotation, stage: Stage): Promise<void> {

@@ -6,7 +6,7 @@ import { decidingPath, fieldsOf, mergeMarks, type RotationRule, textOf, writtenV
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
-import { type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
+import { type Changes, type Content, differences, isSame, readContent } from '../../core/entries/content.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { findEntry, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { withStoredCopies } from '../../core/entries/stored-copies.ts'
@@ -14,10 +14,11 @@ import { firstMarks, mark } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
-import { suggestDeclaration } from './declaration.ts'
+import { suggestDeclaration, whyNoRule } from './declaration.ts'
 import { type Written, type Change, type Credential } from '../../core/rotation/record.ts'
 import { type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { lacksKey, snowflakeRotator } from './model/snowflake.ts'
 
 export interface Subject {
   readonly entry: Entry
@@ -33,16 +34,35 @@ export async function readSubject(session: Session, name: string): Promise<Subje
   const content = await readWhole(session, entry)
   const texts = textsOf(content)
   const value = texts.get(rule.field)
+  if (rule.by === 'snowflake') {
+    const others = new Map([['password', texts.get('password')]])
+    return { entry, rule, content, current: { login: '', value: value ?? sensitive(''), others } }
+  }
   if (value === undefined) throw entryMissingError(session, entry)
   const login = rule.by === 'postgres' || rule.by === 'mysql' ? texts.get('login')?.reveal() : undefined
   return { entry, rule, content, current: { login: login ?? '', value } }
+}
+
+/** Whether the next rotation moves a Snowflake connection from its password to a key. */
+export function movesToKey({ rule, current }: Subject): boolean {
+  return rule.by === 'snowflake' && lacksKey(current)
+}
+
+/** Whether the rule's method cannot log in with the current value. Snowflake's SQL API takes no password. */
+export function isTestedByHand(subject: Subject): boolean {
+  return subject.rule.by === 'hand' || movesToKey(subject)
 }
 
 /** @throws {CommandError | VaultError} */
 export async function ruleOf(session: Session, entry: Entry): Promise<RotationRule> {
   const { declared } = entry
   if (declared?.rotate !== undefined) return declared.rotate
-  const { isWhole, lines } = suggestDeclaration(entry, (await readWhole(session, entry)).fields)
+  const { fields } = await readWhole(session, entry)
+  const noRule = (hint: string) =>
+    new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, { hint })
+  const instead = whyNoRule(entry, fields)
+  if (instead !== undefined) throw noRule(instead)
+  const { isWhole, lines } = suggestDeclaration(entry, fields)
   const place = declared && decidingPath(session.hub, declared, 'rotate')
   const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
   const action =
@@ -59,9 +79,7 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
       ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
       : []),
   ]
-  throw new CommandError('rotation-no-rule', `${titleOf(entry)} has no rotation rule`, {
-    hint: hint.map(visible).join('\n'),
-  })
+  throw noRule(hint.map(visible).join('\n'))
 }
 
 /**
@@ -74,6 +92,7 @@ export async function testAtProvider(
   subject: Subject,
   isThorough = true,
 ): Promise<Expiry | undefined> {
+  if (isTestedByHand(subject)) return undefined
   const { verify, test } = await rotatorOf(session, { ...subject, rule: { ...subject.rule, admin: undefined } })
   const storedAt = subject.entry.stored?.versions.at(-1)?.createdAt ?? Date.now()
   if (verify !== undefined) return verify(subject.current, { storedAt, isThorough })
@@ -95,11 +114,19 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
   if (adminEntry !== undefined && adminEntry.declared === undefined)
     throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
+  if (by === 'snowflake') return snowflakeRotator(textsOf(content), adminFields, users[0])
   return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
 }
 
-export function holds({ current }: Subject, { login, value }: Credential): boolean {
-  return current.login === login && isSame(current.value, value)
+export function holds({ current, content }: Subject, { login, value, others }: Credential): boolean {
+  const hasOthers = [...(others ?? [])].every(([name, one]) => isSame(content.fields.get(name), one))
+  return hasOthers && current.login === login && isSame(current.value, value)
+}
+
+/** The changes that put a credential into the entry. */
+export function changesOf({ field, users }: RotationRule, { login, value, others }: Credential): Changes {
+  const changes = new Map(others).set(field, value)
+  return users.length === 2 ? changes.set('login', sensitive(login)) : changes
 }
 
 export function changedMeanwhile(session: Session, entry: Entry, what: 'value' | 'rule'): CommandError {
@@ -117,8 +144,7 @@ export async function writeNew(session: Session, subject: Subject, { next }: Cha
   const { client, mount, hub } = session
   const { content, rule } = subject
   const entry = await withStoredCopies(session, subject.entry)
-  const changes = new Map([[rule.field, next.value]])
-  if (rule.users.length === 2) changes.set('login', sensitive(next.login))
+  const changes = changesOf(rule, next)
   if (holds(subject, next)) await finishMark(session, subject, [...changes.keys()])
   else {
     const changed = await changeFields(session, { entry, content, changes }, { ...session, approve: async () => true })

@@ -73,7 +73,9 @@ async function refreshOtherTimers(session: Session & PreviewOptions): Promise<vo
  * entries.
  */
 export async function warnOfSharedUsers(session: Session): Promise<void> {
-  for (const entry of session.hub.entries.filter(({ rotate }) => rotate?.by === 'postgres' || rotate?.by === 'mysql')) {
+  for (const entry of session.hub.entries.filter(({ rotate }) =>
+    ['postgres', 'mysql', 'snowflake'].includes(rotate?.by ?? ''),
+  )) {
     try {
       await requireOwnUser(session, await readSubject(session, `connection:${entry.id}`))
     } catch (error) {

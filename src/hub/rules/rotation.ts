@@ -11,6 +11,7 @@ import type { RuleContext } from './rule.ts'
 import { derived } from '../../base/collections/derived.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { findProject } from '../layout.ts'
+import { fieldsKeptByRule, isKeptInVault, SNOWFLAKE_TARGET } from '../rotation-methods.ts'
 
 const entriesById = derived(({ entries }: Hub) => groupBy(entries, ({ id }) => id))
 
@@ -32,6 +33,7 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
     const wrong =
       rotate &&
       (projectFileProblem(hub, entry, rotate) ??
+        snowflakeProblem(entry, rotate) ??
         rotatedValueProblem(hub, entry, rotate) ??
         ruleKeysProblem(entry, rotate) ??
         adminProblem(hub, entry, rotate))
@@ -47,6 +49,7 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
   // A rotation sends these fields to the database host, which the team controls. If one of the fields referenced
   // another project's secret, the team could capture that secret.
   const sent = by === 'postgres' || by === 'mysql' ? ['host', 'login', 'schema'] : []
+  if (by === 'snowflake') sent.push(...[...entry.fields.keys()].filter((name) => SNOWFLAKE_TARGET.test(name)))
   const borrowed = sent.find(
     (one) => ['env', 'file', 'vault'].includes(entry.fields.get(one)?.kind ?? '') && !isOverridden(entry, one),
   )
@@ -64,21 +67,22 @@ function projectFileProblem(hub: Hub, entry: DeclaredEntry, { by, admin, command
 
 function rotatedValueProblem(
   hub: Hub,
-  { external, fields, path, id }: DeclaredEntry,
-  { field, users }: RotationRule,
+  entry: DeclaredEntry,
+  { field, fields: rotated = [field], users }: RotationRule,
 ): RotationProblem {
+  const { external, fields, path, id } = entry
   if (external)
     return [
       'cannot rotate an external entry, because its value is set outside plenum.yaml',
-      'replace `external: true` with the fields of the entry',
+      'replace `external: true` with the fields of the entry. To see them, remove the rule and run `plenum rotate ID`',
     ]
-  if (!fields.has(field))
+  if (!rotated.every((one) => fields.has(one) || fieldsKeptByRule(entry).includes(one)))
     return [
       'the field to rotate is not declared',
       'declare the value to rotate as a separate field, and set rotate.field to the name of that field',
     ]
-  const changing = users.length === 2 ? [field, 'login'] : [field]
-  const decided = changing.find((one) => !['generate', 'prompt'].includes(fields.get(one)?.kind ?? ''))
+  const changing = users.length === 2 ? [field, 'login'] : rotated
+  const decided = changing.find((one) => !isKeptInVault(entry, one))
   if (decided !== undefined)
     return [
       `after a rotation, the next \`plenum apply\` would restore the old value of the ${decided} field`,
@@ -100,7 +104,20 @@ function rotatedValueProblem(
   )
 }
 
-function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, command }: RotationRule): RotationProblem {
+function snowflakeProblem({ kind, fields }: DeclaredEntry, { by, field, users }: RotationRule): RotationProblem {
+  if (by !== 'snowflake') return undefined
+  if (kind !== 'connection' || fields.has('uri') || fields.has('extra') || !field.endsWith('private_key_content'))
+    return [
+      '`by: snowflake` can only rotate the private key of a connection whose fields are declared one by one',
+      'remove the rule, and run `plenum rotate ID` to see the declaration',
+    ]
+  return users.length > 1 ? ['`by: snowflake` takes one user', 'a Snowflake user has two keys to alternate'] : undefined
+}
+
+function ruleKeysProblem({ kind }: DeclaredEntry, rule: RotationRule): RotationProblem {
+  const { by, field, fields = [], admin, users, command } = rule
+  if (fields.length > 1 && by !== 'hand')
+    return ['only `by: hand` can rotate a list of fields', 'set rotate.field to one field']
   const isDatabase = by === 'postgres' || by === 'mysql'
   if ((by === 'command') !== command.length > 0)
     return [
@@ -109,9 +126,9 @@ function ruleKeysProblem({ kind }: DeclaredEntry, { by, field, admin, users, com
     ]
   if (isDatabase && (kind !== 'connection' || field !== 'password'))
     return [`\`by: ${by}\` can only rotate the password of a connection`, 'use  by: command']
-  if ((admin !== undefined) !== users.length > 0 || (admin !== undefined && !isDatabase))
+  if ((admin !== undefined) !== users.length > 0 || (admin !== undefined && !isDatabase && by !== 'snowflake'))
     return [
-      '`admin` and `users` must be used together, and only with `by: postgres` or `by: mysql`',
+      '`admin` and `users` must be used together, and only with `by: postgres`, `by: mysql` or `by: snowflake`',
       'for example  { by: postgres, admin: dba, users: [a, b] }',
     ]
   return undefined

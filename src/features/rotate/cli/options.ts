@@ -17,7 +17,7 @@ export const ROTATE_OPTIONS = {
     help: 'test that the stored values still work, without rotating',
     conflicts: ['due', 'wait', 'after', 'retired', 'abandon'],
   },
-  '--tested': 'with --check and `by: hand`: confirm that you tested the value and it works',
+  '--tested': 'confirm that you tested the value, and skip the connection test',
   '--wait': 'wait until the old value is retired',
   '--after <time>': { help: 'retire the old value after this time, EVEN IF it is in use', parse: parseAfter },
   '--retired': 'with `by: hand`: confirm that you revoked the old value',

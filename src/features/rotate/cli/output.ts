@@ -29,15 +29,15 @@ export function listText(rotations: readonly Rotation[]): string {
   return table([['ID', 'PROJECT', 'BY', 'ROTATED', 'DUE', 'STATE'], ...rows]).join('\n')
 }
 
-export function intentText(rotation: Rotation, rule: RotationRule | undefined): string {
+export function intentText(rotation: Rotation, rule: RotationRule | undefined, fields: readonly string[] = []): string {
   if (rotation.stage !== null || rule === undefined)
     return `the rotation of ${titleOf(rotation)} is at stage ${rotation.stage}`
-  const { by, field, users } = rule
+  const { by, users } = rule
   const endsAtOnce = (by === 'postgres' || by === 'mysql') && users.length < 2
   const risk = endsAtOnce
     ? '; the old value stops working immediately, so a task that has just read the old value will fail to log in'
     : ''
-  return `${titleOf(rotation)} will get a new ${visible(field)}${risk}`
+  return `${titleOf(rotation)} will get a new ${by === 'snowflake' ? 'key pair' : visible(fields.join(' and '))}${risk}`
 }
 
 const STATUS: Readonly<Record<Rotated['status'], string>> = {

@@ -22,15 +22,15 @@ import type { RotateFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
 const SET_UP = 'run this command with the `operator` role'
-const NO_RULES = 'no entry has a rotation rule; add one such as `rotate: { every: 90d, by: postgres }` in plenum.yaml'
+const NO_RULES = 'no entry has a rotation rule; run `plenum rotate ID` to see the rule for an entry'
 
 export async function rotate(options: RotateFlags, screen: Screen, id: string | undefined): Promise<number> {
   const { due = false, abandon = false, after: afterMs, wait, retired, auditLog } = options
   requireCompatibleFlags(options, id)
   const hub = openHub(options, screen, 'unchecked')
   if (options.schedule !== undefined) return schedule(hub, options, screen)
-  const approve: RotateOptions['approve'] = async (rotation, rule) => {
-    screen.say(intentText(rotation, rule))
+  const approve: RotateOptions['approve'] = async (rotation, rule, fields) => {
+    screen.say(intentText(rotation, rule, fields))
     return confirmOrFail(
       `${abandon ? 'abandon the rotation of' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
       options,
@@ -44,7 +44,12 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
       return check(hub, { ...how, names: id === undefined ? undefined : [id], tested: options.tested }, screen, dryRun)
     if (id === undefined) return (due ? allDue : list)(hub, how, screen, dryRun)
     const value = (question: string) => enterValue(question, true, screen, signal)
-    const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, { ...how, value })
+    const rotated = await (abandon ? abandonRotation : rotateEntry)(hub, id, {
+      ...how,
+      value,
+      asksEachField: screen.io.stdin.isTTY === true,
+      tested: options.tested,
+    })
     if (dryRun !== undefined) return concludePreview([rotated], [], screen, dryRun)
     screen.print(screen.calls(outcomeText(rotated)))
     screen.document(rotated)
@@ -89,8 +94,7 @@ function requireCompatibleFlags(
 ): void {
   const wrong = (message: string): CommandError => usageError(message, 'see `plenum rotate --help` for examples')
   if (due === true && id !== undefined) throw wrong('specify an id or --due, not both')
-  if (flags.tested === true && (flags.check !== true || id === undefined))
-    throw wrong('--tested requires --check and an id')
+  if (flags.tested === true && id === undefined) throw wrong('--tested requires an id')
   if (due !== true && schedule !== undefined) throw wrong('--schedule requires --due')
   if ((due ?? id) === undefined && (wait ?? after ?? retired ?? abandon) !== undefined) throw wrong('missing entry id')
 }

@@ -81,3 +81,13 @@ export class BlockedError extends RejectedError {
 
 /** The database or service did not accept the new value, and a test confirmed that the old value still works. */
 export class UnchangedError extends ProviderError {}
+
+/** The rotation can continue once an administrator has run these statements, which contain no secret. */
+export class ManualStepError extends ProviderError {
+  readonly statements: readonly string[]
+
+  constructor(message: string, statements: readonly string[]) {
+    super(message)
+    this.statements = statements
+  }
+}
