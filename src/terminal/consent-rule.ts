@@ -63,7 +63,7 @@ export function probeAction({ trust, yes, interactive, processEnv }: ConsentSitu
   return interactive && yes !== true && !isInPipeline(processEnv) ? 'ask' : 'refuse'
 }
 
-function isInPipeline(env: NodeJS.ProcessEnv): boolean {
+export function isInPipeline(env: NodeJS.ProcessEnv): boolean {
   return CI_VARIABLES.some((name) => isSet(name, env))
 }
 

@@ -1,4 +1,5 @@
 import type { FindingCode } from '../../base/findings/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
 import { CodedError } from '../../base/findings/coded-error.ts'
 
 export type Failure =
@@ -31,4 +32,6 @@ export class AirflowDatabaseError extends CodedError<FindingCode> {
   override readonly name = 'AirflowDatabaseError'
   /** The kind of failure, if the driver's error was recognised. */
   failure: Failure | undefined
+  /** The driver's own message, which may quote a secret. */
+  driverMessage: Sensitive<string> | undefined
 }

@@ -4,6 +4,7 @@
  * Invariant: only the driver's error code is passed on, and `cause` is never set. The rest of a driver's error can leak
  * data, such as user names, whole rows or (in MySQL) the SQL statement.
  */
+import { sensitive } from '../../base/sensitive/index.ts'
 import type { FindingCode } from '../../base/findings/index.ts'
 import { AirflowDatabaseError, type Failure } from './errors.ts'
 
@@ -102,6 +103,11 @@ export interface Attempt {
 /** Converts a driver's error to an `AirflowDatabaseError`. An `AirflowDatabaseError` is returned unchanged. */
 export function failureOf(error: unknown, attempt: Attempt): AirflowDatabaseError {
   if (error instanceof AirflowDatabaseError) return error
+  const driverMessage = error instanceof Error ? sensitive(error.message) : undefined
+  return Object.assign(classify(error, attempt), { driverMessage })
+}
+
+function classify(error: unknown, attempt: Attempt): AirflowDatabaseError {
   const code = codeOf(error)
   const failure = failureFor(code)
   if (failure === undefined) {

@@ -20,7 +20,7 @@ const HINT = 'specify a Python interpreter that has Airflow installed'
 /** Runs `python` with `env`, but without the Vault credentials in it. */
 export function localWorkload(python: string, env: NodeJS.ProcessEnv): Workload {
   return launchedWorkload(
-    { name: `interpreter ${shown(python)}`, component: 'all', project: undefined },
+    { name: `interpreter ${shown(python)}`, component: 'all', project: undefined, runsAsUser: true },
     { program: python, args: ['-'], env: withoutLogins(env), hint: HINT },
   )
 }

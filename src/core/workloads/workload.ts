@@ -10,6 +10,8 @@ export interface Workload {
   readonly component: Component
   /** With `teams: apart`, the project whose tasks run here, if the deployment says so. */
   readonly project: string | undefined
+  /** True for an interpreter that runs as Plenum's user, with no sign that Airflow runs as that user too. */
+  readonly runsAsUser?: true
   /** Sends `program` to the standard input of the workload's Python. Rejects only if `signal` aborts. */
   runPython(program: Sensitive<string>, limits: RunLimits): Promise<PythonRun>
 }
