@@ -31,7 +31,7 @@ export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project):
 
 function entryOf(
   { folder }: Hub,
-  { project: _project, at: _at, override: _override, shape: _shape, fields, ...rest }: DeclaredEntry,
+  { project: _project, at: _at, override: _override, shape: _shape, test: _test, fields, ...rest }: DeclaredEntry,
 ): CatalogEntry {
   const named = [...fields].map(([name, one]) => [
     name,

@@ -62,6 +62,8 @@ export interface DeclaredEntry {
   readonly fields: Fields
   /** How the entry's value is rotated. Default: no rotation. */
   readonly rotate?: RotationRule
+  /** How a connection is tested. Default: with its provider's hook or the built-in test. */
+  readonly test?: DeclaredTest
   /** True if `airflow.options` maps `core.fernet_key` to this entry. Airflow reads its `value` field. */
   readonly isFernetKey?: true
   /** The variables under the project's `env_vars` that take their value from this entry. Default: none. */
@@ -69,6 +71,16 @@ export interface DeclaredEntry {
   readonly at: Position
   /** The current environment's override of this entry, if any. It is already applied to `fields`. */
   readonly override?: Override
+}
+
+/** Has at most one of `path` and `call`. */
+export interface DeclaredTest {
+  /** Appended to the base URL of an HTTP connection. */
+  readonly path?: string | undefined
+  /** `module:Class.method` or `module:function`. */
+  readonly call?: string | undefined
+  /** The signing secrets that may be sent, by dotted field name. */
+  readonly send?: readonly string[] | undefined
 }
 
 export interface EnvVar {

@@ -199,7 +199,7 @@ export {
   pipelinesOf,
 } from './pipeline-roles.ts'
 export { isPlainName, pipelineKeys } from './rules/pipelines.ts'
-export type { RotationRule } from './hub.ts'
+export type { DeclaredTest, RotationRule } from './hub.ts'
 export { DEFAULT_RECIPE } from './alphabets.ts'
 export { denialsIn, hasDenial, REVOCATION_HEAD, withDenial, withoutDenials } from './denials.ts'
 export { problemsOfData, problemsOfFields, problemsOfResolved, type ValueProblem } from './value-problems.ts'

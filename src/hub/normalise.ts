@@ -20,6 +20,7 @@ import { overridesLocation } from './overrides.ts'
 import { platformLogin, teamLogins } from './platform-login.ts'
 import { parsePort } from './port.ts'
 import { readEnvVars, withEnvVars } from './read-env-vars.ts'
+import { readDeclaredTest } from './declared-test.ts'
 import { isRotationRule, readRotationRule } from './rotation-rule.ts'
 import { readSharedVariable, sharingOf } from './sharing.ts'
 import {
@@ -196,8 +197,12 @@ class EntryReader {
     this.#field('port', port, 'port', [...path, 'port'], fields)
     this.#json(['extra'], written.extra ?? {}, [...path, 'extra'], fields)
     const declared = { kind: 'connection', id, project, ...sharingOf(written, path, this.#document.findings) } as const
+    const test =
+      written.test === undefined
+        ? undefined
+        : readDeclaredTest(written.test, written.conn_type, [...path, 'test'], this.#document.findings)
     this.#add(
-      Object.assign(declared, pathsOfObject(this.#hub, 'connection', declared)),
+      Object.assign(declared, pathsOfObject(this.#hub, 'connection', declared), test && { test }),
       written.external === true,
       fields,
       path,

@@ -4,7 +4,7 @@
  * Connections and service secrets are merged key by key, and so is a connection's `extra`. `null` removes a key. Deeper
  * levels are not merged, so the keys of two references are never mixed. An override replaces a variable entirely. An
  * override that switches an entry between `external`, `uri` and individual fields also replaces the whole entry.
- * Sharing settings are kept unless the override changes them.
+ * Sharing settings and a connection's `test` are kept unless the override changes them.
  */
 import type { Json } from '../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
@@ -33,9 +33,14 @@ export function mergeEntry(section: string, base: Json | undefined, over: Json, 
   const isConnection = section === 'connections'
   const changesForm =
     over['external'] === true ||
-    (base['external'] === true && !Object.entries(over).every(isSharing)) ||
+    (base['external'] === true &&
+      !Object.entries(over).every((pair) => isSharing(pair) || (isConnection && pair[0] === 'test'))) ||
     (isConnection && ('uri' in base ? 'conn_type' in over : 'uri' in over))
-  if (changesForm) return { value: { ...sharing, ...over } }
+  if (changesForm && !isConnection) return { value: { ...sharing, ...over } }
+  if (changesForm) {
+    const { test = base['test'] ?? null, ...rest } = over
+    return { value: { ...sharing, ...rest, ...(test !== null && { test }) } }
+  }
 
   const parts = new Map<string, boolean>()
   const merge = (below: Mapping, above: Mapping, keys: readonly string[]): Mapping => {

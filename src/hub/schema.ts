@@ -10,6 +10,7 @@ import type { Json } from '../base/sensitive/index.ts'
 import { AGENT, AGENT_KEYS } from './agent-schema.ts'
 import { MAINTENANCE, MAINTENANCE_KEYS } from './maintenance-schema.ts'
 import { MIN_CHARACTERS, alphabetOf, DEFAULT_RECIPE } from './alphabets.ts'
+import { TEST } from './declared-test.ts'
 import { DIFFERENCES } from './differences-schema.ts'
 import { ENV_VAR_KEYS, ENV_VARS } from './env-vars-schema.ts'
 import { FILE_ENCODINGS, LAST_NEWLINES } from './file-text.ts'
@@ -186,6 +187,7 @@ const connection = z
         'Additional settings for the connection type. Values keep their types. At any depth, a mapping whose only key is env, file, generate, prompt or vault is a reference. To store such a mapping as data, write { literal: { env: prod } }. Secrets must be references. Use { literal: … } to mark a value as not secret.',
     }),
     rotate: ROTATE.optional(),
+    test: TEST.optional(),
     ...SHARING,
   })
   .meta({

@@ -33,6 +33,7 @@ export interface WrittenSharing {
 export interface WrittenConnection extends WrittenSharing {
   readonly external?: true | undefined
   readonly rotate?: Json | undefined
+  readonly test?: Json | undefined
   readonly uri?: WrittenCredential | undefined
   readonly conn_type?: string | undefined
   readonly description?: WrittenText | undefined

@@ -1,11 +1,13 @@
 /**
- * The part of the probe that calls `test_connection` on the connections' hooks, or else checks that their ports are open.
+ * The part of the probe that calls each connection's declared test or its hook's `test_connection`, or else checks that
+ * its port is open.
  *
  * Each attempt runs in a forked process with its own process group, which is killed on timeout. A hook can access only
- * the connection under test. Its message may contain a secret, so only the number of a matching pattern is reported.
+ * the connection under test. Its message may contain a secret, so only the number of a matching pattern is reported,
+ * unless the user asked for the message.
  */
 export const HOOKS_PART: string = String.raw`
-import functools, importlib, json, math, os, re, select, shutil, signal, socket, tempfile, time
+import asyncio, functools, importlib, inspect, json, math, os, re, select, shutil, signal, socket, tempfile, time
 
 IDENTITY = re.compile(
     r"(?!PGSSLROOTCERT$|AWS_CA_BUNDLE$)(PG[A-Z]+|(MYSQL|AWS|AZURE|ARM|GOOGLE|CLOUDSDK|VAULT|BAO|PLENUM|XDG|AIRFLOW__SECRETS_)_.*"
@@ -38,7 +40,7 @@ def http_hook(build, name, path, exchanges):
 
     def record(adapter, request, **options):
         response = send(adapter, request, **options)
-        exchanges.append((request, options, response.status_code))
+        exchanges.append((request, options, response))
         return response
 
     Session.get_redirect_target, HTTPAdapter.send = own_target, record
@@ -57,9 +59,59 @@ def anonymous_status(request, options, plain_header):
     except RequestException:
         return None
 
-def find_hook(connection, order):
+def type_of(connection):
+    return re.sub(r"^postgres(ql)?\+\w+$", "postgres", connection.conn_type or "")
+
+class Inconclusive(Exception):
+    """Its argument is the cause to report."""
+
+def call_declared(target, name, folders):
+    module, _, path = target.partition(":")
+    first, _, method = path.partition(".")
+    sys.path.extend(folders)
+    try:
+        found = getattr(importlib.import_module(module), first)
+        # Creating a hook tests nothing.
+        if inspect.isclass(found) != bool(method) or not callable(getattr(found, method) if method else found):
+            raise TypeError("expected module:Class.method or module:function")
+    except Exception as error:
+        raise Inconclusive("no-code") from error
+    if method:
+        parameters = inspect.signature(found).parameters
+        usual = getattr(found, "conn_name_attr", None)
+        key = usual if usual in parameters else next((one for one in parameters if one.endswith("conn_id")), usual)
+        result = getattr(found() if not parameters else found(**{key: name}) if key else found(name), method)()
+    else:
+        result = found(name)
+    result = asyncio.run(result) if inspect.iscoroutine(result) else result
+    is_pair = isinstance(result, tuple) and len(result) == 2 and isinstance(result[0], bool)
+    return result if is_pair else (result is not False, "the test returned False")
+
+def own_s3_endpoint(connection):
+    """The AWS hook's test asks Amazon's STS whatever endpoint_url says, unless STS has an endpoint of its own."""
+    extra = connection.extra_dejson
+    of = lambda service: ((extra.get("service_config") or {}).get(service) or {}).get("endpoint_url")
+    return None if of("sts") else of("s3") or extra.get("endpoint_url")
+
+def list_buckets(hook, endpoint):
+    from botocore.exceptions import ClientError
+    try:
+        hook.get_session().client("s3", endpoint_url=endpoint, config=hook.config, verify=hook.verify).list_buckets()
+    except ClientError as error:
+        if re.search("InvalidAccessKeyId|SignatureDoesNotMatch|Token", str(error)) or error.response["ResponseMetadata"]["HTTPStatusCode"] >= 500:
+            raise
+        raise Inconclusive("no-buckets") from error
+    return True, ""
+
+def find_hook(connection, test, order):
     """Returns what call_hook needs, or the reason why no hook can test the connection."""
-    kind = re.sub(r"^postgres(ql)?\+\w+$", "postgres", connection.conn_type or "")
+    kind = type_of(connection)
+    # Before the fork, so that the imports do not count against the time limit.
+    import_watched(kind)
+    if "call" in test:
+        with contextlib.suppress(ImportError):
+            importlib.import_module("airflow.hooks.base").BaseHook
+        return {"kind": "usable", "hook": test["call"], "tester": test["call"]}
     try:
         info = load_providers().hooks[kind]
         module, _, hook = info.hook_class_name.rpartition(".")
@@ -70,12 +122,12 @@ def find_hook(connection, order):
     if tester is None:
         return {"kind": "no-method", "hook": hook}
     if kind == "http":
-        make = lambda exchanges: http_hook(build, connection.conn_id, order["httpPath"], exchanges)
+        make = lambda exchanges: http_hook(build, connection.conn_id, test["path"], exchanges)
     elif tester in order["skipped"]:
         return {"kind": "skipped", "hook": tester}
     else:
         make = lambda _: build(**{info.connection_id_attribute_name: connection.conn_id})
-    return {"kind": "usable", "type": kind, "hook": hook, "tester": tester, "make": make}
+    return {"kind": "usable", "bases": [one.__name__ for one in build.__mro__], "hook": hook, "tester": tester, "make": make}
 
 def drop_identity(scratch):
     authorities = os.path.expanduser("~/.postgresql/root.crt")
@@ -115,29 +167,63 @@ def used_password(hook):
     finally:
         opened.close()
 
-def call_hook(connection, found, order, scratch):
-    asked, exchanges, more = set(), [], {}
+def call_provider(connection, found, test, exchanges, more):
+    if "HttpHook" in found["bases"] and test["withheld"]:
+        # It sends extra as headers.
+        withheld = [test["secrets"][name][:2] for name in test["withheld"]]
+        extra = json.dumps({key: one for key, one in connection.extra_dejson.items() if ["extra", key] not in withheld})
+        connection.extra = extra
+    hook = found["make"](exchanges)
+    if found["tester"] == "AwsGenericHook" and own_s3_endpoint(connection):
+        more["tester"] = "S3"
+        return list_buckets(hook, own_s3_endpoint(connection))
+    # SSHHook pauses between its attempts for so long that the time limit would hide the cause of a failure.
+    if hasattr(hook, "conn_retry_attempts"):
+        hook.conn_retry_attempts = 1
+    passed, message = hook.test_connection()
+    if passed is True and type_of(connection) == "postgres":
+        more["usedPassword"] = used_password(hook)
+    return passed, message
+
+def error_text(message, exchanges):
+    response = exchanges[-1][2] if exchanges else getattr(message, "response", None)
+    text = "%s: %s" % (type(message).__name__, message) if isinstance(message, BaseException) else str(message)
+    return text + " " + response.text if getattr(response, "status_code", 0) >= 400 else text
+
+def call_hook(connection, found, test, order, scratch):
+    asked, exchanges, more, cause = set(), [], {"tester": found["tester"]}, None
     if order["isolated"]:
         drop_identity(scratch)
     serve_only(connection, asked)
+    watch = SecretWatch(connection, test)
+    watch.install(type_of(connection))
     try:
-        hook = found["make"](exchanges)
-        # SSHHook pauses between its attempts for so long that the time limit would hide the cause of a failure.
-        if hasattr(hook, "conn_retry_attempts"):
-            hook.conn_retry_attempts = 1
-        passed, message = hook.test_connection()
-        if passed is True and found["type"] == "postgres":
-            more["usedPassword"] = used_password(hook)
-    except Exception as error:
+        if "call" in test:
+            passed, message = call_declared(test["call"], connection.conn_id, order["codeFolders"])
+        else:
+            passed, message = call_provider(connection, found, test, exchanges, more)
+    except Inconclusive as error:
+        passed, message, cause = False, error.__cause__, str(error)
+    except BaseException as error:
         passed, message = False, error
+    if watch.stopped:
+        return {"kind": "stopped", "cause": watch.stopped}
     if asked - {connection.conn_id} or (passed is True and not asked):
         return {"kind": "other-connection"}
+    if order["showsError"] and passed is not True:
+        own = [one for name, one in os.environ.items() if re.search("PASSWORD|SECRET(?!S)|TOKEN|_KEY", name) and len(one.strip()) >= 8]
+        more["error"] = watch.redact(error_text(message, exchanges), own)
+    if cause:
+        return {"kind": "stopped", "cause": cause, **more}
+    if "call" in test:
+        more["status"] = watch.last_status()
     if exchanges:
-        request, options, more["status"] = exchanges[-1]
+        request, options, response = exchanges[-1]
+        more["status"] = response.status_code
         if 200 <= more["status"] < 300 and not order["isolated"]:
             more["anonymous"] = anonymous_status(request, options, order["plainHeader"])
     if passed is True:
-        return {"kind": "passed", "tester": found["tester"], **more}
+        return {"kind": "passed", **more, **watch.usage("call" in test or more["tester"] == "S3")}
     matches = (index for index, pattern in enumerate(order["patterns"]) if re.search(pattern, str(message)[:2000], re.I))
     return {"kind": "failed", "pattern": next(matches, None), **more}
 
@@ -202,8 +288,8 @@ def run_attempts(attempts, order):
 def connection_to_test(test, connections, key):
     """Returns None for other values than Vault's: the user has not agreed to them, and old ones can lock an account."""
     if "fields" in test:
-        from airflow.sdk.definitions.connection import Connection
-        return Connection(conn_id=test["id"], **test["fields"])
+        module = sys.modules.get("airflow.sdk.definitions.connection") or sys.modules["airflow.models.connection"]
+        return module.Connection(conn_id=test["id"], **test["fields"])
     found = connections.get(test["id"])
     return found if "digests" not in test or digests_of(key, "connection", found) == test["digests"] else None
 
@@ -213,6 +299,7 @@ def extend(order, connections):
         say(kind="remote-executor")
         if order["isScheduler"]:
             return
+    order.setdefault("codeFolders", [os.path.expanduser(conf.get("core", name)) for name in ("dags_folder", "plugins_folder")])
     scratch = None
     if order["isolated"]:
         scratch = tempfile.mkdtemp(prefix="plenum-hooks-")
@@ -222,11 +309,11 @@ def extend(order, connections):
         name, connection = test["id"], connection_to_test(test, connections, order["key"])
         if connection is not None:
             addresses[name] = test["address"]
-            results[name] = find_hook(connection, order) if test["callsHook"] else {"kind": "not-called"}
+            results[name] = find_hook(connection, test, order) if test["callsHook"] else {"kind": "not-called"}
             if results[name]["kind"] == "usable":
-                calls[name] = functools.partial(call_hook, connection, results[name], order, scratch)
+                calls[name] = functools.partial(call_hook, connection, results[name], test, order, scratch)
     for name, result in run_attempts(calls, order).items():
-        results[name] = {"hook": results[name]["hook"], **result}
+        results[name] = {**result, "hook": results[name]["hook"]}
 
     # Plenum's built-in tests follow an isolated run, so there the port only explains a hook's failure.
     unproven = {name for name in (calls if order["isolated"] else results) if results[name]["kind"] != "passed"}

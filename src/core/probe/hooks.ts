@@ -7,6 +7,7 @@ import type { Workload } from '../workloads/workload.ts'
 import type { ProbeAnswer } from './answer.ts'
 import { HOOKS_PART } from './hooks-part.ts'
 import { runProbe } from './run.ts'
+import { SECRET_USE_PART } from './secret-use-part.ts'
 
 export const CONCURRENT_TESTS = 8
 
@@ -15,9 +16,19 @@ export interface HookTest {
   /** Tried unless the hook's test passes. */
   readonly address: { readonly host: string; readonly port: number } | null
   readonly callsHook: boolean
+  /** The project's code to call instead of the provider's hook. */
+  readonly call?: string
+  /** What HttpHook appends to the base URL. */
+  readonly path: string
+  /** The keys that lead to each secret, by dotted field name. */
+  readonly secrets: Readonly<Record<string, readonly string[]>>
+  /** The secrets that must not be sent. */
+  readonly withheld: readonly string[]
+  /** Whether secrets may be sent over plain HTTP. */
+  readonly allowsPlain: boolean
   /** If given, a connection with other values is not tested. */
   readonly digests?: Readonly<Record<string, string>>
-  /** Replaces the lookup. Only a running task can ask Airflow 3's API server. */
+  /** Replaces the lookup, for values that are not stored yet or that tasks get from Airflow 3's API server. */
   readonly served?: ReadConnection
 }
 
@@ -34,7 +45,9 @@ export interface HookRules {
 export interface HooksOrder extends HookRules {
   readonly key: FingerprintKey
   readonly tests: readonly HookTest[]
-  readonly httpPath: string | undefined
+  readonly showsError?: boolean | undefined
+  /** Where the project's modules are. Default: Airflow's folders for DAGs and plugins. */
+  readonly codeFolders?: readonly string[]
   /** For each attempt. */
   readonly timeoutMs: number
   /** Hides the user's own credentials from the hooks. */
@@ -46,20 +59,30 @@ export type HookResult = {
   /** The HTTP status with and without credentials. */
   readonly status?: number | undefined
   readonly anonymous?: number | undefined
+  /** Only with `showsError`. */
+  readonly error?: string | undefined
 } & (
   | PassedHook
+  | { readonly kind: 'stopped'; readonly hook: string; readonly cause: StopCause }
   | { readonly kind: 'failed'; readonly hook: string; readonly pattern?: number | undefined }
   | { readonly kind: 'timeout' | 'no-method' | 'skipped' | 'other-connection'; readonly hook: string }
   | { readonly kind: 'no-provider' | 'not-called' }
 )
 
+const STOP_CAUSES = ['signing', 'plain', 'redirect', 'no-code', 'no-buckets'] as const
+export type StopCause = (typeof STOP_CAUSES)[number]
+
 interface PassedHook {
   readonly kind: 'passed'
   readonly hook: string
-  /** The class that defines `test_connection`. */
+  /** The class that defines `test_connection`, the declared call, or `S3` for a listing of buckets. */
   readonly tester: string
   /** Known only for PostgreSQL. */
   readonly usedPassword?: boolean | undefined
+  /** The secrets that a server was seen to accept. */
+  readonly used: readonly string[]
+  /** Whether other secrets were sent, but only to an endpoint that did not require them. */
+  readonly isPublic: boolean
 }
 
 export type HooksAnswer = ProbeAnswer & {
@@ -75,12 +98,21 @@ const COMMON = z.object({
   port: z.enum(['open', 'dns', 'refused', 'timeout']).optional(),
   status: number,
   anonymous: number,
+  error: z.string().optional(),
 })
 const RECORD = z.object({
   kind: z.literal('hook'),
   id: z.string(),
   result: z.union([
-    COMMON.extend({ kind: z.literal('passed'), hook, tester: hook, usedPassword: z.boolean().optional() }),
+    COMMON.extend({
+      kind: z.literal('passed'),
+      hook,
+      tester: hook,
+      usedPassword: z.boolean().optional(),
+      used: z.array(z.string()),
+      isPublic: z.boolean(),
+    }),
+    COMMON.extend({ kind: z.literal('stopped'), hook, cause: z.enum(STOP_CAUSES) }),
     COMMON.extend({ kind: z.literal('failed'), hook, pattern: number }),
     COMMON.extend({ kind: z.enum(['timeout', 'no-method', 'skipped', 'other-connection']), hook }),
     COMMON.extend({ kind: z.enum(['no-provider', 'not-called']) }),
@@ -88,16 +120,17 @@ const RECORD = z.object({
 })
 
 export async function probeHooks(workload: Workload, order: HooksOrder, signal: AbortSignal): Promise<HooksAnswer> {
-  const { key, tests, skipped, patterns, plainHeader, httpPath = '', timeoutMs, isolated } = order
+  const { key, tests, skipped, patterns, plainHeader, showsError = false, codeFolders, timeoutMs, isolated } = order
   const extension = {
-    program: HOOKS_PART,
+    program: SECRET_USE_PART + HOOKS_PART,
     order: {
       key: key.reveal().toString('hex'),
       tests: tests.map(({ served, ...test }) => ({ ...test, ...(served && { fields: fieldsOf(served) }) })),
       skipped,
       patterns: patterns.map(({ source }) => source),
       plainHeader: plainHeader.source,
-      httpPath,
+      showsError,
+      ...(codeFolders && { codeFolders }),
       timeout: timeoutMs / 1000,
       concurrency: CONCURRENT_TESTS,
       isolated,

@@ -8,11 +8,10 @@ import { addressOf } from './model/address.ts'
 import { planLogin } from './model/database.ts'
 import { planRequest } from './model/http.ts'
 import { NO_ADDRESS, outcomeOf, PORT_OPEN, type TestOutcome } from './model/result.ts'
-import { fieldOf, type Subject } from './model/subject.ts'
-import { type Limits, probe } from './reach.ts'
+import type { Subject } from './model/subject.ts'
+import { type AttemptOptions, type Limits, probe } from './reach.ts'
 
-export interface BuiltinOptions extends Limits {
-  readonly httpPath?: string | undefined
+export interface BuiltinOptions extends AttemptOptions {
   readonly env: NodeJS.ProcessEnv
 }
 
@@ -23,18 +22,20 @@ export function hasBuiltinLogin(type: string): type is 'postgres' | 'mysql' | 'h
 export async function testBuiltin(subject: Subject, options: BuiltinOptions): Promise<TestOutcome> {
   const { type } = subject
   if (!hasBuiltinLogin(type)) return testReachability(subject, options, null)
-  const plan = type === 'http' ? planRequest(subject, options.httpPath) : planLogin(type, subject)
+  const plan = type === 'http' ? planRequest(subject) : planLogin(type, subject)
   switch (plan.kind) {
     case 'invalid':
       return outcomeOf('builtin', plan.verdict)
+    case 'unsafe': {
+      const outcome = await testReachability(subject, options, null)
+      return outcome.status === 'failed' ? outcome : { ...outcome, ...plan.verdict }
+    }
     case 'unsupported':
       return testReachability(subject, options, plan.reason)
     case 'request':
       return outcomeOf('builtin', await testRequest(plan, options.env, options))
-    case 'login': {
-      const verdict = await testLogin(plan.dsn, fieldOf(subject, 'password') !== '', options)
-      return outcomeOf('builtin', verdict.status === 'ok' ? (plan.caveat ?? verdict) : verdict)
-    }
+    case 'login':
+      return outcomeOf('builtin', await testLogin(plan.dsn, subject, plan.caveat, options))
   }
 }
 

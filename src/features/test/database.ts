@@ -1,10 +1,18 @@
 /** The built-in test for PostgreSQL and MySQL: logs in and runs `SELECT 1`. */
 import { AirflowDatabaseError, onServer, type ServerDsn } from '../../airflow/db/index.ts'
-import { databaseFailure } from './model/database.ts'
+import { databaseFailure, postgresPassword } from './model/database.ts'
 import { FAILURES, PASSWORD_NOT_USED, passed, type Verdict } from './model/result.ts'
-import { type Limits, probe } from './reach.ts'
+import { redactError, requireUsed } from './model/secrets.ts'
+import { fieldOf, type Subject } from './model/subject.ts'
+import { type AttemptOptions, probe } from './reach.ts'
 
-export async function testLogin(dsn: ServerDsn, hasPassword: boolean, limits: Limits): Promise<Verdict> {
+export async function testLogin(
+  dsn: ServerDsn,
+  subject: Subject,
+  caveat: Verdict | undefined,
+  limits: AttemptOptions,
+): Promise<Verdict> {
+  const password = dsn.kind === 'postgres' ? postgresPassword(subject) : 'password'
   try {
     const session = await onServer(
       dsn,
@@ -14,10 +22,13 @@ export async function testLogin(dsn: ServerDsn, hasPassword: boolean, limits: Li
       },
       limits.timeoutMs,
     )
-    return session.usedPassword === false && hasPassword ? PASSWORD_NOT_USED : passed('logged in and ran SELECT 1')
+    if (session.usedPassword === false && fieldOf(subject, password) !== '') return PASSWORD_NOT_USED
+    return caveat ?? requireUsed(subject, passed('logged in and ran SELECT 1'), [password])
   } catch (error) {
     if (!(error instanceof AirflowDatabaseError)) throw error
-    if (error.failure !== 'timeout') return databaseFailure(error)
+    const text = limits.showsError ? error.driverMessage?.reveal() : undefined
+    if (error.failure !== 'timeout')
+      return { ...databaseFailure(error), ...(text && { error: redactError(subject, text) }) }
     const [{ path: host, port }] = dsn.endpoints
     return (await probe({ host, port }, limits)) ?? FAILURES.silent
   }

@@ -1,7 +1,7 @@
 /** Tests connections from this machine: with Airflow's hooks if Airflow is installed, or else with the built-in tests. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { inSession } from '../../core/entries/find.ts'
+import { inSession, type Session } from '../../core/entries/find.ts'
 import { CONCURRENT_TESTS, type HookResult } from '../../core/probe/hooks.ts'
 import { TRUST_HINT } from '../../core/runtime/consent.ts'
 import {
@@ -14,13 +14,14 @@ import {
 import { type OperationOptions, warn, withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { hasBuiltinLogin, testBuiltin, testReachability } from './builtin.ts'
-import { confirmLocalAccess, isTrustedLocation, NO_CONSENT } from './consent.ts'
-import { callHooks, type LocalAirflow } from './hooks.ts'
+import { consentRefusal, isTrustedLocation } from './consent.ts'
+import { callHooks, callHooksWith, type LocalAirflow } from './hooks.ts'
 import type { FoundConnection } from './lookup.ts'
 import { USE_AIRFLOW } from './model/database.ts'
 import { checkHookUsable, combineHttpOutcomes, interpretHookResult, isForHook } from './model/hooks.ts'
 import { failed, outcomeOf, type TestOutcome } from './model/result.ts'
 import type { Subject } from './model/subject.ts'
+import { callRefusal } from './model/workloads.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
 
 export interface TestOptions extends OperationOptions {
@@ -28,11 +29,11 @@ export interface TestOptions extends OperationOptions {
   readonly python?: string | false | undefined
   /** The timeout for each connection attempt. */
   readonly timeoutMs: number
-  /** The path to request for HTTP connections, relative to their base URL. */
-  readonly httpPath?: string | undefined
+  /** Adds the server's error to a result. */
+  readonly showsError?: boolean | undefined
 }
 
-type HookAnswer = HookResult | 'no-consent' | 'not-found'
+type HookAnswer = HookResult | 'not-found'
 
 const NOT_FOUND = outcomeOf(
   'airflow',
@@ -46,16 +47,24 @@ export async function testFromHere(
 ): Promise<{ airflow: LocalAirflow | null; outcomes: ReadonlyMap<FoundConnection, TestOutcome> }> {
   const { observer, signal, python: named } = options
   if (connections.length === 0) return { airflow: null, outcomes: new Map() }
-  const forHooks = connections.filter(({ subject }) => isForHook(subject))
+  // Why a connection's hook is not called, and why it gets no built-in login either.
+  const [skipped, refused] = [
+    new Map<FoundConnection, string | undefined>(),
+    new Map<FoundConnection, string | undefined>(),
+  ]
+  for (const one of connections)
+    skipped.set(one, callRefusal(hub.hub, one.entry.declared, { project: teamOf(hub, one), runsAsUser: true }))
+  const forHooks = connections.filter((one) => isForHook(one.subject) && skipped.get(one) === undefined)
   const python = named === false || forHooks.length === 0 ? undefined : (named ?? findAirflowPython(hub.env.all()))
   const airflow = python === undefined ? null : await usableAirflow(hub, python, options)
-  const answers = airflow === null ? undefined : await runHookTests(hub, airflow, forHooks, options)
+  if (airflow !== null) for (const one of forHooks) skipped.set(one, await consentRefusal(hub, one.subject, 'hook'))
+  const allowed = forHooks.filter((one) => skipped.get(one) === undefined)
+  const answers = airflow === null ? undefined : await runHookTests(hub, airflow, allowed, options)
   // Show all consent prompts before the progress line starts.
-  const refused = new Set<FoundConnection>()
   for (const one of connections) {
     // If the user already allowed the test with Airflow's hook, do not ask again for the built-in test.
-    if (!hasBuiltinLogin(one.subject.type) || typeof answers?.get(one) === 'object') continue
-    if (!(await confirmLocalAccess(hub, one.subject, 'builtin'))) refused.add(one)
+    if (hasBuiltinLogin(one.subject.type) && one.subject.test.call === undefined && !answers?.has(one))
+      refused.set(one, await consentRefusal(hub, one.subject, 'builtin'))
   }
   const results = await withStep(observer, 'test', (onProgress) => {
     let done = 0
@@ -65,7 +74,11 @@ export async function testFromHere(
       const outcome =
         answer === 'not-found'
           ? NOT_FOUND
-          : checkHookUsable(one.subject, await testOne(hub, one.subject, answer, refused.has(one), options), answer)
+          : checkHookUsable(
+              one.subject,
+              await testOne(hub, one.subject, answer ?? skipped.get(one), refused.get(one), options),
+              answer,
+            )
       onProgress((done += 1), connections.length)
       return [one, outcome] as const
     })
@@ -77,18 +90,23 @@ export async function testFromHere(
 async function testOne(
   hub: OpenHub,
   subject: Subject,
-  answer: HookResult | 'no-consent' | undefined,
-  isRefused: boolean,
+  answer: HookResult | string | undefined,
+  refusal: string | undefined,
   options: TestOptions,
 ): Promise<TestOutcome> {
-  const judged = answer === 'no-consent' ? NO_CONSENT : answer && interpretHookResult(subject, answer, 'here')
-  if (typeof judged === 'object' && subject.type !== 'http') return judged
-  if (isRefused) return testReachability(subject, options, NO_CONSENT)
+  const judged = typeof answer === 'object' ? interpretHookResult(subject, answer) : answer
+  const isDeclared = subject.test.call !== undefined
+  const isStopped = typeof answer === 'object' && answer.kind === 'stopped'
+  if (typeof judged === 'object') {
+    if (isDeclared || isStopped || subject.type !== 'http') return judged
+  } else if (isDeclared)
+    return testReachability(subject, options, judged ?? 'test.call was not run, because it needs Airflow')
+  if (refusal !== undefined) return testReachability(subject, options, refusal)
   const outcome = await testBuiltin(subject, { ...options, env: hub.env.all() })
   if (typeof judged === 'object')
     return typeof answer === 'object' ? combineHttpOutcomes(outcome, judged, answer) : judged
   // Do not suggest --airflow if Airflow was found.
-  const instead = answer === 'no-consent' ? "pass --trust to test with Airflow's own driver" : null
+  const instead = typeof answer === 'string' ? "pass --trust to test with Airflow's own driver" : null
   const hint = answer !== undefined && outcome.hint === USE_AIRFLOW ? instead : outcome.hint
   return { ...outcome, hint, note: [judged ?? [], outcome.note ?? []].flat().join('; ') || null }
 }
@@ -145,25 +163,25 @@ async function runHookTests(
   hub: OpenHub,
   airflow: LocalAirflow,
   found: readonly FoundConnection[],
-  { timeoutMs, httpPath, observer, signal }: TestOptions,
+  { timeoutMs, showsError, observer, signal }: TestOptions,
 ): Promise<Map<FoundConnection, HookAnswer>> {
   const answers = new Map<FoundConnection, HookAnswer>()
-  for (const one of found) if (!(await confirmLocalAccess(hub, one.subject, 'hook'))) answers.set(one, 'no-consent')
-  const allowed = found.filter((one) => !answers.has(one))
-  const teamOf = ({ entry }: FoundConnection): string | undefined =>
-    hub.hub.teams === 'apart' ? projectReading(hub.hub, entry) : undefined
-  // Use 'change' mode although the test only reads. A read-only session might load the embedded server's data without
-  // listening on a port, and Airflow's secrets backend could then not connect.
-  await inSession(hub, { observer, signal }, 'change', (session) =>
+  const run = (session?: Session): Promise<void> =>
     withStep(observer, "Airflow's hooks", async (onProgress) => {
-      for (const project of new Set(allowed.map(teamOf))) {
+      for (const project of new Set(found.map((one) => teamOf(hub, one)))) {
         onProgress(answers.size, found.length)
-        const group = allowed.filter((one) => teamOf(one) === project)
-        const order = { ...airflow, project, connections: group, httpPath, timeoutMs, signal }
-        const byId = await callHooks(session, order)
+        const group = found.filter((one) => teamOf(hub, one) === project)
+        const order = { ...airflow, project, connections: group, showsError, timeoutMs, signal }
+        const byId = await (session ? callHooks(session, order) : callHooksWith(hub, {}, order))
         for (const one of group) answers.set(one, byId.get(one.entry.id) ?? 'not-found')
       }
-    }),
-  )
+    })
+  // Use 'change' mode although the test only reads. A read-only session might load the embedded server's data without
+  // listening on a port, and Airflow's secrets backend could then not connect.
+  await (found.every(({ isCandidate }) => isCandidate) ? run() : inSession(hub, { observer, signal }, 'change', run))
   return answers
+}
+
+function teamOf({ hub }: OpenHub, { entry }: FoundConnection): string | undefined {
+  return hub.teams === 'apart' ? projectReading(hub, entry) : undefined
 }

@@ -1,7 +1,7 @@
 /**
  * The built-in test for HTTP: sends a GET request with the connection's credentials, then repeats it without them.
  *
- * Invariant: credentials are sent only to the connection's own origin. Response bodies are never read.
+ * Invariant: credentials are sent only to the connection's own origin. A body is read only to show an error.
  */
 import { request as plainRequest } from 'node:http'
 import { request as tlsRequest } from 'node:https'
@@ -17,9 +17,10 @@ import {
   verdictOfHttpStatus,
 } from './model/http.ts'
 import { FAILURES, failed, type Verdict } from './model/result.ts'
-import { type Limits, networkFailure } from './reach.ts'
+import { redactError } from './model/secrets.ts'
+import { type AttemptOptions, networkFailure } from './reach.ts'
 
-interface SendOptions extends Limits {
+interface SendOptions extends AttemptOptions {
   readonly headers: Headers
   readonly idleMs: number | undefined
   readonly tls: SecureContextOptions & { readonly rejectUnauthorized: boolean }
@@ -28,9 +29,18 @@ interface SendOptions extends Limits {
 interface Response {
   readonly code: number
   readonly location: string | undefined
+  readonly text?: string
 }
 
-export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, limits: Limits): Promise<Verdict> {
+type Failure = Verdict & { readonly text?: string }
+
+const MAX_BODY_LENGTH = 20_000
+
+export async function testRequest(
+  request: HttpRequest,
+  env: NodeJS.ProcessEnv,
+  limits: AttemptOptions,
+): Promise<Verdict> {
   let url = request.url.reveal()
   const files = url.protocol === 'https:' ? readTlsFiles(request, request.trustsEnv ? env : {}) : {}
   if (files === undefined) return UNREADABLE_TLS_FILE
@@ -54,10 +64,13 @@ export async function testRequest(request: HttpRequest, env: NodeJS.ProcessEnv, 
     url = Object.assign(next, { username: '', password: '' })
     response = await send(url, own)
   }
-  if (!('code' in response)) return response
-  if (!isSuccess(response.code) || !hasCredentials(request)) return verdictOfHttpStatus(request, response.code)
-  const control = await send(url, anonymous)
-  return verdictOfHttpStatus(request, response.code, 'code' in control ? control.code : undefined)
+  const { text, ...rest } = response
+  const sent = Object.values(request.credentials.reveal())
+  const error = limits.showsError && text ? { error: redactError(request.subject, text, sent) } : {}
+  if (!('code' in rest)) return { ...rest, ...error }
+  if (!isSuccess(rest.code) || !hasCredentials(request)) return { ...verdictOfHttpStatus(request, rest.code), ...error }
+  const control = await send(url, { ...anonymous, showsError: false })
+  return verdictOfHttpStatus(request, rest.code, 'code' in control ? control.code : undefined)
 }
 
 /**
@@ -77,7 +90,8 @@ function readTlsFiles({ verify, clientFiles }: HttpRequest, env: NodeJS.ProcessE
   }
 }
 
-async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: SendOptions): Promise<Response | Verdict> {
+async function send(url: URL, options: SendOptions): Promise<Response | Failure> {
+  const { headers, tls, idleMs, timeoutMs, showsError, signal } = options
   const isTls = url.protocol === 'https:'
   const request = (isTls ? tlsRequest : plainRequest)(url, { ...tls, headers, agent: false, timeout: idleMs, signal })
   let step: 'dns' | 'tcp' | 'tls' | 'request' = /[g-z]/i.test(url.hostname) ? 'dns' : 'tcp'
@@ -87,15 +101,27 @@ async function send(url: URL, { headers, tls, idleMs, timeoutMs, signal }: SendO
     socket.once('secureConnect', () => (step = 'request'))
   })
   let timer: NodeJS.Timeout | undefined
-  const result = await new Promise<Response | Verdict>((resolve) => {
+  const result = await new Promise<Response | Failure>((resolve) => {
     timer = setTimeout(() => resolve(failed(step, 'timed out', FAILURES.tcpTimeout.hint)), timeoutMs)
     request.once('timeout', () => resolve(failed(step, 'no response within extra.timeout', 'increase extra.timeout')))
-    request.once('response', ({ statusCode = 0, headers: { location } }) => resolve({ code: statusCode, location }))
-    request.on('error', (error) =>
-      resolve(
-        step === 'tls' ? FAILURES.tls : step === 'request' ? { ...FAILURES.closed, step } : networkFailure(error),
-      ),
-    )
+    request.once('response', (response) => {
+      const head = { code: response.statusCode ?? 0, location: response.headers.location }
+      if (!showsError || head.code < 400) return resolve(head)
+      let text = ''
+      const finish = (): void => resolve({ ...head, text })
+      clearTimeout(timer)
+      timer = setTimeout(finish, timeoutMs)
+      response.setEncoding('utf8').once('close', finish)
+      response.on('data', (chunk: string) => {
+        text += chunk
+        if (text.length > MAX_BODY_LENGTH) finish()
+      })
+    })
+    request.on('error', (error) => {
+      const verdict =
+        step === 'tls' ? FAILURES.tls : step === 'request' ? { ...FAILURES.closed, step } : networkFailure(error)
+      resolve({ ...verdict, text: error.message })
+    })
     request.end()
   })
   clearTimeout(timer)

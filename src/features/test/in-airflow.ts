@@ -16,12 +16,20 @@ import { digestsOf } from '../../core/verify/digest.ts'
 import type { Workload } from '../../core/workloads/workload.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
 import { type Hub, lookupFoldersOf } from '../../hub/index.ts'
-import { confirmLocalAccess, NO_CONSENT } from './consent.ts'
+import { consentRefusal } from './consent.ts'
 import type { TestOptions } from './from-here.ts'
 import type { FoundConnection } from './lookup.ts'
 import { HOOK_RULES, hookTestOf } from './model/hooks.ts'
 import { failed, outcomeOf, type PlacedOutcome, type TestOutcome } from './model/result.ts'
-import { checkLookup, checkSettings, mayRunTasks, outcomeInWorkload, workloadsFor, worstOf } from './model/workloads.ts'
+import {
+  callRefusal,
+  checkLookup,
+  checkSettings,
+  mayRunTasks,
+  outcomeInWorkload,
+  workloadsFor,
+  worstOf,
+} from './model/workloads.ts'
 
 export interface TestedInAirflow {
   /** Lacks the connections that no workload could test. */
@@ -121,13 +129,16 @@ async function plan(
   const { entry, subject, connection } = found
   const workloads = workloadsFor(open.hub, projectReading(open.hub, entry), entry.declared?.sharedWith ?? [], all)
   let skipped =
-    subject.type === 'sqlite' ? "SQLite's hook would create a missing database" : checkSettings(subject)?.message
-  if (skipped === undefined && workloads.length > 0 && !(await confirmLocalAccess(open, subject, 'workload')))
-    skipped = NO_CONSENT
+    subject.type === 'sqlite' && subject.test.call === undefined
+      ? "SQLite's hook would create a missing database"
+      : checkSettings(subject)?.message
+  for (const workload of workloads) skipped ??= callRefusal(open.hub, entry.declared, workload)
+  if (workloads.length > 0) skipped ??= await consentRefusal(open, subject, 'workload')
   const test = {
     ...hookTestOf(subject),
     callsHook: skipped === undefined,
     digests: digestsOf({ kind: 'connection', connection }, key),
+    ...(found.isCandidate && { served: connection }),
   }
   return { found, test, skipped, workloads, outcomes: [] }
 }
@@ -153,7 +164,8 @@ async function testIn(workload: Workload, planned: readonly Planned[], run: Run)
     )
   const left: Planned[] = []
   for (const one of planned) {
-    if (await isLeftToApiServer(workload, answer, one, run)) left.push(one)
+    if (one.found.isCandidate) record(workload, one, hookOutcome(answer, one))
+    else if (await isLeftToApiServer(workload, answer, one, run)) left.push(one)
     else record(workload, one, lookupFailure(answer, one) ?? hookOutcome(answer, one))
   }
   if (left.length > 0) await testThroughApiServer(workload, left, run)
@@ -204,8 +216,12 @@ async function testThroughApiServer(workload: Workload, planned: readonly Planne
 }
 
 async function callHooksIn(workload: Workload, tests: readonly HookTest[], run: Run): Promise<HooksAnswer> {
-  const { key, httpPath, timeoutMs, signal } = run
-  const answer = await probeHooks(workload, { ...HOOK_RULES, key, tests, httpPath, timeoutMs, isolated: false }, signal)
+  const { key, showsError, timeoutMs, signal } = run
+  const answer = await probeHooks(
+    workload,
+    { ...HOOK_RULES, key, tests, showsError, timeoutMs, isolated: false },
+    signal,
+  )
   if (answer.hasFailedLogin) run.rejected.add(workload.project)
   return answer
 }

@@ -1,2 +1,3 @@
 /** The parts of `plenum test` that other features use. */
-export { testConnections } from './test-connections.ts'
+export type { Verdict } from './model/result.ts'
+export { testCandidate, testConnections } from './test-connections.ts'

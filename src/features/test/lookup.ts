@@ -13,7 +13,7 @@ import { entryNamed, findEntry, entryMissingError, nameOf, type Session } from '
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { resolveOne } from '../../core/entries/sources.ts'
 import { centralReader, fieldsOf, lookupFoldersOf, pathsOfObject, readerOfProject, URI_FIELD } from '../../hub/index.ts'
-import { readSecret, readSecretVersions } from '../../vault/index.ts'
+import { readSecret, readSecretVersions, type SecretData } from '../../vault/index.ts'
 import { failed, untested, type Verdict } from './model/result.ts'
 import { type Subject, subjectOf } from './model/subject.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -32,6 +32,8 @@ export interface FoundConnection {
   readonly connection: ReadConnection
   readonly subject: Subject
   readonly differs: readonly string[]
+  /** True if the values are not Vault's, so that Airflow cannot look them up. */
+  readonly isCandidate?: true
 }
 
 export type Lookup = FoundConnection | { readonly entry: Entry; readonly verdict: Verdict }
@@ -112,20 +114,26 @@ async function read(session: Session, entry: Entry): Promise<Lookup> {
   const reader = project === undefined ? centralReader(hub) : readerOfProject(hub, project)
   if (!lookupFoldersOf(hub, reader, 'connection').some((folder) => `${folder}/${entry.id}` === entry.path))
     return failure('the connection is stored at a path that Airflow does not read', why)
-  const reading = readStoredConnection(entry.id, secret.data, providerOf(hub.airflow.provider).generation)
+  const found = connectionIn(session, entry, secret.data, why)
+  return 'verdict' in found
+    ? found
+    : { ...found, differs: differingFields(session, entry, fieldsOf(entry, secret.data)) }
+}
+
+/** Interprets an entry's data as Airflow does. `why` is the hint if Airflow cannot read it. */
+export function connectionIn({ hub }: Session, entry: Entry, data: SecretData, why?: string): Lookup {
+  const failure = (message: string, hint?: string): Lookup => ({ entry, verdict: failed('lookup', message, hint) })
+  const reading = readStoredConnection(entry.id, data, providerOf(hub.airflow.provider).generation)
   if (reading.kind !== 'connection')
     return failure(
       `Airflow cannot read the connection${reading.kind === 'lost' ? `: ${visible(reading.reason)}` : ''}`,
       why,
     )
-  const subject = subjectOf(reading.connection)
+  const subject = subjectOf(reading.connection, entry.declared?.test)
   if (subject.type === '') return failure('the connection has no conn_type, so Airflow cannot choose a hook')
-  return {
-    entry,
-    connection: reading.connection,
-    subject,
-    differs: differingFields(session, entry, fieldsOf(entry, secret.data)),
-  }
+  if (subject.test.path !== undefined && subject.type !== 'http')
+    return { entry, verdict: failed('settings', 'test.path requires a connection of type http', 'use test.call') }
+  return { entry, connection: reading.connection, subject, differs: [] }
 }
 
 /**

@@ -9,6 +9,10 @@ export interface Limits {
   readonly signal: AbortSignal
 }
 
+export interface AttemptOptions extends Limits {
+  readonly showsError?: boolean | undefined
+}
+
 /** Tries to open a TCP connection. Returns the failure, or undefined if the port is open. */
 export async function probe({ host, port }: Address, { timeoutMs, signal }: Limits): Promise<Verdict | undefined> {
   signal.throwIfAborted()

@@ -4,20 +4,29 @@
  * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. Without the user's
  * consent, a test never runs code from the repository and never uses a local file as a credential.
  */
-import { inSession } from '../../core/entries/find.ts'
+import type { JsonObject } from '../../airflow/index.ts'
+import { exactJsonText } from '../../base/sensitive/index.ts'
+import { UNREAD, type Values } from '../../core/entries/content.ts'
+import type { Entry } from '../../core/entries/entry.ts'
+import { inSession, type Session } from '../../core/entries/find.ts'
 import { notChecked } from '../../core/probe/verdict.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { type FindOptions, findWorkloads } from '../../core/workloads/find.ts'
 import { type CheckResult, THIS_MACHINE } from '../../hub/check-result.ts'
+import { assembleData } from '../../hub/index.ts'
 import { testFromHere, type TestOptions } from './from-here.ts'
 import type { LocalAirflow } from './hooks.ts'
 import { type TestedInAirflow, testInAirflow } from './in-airflow.ts'
-import { type FoundConnection, lookUpConnections, type Selection } from './lookup.ts'
+import { connectionIn, type FoundConnection, type Lookup, lookUpConnections, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
-import { type ConnectionTest, outcomeOf } from './model/result.ts'
+import { type ConnectionTest, outcomeOf, untested, type Verdict } from './model/result.ts'
 import { checkServing, usesService } from '../../core/runtime/with-vault.ts'
 
-export interface TestConnectionsOptions extends TestOptions, Selection, FindOptions {}
+export interface TestConnectionsOptions extends TestOptions, Selection, FindOptions {
+  /** The path to request for HTTP connections, relative to their base URL. It replaces a declared path. */
+  readonly httpPath?: string | undefined
+}
 
 export interface TestedConnections {
   /** The Airflow installation that was used from this machine, or null if no hook was tried here. */
@@ -37,6 +46,51 @@ export async function testConnections(hub: OpenHub, options: TestConnectionsOpti
   if (usesService(hub)) await checkServing(hub, observer)
   // The session ends first: Airflow must not read from an embedded server that runs only for this command.
   const lookups = await inSession(hub, { observer, signal }, 'look', (session) => lookUpConnections(session, options))
+  return testLookups(
+    hub,
+    lookups.map((one) => withPath(one, options.httpPath)),
+    options,
+  )
+}
+
+function withPath(one: Lookup, path: string | undefined): Lookup {
+  if (path === undefined || 'verdict' in one) return one
+  return { ...one, subject: { ...one.subject, test: { ...one.subject.test, path } } }
+}
+
+const CANDIDATE_TIMEOUT_MS = 30_000
+
+/**
+ * Tests a connection with `fields` in place of all its stored fields, and writes nothing. The values reach Airflow only
+ * on the probe's standard input. Warns if the test could not run where tasks run.
+ */
+export async function testCandidate(
+  session: Session,
+  entry: Entry,
+  fields: Values,
+  options: Partial<Omit<TestOptions & FindOptions, keyof OperationOptions>> = {},
+): Promise<Verdict> {
+  if (entry.kind !== 'connection') return untested('only connections can be tested')
+  if ([...fields.values()].includes(UNREAD))
+    return untested("you do not have permission to read this connection's values")
+  const data = assembleData(entry.kind, fields).map((clear) => JSON.parse(exactJsonText(clear)) as JsonObject)
+  const found = connectionIn(session, entry, data)
+  if ('verdict' in found) return found.verdict
+  const { observer, signal } = session
+  const all = { ...options, timeoutMs: options.timeoutMs ?? CANDIDATE_TIMEOUT_MS, observer, signal }
+  const { results, checks } = await testLookups(session, [{ ...found, isCandidate: true }], all)
+  for (const { message, hint } of checks) warn(observer, message, hint ?? undefined)
+  const [result] = results
+  if (result === undefined) throw new RangeError(`connection ${entry.id} has no test result`)
+  const { status, step, message, hint, note, error } = result
+  return { status, step, message: note === null ? message : `${message} (${note})`, hint, ...(error && { error }) }
+}
+
+async function testLookups(
+  hub: OpenHub,
+  lookups: readonly Lookup[],
+  options: TestConnectionsOptions,
+): Promise<TestedConnections> {
   const found = lookups.filter((one) => 'subject' in one)
   const inside = await askWorkloads(hub, found, options)
   const here = await testFromHere(

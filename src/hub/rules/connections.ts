@@ -15,7 +15,11 @@ export function checkConnections({ draft, document, findings }: RuleContext): vo
     // entry and reported separately. It must not also be reported as missing.
     const has = (key: string): boolean => document.has([...path, key])
     if (entry.external) {
-      if (KNOWN_KEYS.connection.some((key) => key !== 'external' && key !== 'rotate' && !(key in SHARING) && has(key)))
+      if (
+        KNOWN_KEYS.connection.some(
+          (key) => !['external', 'rotate', 'test'].includes(key) && !(key in SHARING) && has(key),
+        )
+      )
         findings.error({ path, on: 'key' }, EXTERNAL_WITH_FIELDS)
       continue
     }

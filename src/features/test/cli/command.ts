@@ -4,6 +4,7 @@ import { requestedKubectl } from '../../../core/kubernetes/kubectl.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { locationOf } from '../../../core/workloads/find.ts'
 import { passes } from '../../../hub/check-result.ts'
+import { isInPipeline } from '../../../terminal/consent-rule.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { exitStatusOf } from '../model/result.ts'
@@ -28,6 +29,11 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
       '--airflow and --no-airflow test from this machine, not in the cluster',
       'remove them, or --kubectl and --kube-context',
     )
+  if (options.showError && (screen.json || screen.io.stdout.isTTY !== true || isInPipeline(screen.io.env)))
+    throw usageError(
+      '--show-error works only in a terminal, because an error may contain secrets that Plenum does not know',
+      'run the command outside CI, without --json, a pipe or a redirection',
+    )
   const ids = given.length === 0 ? undefined : given
   const hub = openHub(options, screen, 'unchecked')
   const tested = await interruptible(async (signal) => {
@@ -41,6 +47,7 @@ export async function test(options: TestFlags, screen: Screen, given: readonly s
       python,
       timeoutMs,
       httpPath,
+      showsError: options.showError,
       kubectl,
       release,
       namespace,

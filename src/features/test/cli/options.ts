@@ -12,7 +12,8 @@ export const TEST_OPTIONS = {
   ...RELEASE,
   '--strict': 'exit with status 1 if a connection could not be tested where its tasks run',
   '--timeout <duration>': { help: 'timeout for each connection attempt', parse: parseDuration, default: '10s' },
-  '--http-path <path>': 'path to request for HTTP connections (default: the base URL)',
+  '--http-path <path>': 'path to request for HTTP connections (default: test.path, or the base URL)',
+  '--show-error': "show the server's error, with known secrets removed (only in a terminal)",
   '--allow-unverified': 'exit with status 0 if nothing failed, even if some credentials could not be tested',
 } as const
 export type TestFlags = Flags<typeof TEST_OPTIONS>

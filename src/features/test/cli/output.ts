@@ -3,6 +3,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { THIS_MACHINE } from '../../../hub/check-result.ts'
+import { SHOW_ERROR } from '../model/hooks.ts'
 import type { ConnectionTest, TestStatus, TestStep } from '../model/result.ts'
 import type { TestedConnections } from '../test-connections.ts'
 
@@ -17,13 +18,15 @@ const STEPS: Readonly<Partial<Record<TestStep, string>>> = { dns: 'DNS', tcp: 'T
 
 export function resultsText({ airflow, results, checks }: TestedConnections, paint: Paint): string {
   const rows = results.flatMap((result) => {
-    const { status, id, step, message, hint, note, differs } = result
+    const { status, id, step, message, hint, note, differs, error } = result
     const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
-    const details = [methodText(result, airflow?.version), note, hint].filter((line) => line !== null)
+    const advice = error !== undefined && hint === SHOW_ERROR ? null : hint
+    const details = [methodText(result, airflow?.version), note, advice].filter((line) => line !== null)
     const fields = differs.map(visible).join(', ')
     const difference = `tested the values in Vault, which differ from plenum.yaml (${fields}): see \`plenum plan\``
     return [
       [color(STATUSES[status]), visible(id), step === null ? message : `${STEPS[step] ?? step}: ${message}`],
+      ...(error === undefined ? [] : [['', '', `error: ${visible(error.reveal())}`]]),
       ...details.map((line) => ['', '', paint.dim(line)]),
       ...(differs.length === 0 ? [] : [['', '', paint.warn(difference)]]),
     ]

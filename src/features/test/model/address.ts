@@ -44,10 +44,20 @@ const LOCAL_TYPES: ReadonlySet<string> = new Set(['fs', 'leveldb', 'sqlite'])
 const LOCATION =
   /^(?:(?:jdbc:)?([a-z][\w+.-]*):\/\/)?(?:[^/?#]*@)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?(?:[/?#;,]|$)/i
 
+/** The fields that replace `host` for some types, in order of precedence. */
+const LOCATION_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['aws', ['extra.service_config.sts.endpoint_url', 'extra.service_config.s3.endpoint_url', 'extra.endpoint_url']],
+  ['kafka', [String.raw`extra.bootstrap\.servers`]],
+])
+
+function locationOf(subject: Subject): string {
+  const names = [...(LOCATION_FIELDS.get(subject.type) ?? []), 'host']
+  return names.map((name) => fieldOf(subject, name)).find((text) => text !== '') ?? ''
+}
+
 export function addressOf(subject: Subject): Address | 'no-host' | 'no-port' {
-  const { type, extra } = subject
-  const servers = type === 'kafka' ? extra.reveal()['bootstrap.servers'] : undefined
-  const text = typeof servers === 'string' ? servers : fieldOf(subject, 'host')
+  const { type } = subject
+  const text = locationOf(subject)
   const [, scheme, ipv6, name, inText] =
     LOCATION.exec(/^[\da-f]*:[\da-f]*:[\da-f:.]*$/i.test(text) ? `[${text}]` : text) ?? []
   const host = ipv6 ?? name
@@ -73,7 +83,7 @@ export function hasPortAfterPath(subject: Subject): boolean {
  */
 export function shownAddress(subject: Subject): string | null {
   const address = addressOf(subject)
-  const text = fieldOf(subject, 'host')
+  const text = locationOf(subject)
   if (typeof address === 'string' || text.includes('@') || isSecretHost(text)) return null
   return `${address.host.includes(':') ? `[${address.host}]` : address.host}:${address.port}`
 }

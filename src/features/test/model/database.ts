@@ -161,6 +161,11 @@ function planMysql(subject: Subject, dsn: ServerDsn): DatabasePlan {
   return { kind: 'login', dsn, caveat: usesSocket ? caveat : uncheckedOf({ ...rest, ...tls }, checked) }
 }
 
+/** Returns the name of the field that PostgresHook takes the password from. */
+export function postgresPassword({ fields }: Subject): string {
+  return fields.has('extra.password') ? 'extra.password' : 'password'
+}
+
 function withOverrides(subject: Subject): Subject {
   const fields = new Map(subject.fields)
   for (const [key, field] of Object.entries(POSTGRES_OVERRIDES)) {

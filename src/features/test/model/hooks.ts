@@ -1,12 +1,23 @@
 /** Decides which hooks to call and interprets their results. Pure. */
 import { isFalsy } from '../../../airflow/connection.ts'
-import { formOf, shellQuote } from '../../../airflow/index.ts'
+import { formOf } from '../../../airflow/index.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import type { HookResult, HookRules, HookTest } from '../../../core/probe/hooks.ts'
+import type { HookResult, HookRules, HookTest, StopCause } from '../../../core/probe/hooks.ts'
+import { splitFieldPath } from '../../../hub/index.ts'
 import { addressOf } from './address.ts'
-import { checkDatabaseHost } from './database.ts'
-import { PLAIN_HEADER, planRequest } from './http.ts'
+import { checkDatabaseHost, postgresPassword } from './database.ts'
+import { isDenied, PLAIN_HEADER, planRequest } from './http.ts'
 import { FAILURES, failed, PASSWORD_NOT_USED, passed, type TestOutcome, unverified, type Verdict } from './result.ts'
+import {
+  allowsPlainHttp,
+  DECLARE_CALL,
+  NO_SCHEME,
+  redactError,
+  requireUsed,
+  secretsOf,
+  withheldOf,
+  withheldVerdict,
+} from './secrets.ts'
 import { fieldOf, hasSecret, type Subject } from './subject.ts'
 
 /**
@@ -44,7 +55,8 @@ const ANONYMOUS_TYPES: ReadonlySet<string> = new Set(['fs', 'ftp', 'kafka', 'mys
  * the test cannot pass. SQLite's hook is always skipped, because it creates the database file if none exists.
  */
 export function isForHook(subject: Subject): boolean {
-  const { type, fields } = subject
+  const { type, fields, test } = subject
+  if (test.call !== undefined) return true
   if (type === 'http') return planRequest(subject).kind === 'request'
   if (type === 'sqlite' || checkDatabaseHost(subject) !== undefined) return false
   return (
@@ -86,9 +98,30 @@ export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): s
     .sort()
 }
 
+/** Types whose hooks can log in in several ways, and whose logins the probe can always see. */
+const WATCHED_TYPES: ReadonlySet<string> = new Set(['aws', 'sftp', 'snowflake', 'ssh'])
+
+/** Returns the secrets that a provider's passed test has used, although a compiled driver may hide that from the probe. */
+function impliedSecrets(subject: Subject): string[] {
+  const { type, fields, test } = subject
+  if (test.call !== undefined || WATCHED_TYPES.has(type)) return []
+  if (type === 'postgres')
+    return [postgresPassword(subject), ...(fields.has('extra.sslkey') ? ['extra.sslpassword'] : [])]
+  const secrets = secretsOf(subject)
+  // HttpHook's request is judged by `verdictOfHttpStatus`.
+  if (type === 'http') return secrets
+  const { isKnown, hidden, extra } = formOf(type)
+  const isRead = ([field, key = '']: readonly string[]): boolean =>
+    field === 'password'
+      ? !hidden.some(({ name }) => name === field)
+      : !isKnown || extra.some(({ name }) => key.endsWith(name))
+  const read = secrets.filter((name) => isRead(splitFieldPath(name)))
+  return read.length === 1 ? read : []
+}
+
 export function verdictOfPassedHook(
   subject: Subject,
-  { tester, usedPassword }: Extract<HookResult, { kind: 'passed' }>,
+  { tester, usedPassword, used, isPublic }: Extract<HookResult, { kind: 'passed' }>,
 ): Verdict {
   const hasPassword = fieldOf(subject, 'password') !== ''
   if (usedPassword === false && hasPassword) return PASSWORD_NOT_USED
@@ -98,7 +131,14 @@ export function verdictOfPassedHook(
     return unverified("connected, but the hook ignores the password because the connection's `login` field is empty")
   if (tester === 'GoogleBaseHook' && subject.extra.reveal()['is_anonymous'])
     return unverified('the hook reports success for an anonymous connection without actually connecting')
-  return passed("the hook's test passed")
+  if (isPublic)
+    return unverified(
+      'the test passed, but the server did not reject the same request without credentials',
+      'set test.call in plenum.yaml to a method that requires a login',
+    )
+  const own = subject.test.call === undefined ? "the hook's test passed" : 'the declared test passed'
+  const message = tester === 'S3' ? 'listed the buckets at endpoint_url' : own
+  return requireUsed(subject, passed(message), [...used, ...impliedSecrets(subject)])
 }
 
 /**
@@ -114,12 +154,11 @@ export function combineHttpOutcomes(builtin: TestOutcome, hook: TestOutcome, ans
 
 /** Changes an `ok` result to `unverified` if the credentials work but `get_hook()` would fail in a task. */
 export function checkHookUsable(
-  { type, storedType }: Subject,
+  { type, storedType, test }: Subject,
   outcome: TestOutcome,
-  asked: HookResult | 'no-consent' | undefined,
+  answer: HookResult | undefined,
 ): TestOutcome {
-  if (outcome.status !== 'ok') return outcome
-  const answer = asked === 'no-consent' ? undefined : asked
+  if (outcome.status !== 'ok' || test.call !== undefined) return outcome
   const unusable = (why: string, hint: string) => ({
     ...outcome,
     ...unverified(`the credentials work, but ${why}`, hint),
@@ -167,7 +206,10 @@ const MESSAGES: readonly (readonly [RegExp, Verdict | 'no-driver'])[] = [
       "before you replace your copy of the host key, ask the server's administrator whether the key has changed",
     ),
   ],
-  [/password authentication failed|no password supplied/i, FAILURES.login],
+  [
+    /password authentication failed|no password supplied|JWT token is invalid|\b390144\b|InvalidAccessKeyId/i,
+    FAILURES.login,
+  ],
   [/pg_hba\.conf|is not allowed to connect/i, FAILURES.origin],
   [
     /database "[^"]*" does not exist|unknown database|permission denied for database|denied for user .* to database/i,
@@ -194,12 +236,19 @@ export function portFailure({ port }: HookResult): Verdict | undefined {
 }
 
 /** Converts a hook's result to a test outcome, or to the reason why the hook could not test the connection. */
-export function interpretHookResult(
-  subject: Subject,
-  answer: HookResult,
-  place: 'here' | 'workload',
-): TestOutcome | string {
-  const by = (verdict: Verdict, hook: string): TestOutcome => ({ ...verdict, method: 'airflow', hook, note: null })
+export function interpretHookResult(subject: Subject, answer: HookResult): TestOutcome | string {
+  const error = answer.error === undefined ? {} : { error: redactError(subject, answer.error) }
+  const by = (verdict: Verdict, hook: string): TestOutcome => ({
+    ...verdict,
+    ...error,
+    method: 'airflow',
+    hook,
+    note: null,
+  })
+  const { call } = subject.test
+  const { status = 0 } = answer
+  // The project's code may return an error response instead of raising it.
+  if (call !== undefined && status >= 400) return by(rejectedRequest(status), call)
   switch (answer.kind) {
     case 'not-called':
       return 'the hook was not called'
@@ -210,37 +259,76 @@ export function interpretHookResult(
     case 'skipped':
       return `skipped ${answer.hook}.test_connection because it ${SKIPPED_TESTERS[answer.hook]}`
     case 'other-connection':
-      return `${answer.hook}.test_connection depends on another connection`
+      return call === undefined
+        ? `${answer.hook}.test_connection depends on another connection`
+        : `${call} must read this connection and no other`
+    case 'stopped':
+      return by(stoppedVerdict(subject, answer.cause), answer.hook)
     case 'passed':
       return by(verdictOfPassedHook(subject, answer), answer.hook)
     case 'timeout':
       return by(portFailure(answer) ?? (answer.port === 'open' ? FAILURES.silent : HOOK_TIMEOUT), answer.hook)
     case 'failed': {
       const known = failureOf(answer)
+      if (known === 'no-driver' && call !== undefined) return by(stoppedVerdict(subject, 'no-code'), call)
       if (known === 'no-driver') return `the driver for ${answer.hook} is not installed`
-      return by(known ?? portFailure(answer) ?? unknownFailure(subject, place), answer.hook)
+      return by(known ?? portFailure(answer) ?? UNKNOWN_FAILURE, answer.hook)
     }
   }
 }
 
 const HOOK_TIMEOUT = failed('hook', 'timed out', 'increase --timeout to wait longer')
 
-function unknownFailure({ id, type }: Subject, place: 'here' | 'workload'): Verdict {
-  const command = (line: string): string => (place === 'here' ? `\`plenum run -- ${line}\`` : `\`${line}\` there`)
-  return failed(
-    'hook',
-    "the hook's test failed; its message is hidden because it may contain a secret",
-    // For HTTP, do not suggest `airflow connections test`, because it sends a POST request.
-    type === 'http'
-      ? `to see the message, call HttpHook("GET", ID).run() in ${command('python')}`
-      : `to see the message, set AIRFLOW__CORE__TEST_CONNECTION=Enabled and run ${command(`airflow connections test ${visible(shellQuote(id))}`)}`,
-  )
+export const SHOW_ERROR: string = 'to see the error, run `plenum test` with --show-error'
+
+const UNKNOWN_FAILURE = failed('hook', "the hook's test failed", SHOW_ERROR)
+
+function rejectedRequest(status: number): Verdict {
+  return isDenied(status)
+    ? failed('login', `the server rejected the credentials (HTTP ${status})`)
+    : failed('request', `the server responded with HTTP ${status}`, SHOW_ERROR)
+}
+
+function stoppedVerdict(subject: Subject, cause: StopCause): Verdict {
+  switch (cause) {
+    case 'signing':
+      return withheldVerdict(
+        withheldOf(subject),
+        "stopped the hook's request",
+        'tasks that use this hook do send it (HttpHook sends all of extra as headers)',
+      )
+    case 'plain':
+      return NO_SCHEME
+    case 'redirect':
+      return unverified(
+        'stopped the hook from following a redirect to another server with a secret',
+        'set the host to the final address',
+      )
+    case 'no-code':
+      return failed(
+        'settings',
+        'cannot import test.call, or it is not a method or function',
+        'the module must be in the DAGs folder, in the plugins folder or installed; --show-error shows the cause',
+      )
+    case 'no-buckets':
+      return unverified('the server at endpoint_url does not list buckets for this user', DECLARE_CALL)
+  }
 }
 
 /** Returns what the probe needs for one test. */
 export function hookTestOf(subject: Subject): HookTest {
   const address = addressOf(subject)
-  return { id: subject.id, address: typeof address === 'string' ? null : address, callsHook: true }
+  const { call, path = '' } = subject.test
+  return {
+    id: subject.id,
+    address: typeof address === 'string' ? null : address,
+    callsHook: true,
+    ...(call !== undefined && { call }),
+    path,
+    secrets: Object.fromEntries(secretsOf(subject).map((name) => [name, splitFieldPath(name)])),
+    withheld: withheldOf(subject),
+    allowsPlain: allowsPlainHttp(subject),
+  }
 }
 
 export const HOOK_RULES: HookRules = {

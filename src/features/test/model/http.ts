@@ -3,17 +3,31 @@
  * Pure.
  */
 import { isFalsy } from '../../../airflow/connection.ts'
+import { isSecretHost } from '../../../airflow/detect/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
+import { joinFieldPath } from '../../../hub/index.ts'
 import { hasPortAfterPath } from './address.ts'
 import { failed, passed, unverified, type Verdict } from './result.ts'
+import {
+  allowsPlainHttp,
+  DECLARE_CALL,
+  NO_SCHEME,
+  requireUsed,
+  secretsOf,
+  withheldOf,
+  withheldVerdict,
+} from './secrets.ts'
 import { fieldOf, type Subject } from './subject.ts'
 
 export type Headers = Readonly<Record<string, string>>
 
 export interface HttpRequest {
   readonly kind: 'request'
+  readonly subject: Subject
+  /** The dotted names of the fields that the request carries. */
+  readonly sent: readonly string[]
   readonly url: Sensitive<URL>
   readonly headers: Headers
   /** The headers that may contain credentials: basic authentication, and any header from `extra` that could be one. */
@@ -40,6 +54,8 @@ export interface HttpRequest {
 export type HttpPlan =
   | HttpRequest
   | { readonly kind: 'invalid'; readonly verdict: Verdict }
+  /** The request would expose a secret, so only the port is tested. */
+  | { readonly kind: 'unsafe'; readonly verdict: Verdict }
   | { readonly kind: 'unsupported'; readonly reason: string }
 
 /** The keys of `extra` that are not headers. */
@@ -49,30 +65,44 @@ const MAX_REDIRECTS = 5
 /** The headers that carry no credential. */
 export const PLAIN_HEADER: RegExp = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
-/** Builds the test request for a connection. `path` is appended to the base URL, like HttpOperator's `endpoint`. */
-export function planRequest(subject: Subject, path = ''): HttpPlan {
+/** Builds the test request for a connection. Its path is appended to the base URL, like HttpOperator's `endpoint`. */
+export function planRequest(subject: Subject): HttpPlan {
   const extra = subject.extra.reveal()
   if (!isFalsy(extra['proxies'] ?? extra['proxy']) || /^(?:true|t|1)$/i.test(fieldOf(subject, 'extra.srv_lookup')))
     return { kind: 'unsupported', reason: 'the built-in test does not support proxies or SRV records' }
-  return planHookRequest(subject, path)
+  return planHookRequest(subject)
 }
 
-/** Builds the request that HttpHook sends, whichever way it reaches the server. */
-export function planHookRequest(subject: Subject, path = ''): HttpPlan {
+/** Builds the request that HttpHook sends, whichever way it reaches the server, but without signing secrets. */
+export function planHookRequest(subject: Subject): HttpPlan {
   const extra = subject.extra.reveal()
   const fault = urlFault(subject) ?? optionFault(extra)
   if (fault !== undefined) return fault
-  const url = urlOf(subject, path)
+  const url = urlOf(subject, subject.test.path ?? '')
   if (url === undefined) return invalid('the host, port and schema fields do not form a valid http or https URL')
-  const given = Object.entries(extra).filter(([name, value]) => !OPTIONS.test(name) && value !== null)
-  const headers = given.filter(isHeader)
-  const wrong = given.find((header) => !isHeader(header))
-  if (wrong !== undefined) return invalid(`extra.${visible(wrong[0])} is not a valid HTTP header`)
   const login = fieldOf(subject, 'login')
+  const withheld = withheldOf(subject)
+  const given = Object.entries(extra).filter(
+    ([name, value]) => !OPTIONS.test(name) && value !== null && !withheld.includes(fieldName(name)),
+  )
+  const headers = given.filter(isHeader)
+  const hasSecret =
+    secretsOf(subject).length > 0 ||
+    url.username !== '' ||
+    isSecretHost(fieldOf(subject, 'host')) ||
+    login !== '' ||
+    headers.some(([name]) => !PLAIN_HEADER.test(name))
+  if (hasSecret && url.protocol === 'http:' && !allowsPlainHttp(subject))
+    return { kind: 'unsafe', verdict: { ...NO_SCHEME, hint: `${NO_SCHEME.hint}; ${DECLARE_CALL}` } }
+  const wrong = given.find((header) => !isHeader(header))
+  if (wrong !== undefined)
+    return invalid(`HttpHook sends extra as headers, and extra.${visible(wrong[0])} is not a valid one`, DECLARE_CALL)
   const inUrl = url.username === '' ? undefined : `${unquote(url.username)}:${unquote(url.password)}`
   const user = login === '' ? inUrl : `${login}:${fieldOf(subject, 'password') || 'None'}`
   if (user !== undefined && /[^\0-\u00FF]/.test(user))
     return invalid('HttpHook cannot send a login or password with characters outside Latin-1')
+  // Basic authentication replaces an Authorization header.
+  const sent = headers.flatMap(([name]) => (user !== undefined && /^authorization$/i.test(name) ? [] : fieldName(name)))
   if (user !== undefined) headers.push(['authorization', `Basic ${Buffer.from(user, 'latin1').toString('base64')}`])
   Object.assign(url, { username: '', password: '' })
   const only = (isPlain: boolean): Headers =>
@@ -83,6 +113,8 @@ export function planHookRequest(subject: Subject, path = ''): HttpPlan {
   const { timeout } = extra
   return {
     kind: 'request',
+    subject,
+    sent: login === '' ? sent : [...sent, 'password'],
     url: sensitive(url),
     headers: only(true),
     credentials: sensitive(only(false)),
@@ -94,6 +126,8 @@ export function planHookRequest(subject: Subject, path = ''): HttpPlan {
     maxRedirects: maxRedirectsOf(extra),
   }
 }
+
+const fieldName = (header: string): string => joinFieldPath(['extra', header])
 
 function verifyOf(extra: JsonObject): Json {
   return extra['verify' in extra ? 'verify' : 'verify_ssl'] ?? true
@@ -162,20 +196,26 @@ export function hasCredentials({ credentials, clientFiles }: HttpRequest): boole
 
 export const isSuccess = (status: number): boolean => status >= 200 && status < 300
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400
-const isDenied = (status: number): boolean => status === 401 || status === 403
+export const isDenied = (status: number): boolean => status === 401 || status === 403
 
-const OTHER_PATH = 'pass --http-path <path> to test an endpoint that requires a login'
+const OTHER_PATH = 'choose an endpoint that requires a login, with --http-path <path> or test.path in plenum.yaml'
 
 /**
  * Converts an HTTP status to a test result. If the request succeeds, the test repeats it without credentials.
  * `anonymous` is the status of that second request.
  */
 export function verdictOfHttpStatus(request: HttpRequest, status: number, anonymous?: number): Verdict {
+  const withheld = withheldOf(request.subject)
+  if (withheld.length > 0 && status < 500) return withheldVerdict(withheld, `HTTP ${status}`)
+  return requireUsed(request.subject, judgeStatus(request, status, anonymous), request.sent)
+}
+
+function judgeStatus(request: HttpRequest, status: number, anonymous: number | undefined): Verdict {
   if (status >= 500) return failed('request', `the server responded with HTTP ${status}`)
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
     return unverified(
       `HTTP ${status}; the password was not sent, because the connection's \`login\` field is empty`,
-      'if the password is a token, put it in extra.Authorization so that HttpHook sends it as a header',
+      `if the password is a token, put it in extra.Authorization so that HttpHook sends it as a header; ${DECLARE_CALL}`,
     )
   if (isDenied(status))
     return failed(

@@ -2,6 +2,7 @@
  * The result of testing one connection. All messages are written by Plenum and never quote a value, a server's response
  * or a hook's output.
  */
+import type { Sensitive } from '../../../base/sensitive/index.ts'
 
 /**
  * `unverified` means that the server responded, but the test could not confirm that the login works or that a task can
@@ -21,11 +22,13 @@ export interface Verdict {
   readonly step: TestStep | null
   readonly message: string
   readonly hint: string | null
+  /** The error of the server or hook, if it was requested. Known secrets are removed, but it may contain others. */
+  readonly error?: Sensitive<string>
 }
 
 export interface TestOutcome extends Verdict {
   readonly method: 'airflow' | 'builtin' | 'reachability' | 'none'
-  /** The hook's class, if `method` is `airflow`. */
+  /** The hook's class or the declared call, if `method` is `airflow`. */
   readonly hook: string | null
   /** Explains why Plenum fell back to a less thorough test, if it did. */
   readonly note: string | null

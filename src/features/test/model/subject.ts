@@ -2,7 +2,7 @@
 import { isFalsy } from '../../../airflow/connection.ts'
 import { isSecretField, type JsonObject, type ReadConnection } from '../../../airflow/index.ts'
 import { type Json, type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { flattenData, splitFieldPath, textOf } from '../../../hub/index.ts'
+import { type DeclaredTest, flattenData, splitFieldPath, textOf } from '../../../hub/index.ts'
 
 export interface Subject {
   readonly id: string
@@ -12,9 +12,10 @@ export interface Subject {
   /** The fields that have a value, by dotted name: `host`, `extra.ssl.ca`. */
   readonly fields: ReadonlyMap<string, Sensitive<string>>
   readonly extra: Sensitive<JsonObject>
+  readonly test: DeclaredTest
 }
 
-export function subjectOf(connection: ReadConnection): Subject {
+export function subjectOf(connection: ReadConnection, test: DeclaredTest = {}): Subject {
   const { connId, connType, host, port, schema, login, password, extra = sensitive({}) } = connection
   const all = Object.entries({ host, port, schema, login, password: password?.reveal(), extra: extra.reveal() })
   const filled = all.filter((entry): entry is [string, Json] => !isFalsy(entry[1]))
@@ -26,6 +27,7 @@ export function subjectOf(connection: ReadConnection): Subject {
     storedType,
     fields: new Map(fields.flatMap(([name, value]) => (value.reveal() === null ? [] : [[name, textOf(value)]]))),
     extra,
+    test,
   }
 }
 

@@ -41,6 +41,22 @@ export function workloadsFor(
   return choices.find(({ length }) => length > 0) ?? []
 }
 
+/**
+ * Returns why a declared call may not run in a workload, or on this machine. A team's file must not get code run with
+ * the role of another team, or with the files and logins of the person who tests.
+ */
+export function callRefusal(
+  { teams, projects }: Pick<Hub, 'teams' | 'projects'>,
+  declared: Pick<DeclaredEntry, 'project' | 'test'> | undefined,
+  place: Pick<Workload, 'project' | 'runsAsUser'>,
+): string | undefined {
+  if (declared?.test?.call === undefined) return undefined
+  if (place.project !== declared.project && (teams === 'apart' || place.project !== undefined))
+    return `test.call runs only with the role of ${declared.project}`
+  const isTeams = projects.some(({ name, file }) => name === declared.project && file !== undefined)
+  return isTeams && place.runsAsUser ? "a project file's test.call runs only in the team's running Airflow" : undefined
+}
+
 /** Returns a failure unless Airflow got the `expected` values from Vault. */
 export function checkLookup(
   { source, digests, failure }: LookupResult,
@@ -62,17 +78,19 @@ export function checkLookup(
     : failed('lookup', EFFECTS[source], trace)
 }
 
-/** Returns a failure if the connection cannot work anywhere. */
+/** Returns a failure if the connection cannot work anywhere, or `unverified` if its request would be unsafe. */
 export function checkSettings(subject: Subject): Verdict | undefined {
+  if (subject.test.call !== undefined) return undefined
   const plan = subject.type === 'http' ? planHookRequest(subject) : undefined
-  return plan?.kind === 'invalid' ? plan.verdict : checkDatabaseHost(subject)
+  return plan !== undefined && 'verdict' in plan ? plan.verdict : checkDatabaseHost(subject)
 }
 
 /** `skipped` is the reason why the hook was not to be called, if there is one. */
 export function outcomeInWorkload(subject: Subject, answer: HookResult, skipped: string | undefined): TestOutcome {
   const fault = checkSettings(subject)
-  if (fault !== undefined) return outcomeOf('none', fault)
-  const judged = skipped ?? interpretHookResult(subject, answer, 'workload')
+  if (fault?.status === 'failed') return outcomeOf('none', fault)
+  if (fault !== undefined) return outcomeOf('reachability', portFailure(answer) ?? fault)
+  const judged = skipped ?? interpretHookResult(subject, answer)
   if (typeof judged === 'object') return checkHookUsable(subject, withHttpStatus(subject, judged, answer), answer)
   const address = addressOf(subject)
   if (typeof address === 'string') return outcomeOf('none', NO_ADDRESS[address], judged)
@@ -80,7 +98,8 @@ export function outcomeInWorkload(subject: Subject, answer: HookResult, skipped:
 }
 
 /** HttpHook's test passes on a public page and fails on a missing one, whatever the credentials are. */
-function withHttpStatus(subject: Subject, outcome: TestOutcome, { status, anonymous }: HookResult): TestOutcome {
+function withHttpStatus(subject: Subject, outcome: TestOutcome, { kind, status, anonymous }: HookResult): TestOutcome {
+  if (subject.test.call !== undefined || kind === 'stopped') return outcome
   const plan = subject.type === 'http' ? planHookRequest(subject) : undefined
   if (plan?.kind !== 'request' || (outcome.status === 'failed' && (status ?? 0) < 400)) return outcome
   if (status === undefined)

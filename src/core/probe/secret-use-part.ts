@@ -1,0 +1,245 @@
+/**
+ * The part of the probe that observes what a test does with a connection's secrets, and stops unsafe requests before
+ * they are written. It never logs in with a wrong secret, which could lock the account.
+ *
+ * It sees Python's sockets, HMACs, private keys, SSH logins and the arguments of some compiled drivers. It guards
+ * against mistakes, and is no sandbox.
+ */
+export const SECRET_USE_PART: string = String.raw`
+import base64, contextlib, functools, hmac, importlib, io, json, re, socket, ssl, types, urllib.error, urllib.parse, urllib.request, zlib
+
+DRIVERS = {"postgres": ("psycopg2", "psycopg"), "mysql": ("MySQLdb",), "snowflake": ("snowflake.connector",)}
+KEY_LOADERS = "cryptography.hazmat.primitives.serialization"
+ENCODED = re.compile(rb"[\w+/-]{4,}")
+
+class Stopped(BaseException):
+    """Not an Exception, so that no library retries the request."""
+
+def import_watched(kind):
+    for name in (KEY_LOADERS, *DRIVERS.get(kind, ()), *(["paramiko"] if kind in ("ssh", "sftp") else [])):
+        with contextlib.suppress(ImportError):
+            importlib.import_module(name)
+
+def intercept(owner, names, around):
+    def replace(original):
+        return functools.wraps(original)(lambda *args, **kwargs: around(original, *args, **kwargs))
+    for name in names.split():
+        if hasattr(owner, name):
+            setattr(owner, name, replace(getattr(owner, name)))
+
+def decodings(run):
+    with contextlib.suppress(ValueError):
+        yield base64.urlsafe_b64decode(run + b"==")
+    with contextlib.suppress(ValueError):
+        yield bytes.fromhex(run.decode())
+
+def readings(data):
+    """Returns the data together with what it contains in the usual encodings."""
+    data = data.encode(errors="replace") if isinstance(data, str) else bytes(data or b"")
+    with contextlib.suppress(zlib.error):
+        data = zlib.decompress(data, 31)
+    plain, form = (urllib.parse.unquote_to_bytes(one) for one in (data, data.replace(b"+", b" ")))
+    return b"\n".join([data, plain, form, *(one for run in ENCODED.findall(plain) for one in decodings(run))])
+
+def pattern_of(value):
+    value = value.strip()
+    forms = {value.encode(errors="replace"), json.dumps(value)[1:-1].encode(), value.encode("latin-1", "backslashreplace")}
+    if len(value) >= 16 and ENCODED.fullmatch(value.rstrip("=").encode(errors="replace")):
+        forms.update(one.strip() for one in decodings(value.encode()))
+    # Google's key file.
+    with contextlib.suppress(ValueError, LookupError, TypeError, AttributeError):
+        forms.add(json.loads(value)["private_key"].strip().encode())
+    either = b"|".join(map(re.escape, filter(None, forms)))
+    return re.compile(either if len(value) >= 8 else rb"(?<![\w.-])(?:%s)(?![\w.-])" % either)
+
+class SecretWatch:
+    def __init__(self, connection, test):
+        fields = {"password": connection.password, "extra": connection.extra_dejson}
+        self.patterns = {name: pattern_of(str(functools.reduce(dict.get, keys, fields))) for name, keys in test["secrets"].items()}
+        self.test, self.login = test, str(connection.login or "").strip()
+        # Signatures and public keys, each with the secrets behind it.
+        self.derived, self.keys = {}, {}
+        self.accepted, self.exchanges, self.current, self.stopped = set(), [], {}, None
+
+    def literal(self, text):
+        return {name for name, pattern in self.patterns.items() if pattern.search(text)}
+
+    def behind(self, *values):
+        text = b"\n".join(readings(one) for one in values if isinstance(one, (str, bytes, bytearray, memoryview)))
+        return self.literal(text).union(*(names for value, names in list(self.derived.items()) if value in text))
+
+    def derive(self, value, names):
+        if names:
+            self.derived[bytes.fromhex(value) if isinstance(value, str) else value] = names
+        return value
+
+    def install(self, kind):
+        self.watch_sockets()
+        self.watch_hmac()
+        self.watch_keys()
+        self.watch_ssh()
+        self.watch_drivers(kind)
+
+    def sending(self, channel, data):
+        is_plain = isinstance(channel, socket.socket) and not isinstance(channel, ssl.SSLSocket)
+        line = re.match(rb"([A-Z]+) (\S+) HTTP/1\.[01]\r\n", data)
+        if line or channel not in self.current:
+            head = data.partition(b"\r\n\r\n")[0].decode("latin-1") if line else ""
+            headers = {name.lower(): value for name, value in re.findall(r"\r\n([^:]+): ?([^\r]*)", head)}
+            origin = "%s://%s" % ("http" if is_plain else "https", headers.get("host"))
+            last = next((one for one in reversed(self.exchanges) if one.method not in (None, b"CONNECT")), None)
+            self.current[channel] = types.SimpleNamespace(
+                method=line and line[1], target=line and line[2].decode("latin-1"), origin=origin, headers=headers, names=set(), status=0,
+                context=getattr(channel, "context", None),
+                is_diverted=last and last.status // 100 == 3 and (last.is_diverted or last.origin != origin),
+            )
+            self.exchanges.append(self.current[channel])
+        exchange, clear = self.current[channel], self.literal(readings(data))
+        faults = {
+            "signing": clear & set(self.test["withheld"]),
+            "redirect": exchange.method and exchange.is_diverted and clear,
+            "plain": exchange.method and is_plain and not self.test["allowsPlain"] and clear,
+        }
+        self.stopped = self.stopped or next((cause for cause, names in faults.items() if names), None)
+        if self.stopped:
+            raise Stopped()
+        exchange.names |= self.behind(data)
+
+    def watch_sockets(self):
+        def send(original, channel, data, *args, **kwargs):
+            is_list = original.__name__ == "sendmsg"
+            data = list(data) if is_list else data
+            self.sending(channel, b"".join(data) if is_list else bytes(data))
+            return original(channel, data, *args, **kwargs)
+
+        def receive(original, channel, *args, **kwargs):
+            got = original(channel, *args, **kwargs)
+            data = got if isinstance(got, bytes) else next(one for one in (*args, *kwargs.values()) if not isinstance(one, int))[:got]
+            line, exchange = re.match(rb"HTTP/1\.[01] (\d{3})", bytes(data[:12])), self.current.get(channel)
+            if line and exchange and exchange.status < 200:
+                exchange.status = int(line[1])
+            return got
+
+        for owner, writers, readers in (
+            (socket.socket, "send sendall sendmsg", "recv recv_into"),
+            (ssl.SSLSocket, "send write", "read"),
+            (ssl.SSLObject, "write", "read"),
+            (getattr(sys.modules.get("OpenSSL.SSL"), "Connection", None), "send sendall", "recv recv_into"),
+        ):
+            intercept(owner, writers, send)
+            intercept(owner, readers, receive)
+
+    def watch_hmac(self):
+        keyed = {}
+
+        def start(original, mac, key, *args, **kwargs):
+            keyed[mac] = self.behind(key)
+            original(mac, key, *args, **kwargs)
+
+        intercept(hmac.HMAC, "__init__", start)
+        intercept(hmac.HMAC, "digest hexdigest", lambda original, mac: self.derive(original(mac), keyed.get(mac)))
+        intercept(hmac, "digest", lambda original, key, *args, **kwargs: self.derive(original(key, *args, **kwargs), self.behind(key)))
+
+    def behind_key(self, key):
+        loaders = sys.modules[KEY_LOADERS]
+        key = loaders.load_der_private_key(key, None) if isinstance(key, bytes) else key
+        return self.keys.setdefault(key.public_key().public_bytes(loaders.Encoding.DER, loaders.PublicFormat.SubjectPublicKeyInfo), set())
+
+    def watch_keys(self):
+        def sign(original, key, *args, **kwargs):
+            return self.derive(original(key, *args, **kwargs), self.behind_key(key))
+
+        def load(original, data, password=None, *args, **kwargs):
+            key = original(data, password, *args, **kwargs)
+            self.behind_key(key).update(self.behind(data, password))
+            # If the class is immutable, its signatures are not seen and the key counts as unused.
+            with contextlib.suppress(TypeError):
+                intercept(type(key), "sign", sign)
+            return key
+
+        intercept(sys.modules.get(KEY_LOADERS), "load_pem_private_key load_der_private_key", load)
+
+    def watch_ssh(self):
+        paramiko, keys = sys.modules.get("paramiko"), {}
+        if paramiko is None:
+            return
+
+        def load(cls, file_obj, password=None):
+            text = file_obj.read()
+            # Paramiko ignores the passphrase of a key that has none.
+            try:
+                key, password = cls(file_obj=io.StringIO(text)), None
+            except paramiko.PasswordRequiredException:
+                key = cls(file_obj=io.StringIO(text), password=password)
+            keys.setdefault(key.asbytes(), set()).update(self.behind(text, password))
+            return key
+
+        def load_file(cls, filename, password=None):
+            with open(filename) as file:
+                return load(cls, file, password)
+
+        def log_in(original, transport, *args, **kwargs):
+            remaining = original(transport, *args, **kwargs)
+            secret = args[1] if len(args) > 1 else kwargs.get("key") or kwargs.get("password")
+            self.accepted |= keys.get(secret.asbytes(), set()) if isinstance(secret, paramiko.PKey) else self.behind(secret) & {"password"}
+            return remaining
+
+        paramiko.PKey.from_private_key, paramiko.PKey.from_private_key_file = classmethod(load), classmethod(load_file)
+        intercept(paramiko.Transport, "auth_publickey auth_password", log_in)
+
+    def watch_drivers(self, kind):
+        def connect(original, *args, **given):
+            opened = original(*args, **given)
+            if kind == "postgres" and not (opened.pgconn if hasattr(opened, "pgconn") else opened.info).used_password:
+                return opened
+            if kind != "snowflake":
+                self.accepted |= self.behind(*args, given.get("password"), given.get("passwd"))
+            elif not re.fullmatch("workload_identity|externalbrowser", given.get("authenticator") or "", re.I):
+                # Given both a key and a password, the driver's versions differ in which one they use.
+                key, others = given.get("private_key"), [given[name] for name in ("token", "password") if given.get(name)]
+                if len(others) + bool(key) == 1:
+                    self.accepted |= self.behind_key(key) if key and not isinstance(key, str) else self.behind(key, *others)
+            return opened
+
+        for module in map(sys.modules.get, DRIVERS.get(kind, ())):
+            intercept(module, "connect", connect)
+            if getattr(module, "__name__", None) == "psycopg":
+                intercept(module.Connection, "connect", connect)
+
+    def requires_login(self, exchange):
+        """Repeats a GET request without anything that identifies the account."""
+        path, _, query = exchange.target.partition("?")
+        if exchange.method not in (b"GET", b"HEAD") or self.behind(path):
+            return True
+        is_neutral = lambda text: not self.behind(text) and not (self.login and pattern_of(self.login).search(readings(text)))
+        url = (exchange.origin if path.startswith("/") else "") + path + "?" + "&".join(filter(is_neutral, query.split("&")))
+        headers = {name: one for name, one in exchange.headers.items() if name not in ("authorization", "cookie", "content-length") and is_neutral(one)}
+        # This opener follows no redirect.
+        opener = urllib.request.OpenerDirector()
+        for handler in (urllib.request.ProxyHandler(), urllib.request.HTTPHandler(), urllib.request.HTTPSHandler(context=exchange.context)):
+            opener.add_handler(handler)
+        try:
+            status = opener.open(urllib.request.Request(url.rstrip("?"), headers=headers, method=exchange.method.decode())).status
+        except OSError:
+            return False
+        return status in (302, 303, 307, 400, 401, 403)
+
+    def last_status(self):
+        return next((one.status for one in reversed(self.exchanges) if one.names and one.status), None)
+
+    def usage(self, is_controlled):
+        """Returns the secrets that a server accepted, and whether others went to an endpoint that needs no login."""
+        used, public = set(self.accepted), set()
+        for exchange in self.exchanges[::-1]:
+            if exchange.names - used and (exchange.method is None or exchange.status // 100 == 2):
+                is_public = is_controlled and exchange.method and not self.requires_login(exchange)
+                (public if is_public else used).update(exchange.names)
+        return {"used": sorted(used), "isPublic": bool(public - used)}
+
+    def redact(self, text, others):
+        data = text[:20000].encode(errors="replace")
+        for pattern in sorted([*self.patterns.values(), *map(pattern_of, others)], key=lambda one: -len(one.pattern)):
+            data = pattern.sub(b"[sensitive]", data)
+        hide = lambda found: b"[sensitive]" if found[0].startswith(b"eyJ") or self.behind(found[0]) else found[0]
+        return re.sub(rb"[\w+/%.~-]+", hide, data).decode(errors="replace")[:1000]
+`
