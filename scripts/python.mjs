@@ -38,7 +38,7 @@ export async function makePythonEnvironments() {
   return undefined
 }
 
-/** Creates an environment that adds real drivers to Airflow 3.3. Returns an error message on failure. */
+/** Creates an environment that adds real drivers to Airflow 3.3, and one with dbt. Returns an error message on failure. */
 export function installDrivers() {
   const requirements = join(root, 'test/connections/requirements.txt')
   const problem = makeEnvironment('airflow-drivers', 'the drivers of the hooks', requirements, findPython())
@@ -47,7 +47,7 @@ export function installDrivers() {
     join(packagesOf('airflow-drivers'), 'airflow.pth'),
     `${packagesOf('airflow-3.3')}\nimport quick_start\n`,
   )
-  return undefined
+  return makeEnvironment('dbt', 'dbt', join(root, 'test/connections/requirements-dbt.txt'), findPython())
 }
 
 function packagesOf(environment) {

@@ -18,6 +18,8 @@ import type { Fingerprint } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isMarked, OWN_KEYS, SOURCE, WRITTEN_VERSION, writtenVersion } from '../../hub/index.ts'
 import { copyMarks, HUB, mergeMarks } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
+import { LOGIN } from '../../hub/login-mark.ts'
+import { SNOWFLAKE_KEY } from '../../hub/rotation-methods.ts'
 import { compareText } from './order.ts'
 import type { ActualEntry, DesiredEntry, Drift, FieldChange, Verdict } from './plan.ts'
 
@@ -64,10 +66,21 @@ function compareEntry(
   if (reason !== undefined && !overwrite) {
     return { kind: 'drift', drift: { kind, address, reason, version: cas, changedAt: actual.changedAt, fields } }
   }
+  if (!overwrite && dropsRotatedKey(actual, fields)) return { kind: 'blocked', blocked: { kind, address, ...KEY_DROPPED } }
   if (fields.length > 0) return { kind: 'change', change: { action: 'update', kind, address, cas, fields } }
   const marks = changedMarks(desired, actual)
   if (marks.length === 0) return { kind: 'unchanged' }
   return { kind: 'change', change: { action: 'mark', kind, address, cas, fields: marks } }
+}
+
+const KEY_DROPPED = {
+  text: 'applying would remove the private key that a rotation stored',
+  hint: 'update your checkout, or declare `rotate: { by: snowflake }` again. To remove the key, pass --overwrite',
+}
+
+/** A checkout from before the move to a key has neither the key's field nor the rule that keeps it. */
+function dropsRotatedKey({ metadata }: ActualEntry, fields: readonly FieldChange[]): boolean {
+  return LOGIN in metadata && fields.some(({ field, change }) => field === SNOWFLAKE_KEY && change === 'removed')
 }
 
 function driftReason(actual: ActualEntry, fields: readonly FieldChange[]): Drift['reason'] | undefined {

@@ -5,7 +5,7 @@ import { usesSnowflakePassword } from '../../airflow/snowflake.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { generateValue } from '../../core/apply/index.ts'
 import { badValue, storedChanges } from '../../core/entries/change-fields.ts'
-import { differences, type Values, withChanges } from '../../core/entries/content.ts'
+import { differences, type Value, type Values, withChanges } from '../../core/entries/content.ts'
 import { copiersOf, titleOf } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
@@ -82,11 +82,11 @@ export async function newChange(
 /** A key file that is stored as an object stays one, because plenum.yaml declares its keys. */
 function asStored(made: Values, before: Values): Values {
   return new Map(
-    [...made].flatMap(([name, value]) => {
+    [...made].flatMap(([name, value]): [string, Value][] => {
       const text = textOf(value)
       const isObject = [...before.keys()].some((one) => one.startsWith(`${name}.`))
       const parsed = isObject ? parseJsonText(text.reveal())?.value : undefined
-      if (!isJsonObject(parsed)) return [[name, text] as const]
+      if (!isJsonObject(parsed)) return [[name, text]]
       return [...flattenData('connection', assembleData('connection', new Map([[name, sensitive(parsed)]])))]
     }),
   )

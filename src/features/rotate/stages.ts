@@ -186,16 +186,18 @@ export class Stages {
    * out tasks: the database might already require the new password while the entry still has the old one.
    */
   async #work(): Promise<void> {
-    await withStep(this.#session.observer, 'rotate', async (onProgress) => {
+    const run = async (onProgress?: (done: number, total: number) => void): Promise<void> => {
       for (
         let { open } = this.#journal.record;
         open !== null && open.stage !== 'wait';
         { open } = this.#journal.record
       ) {
-        onProgress(STAGES.indexOf(open.stage), STAGES.length)
+        onProgress?.(STAGES.indexOf(open.stage), STAGES.length)
         await this.#runStage(open, { ...this.#session, signal: new AbortController().signal })
       }
-    })
+    }
+    // The test of a first key may ask for consent, and a progress line would overwrite the question.
+    await (movesToKey(this.#subject) ? run() : withStep(this.#session.observer, 'rotate', run))
   }
 
   async #runStage(open: OpenRotation, session: Session): Promise<void> {

@@ -21,10 +21,7 @@ const piped = (input) => ({ value: async () => sensitive(typeof input === 'strin
 const typed = (...answers: string[]) => ({ asksEachField: true, value: async () => sensitive(answers.shift()) })
 const having = (one: object, answers = {}) =>
   new RotatingHub().having({ connections: { one: { rotate: { by: 'hand' }, ...one } } }, undefined, answers)
-const versionIn = async ({ target, name }: RotatingHub) =>
-  JSON.stringify(await target.request('GET', `${name}/metadata/connections/trading/one`)).match(
-    /current_version\W+(\d+)/,
-  )[1]
+const versionIn = async (hub: RotatingHub) => (await hub.show('one')).version
 
 it.each([
   ['dotted names', piped({ password: KEY, 'extra.api_secret': SECRET })],
@@ -33,7 +30,7 @@ it.each([
 ])('writes a key and its secret in one version, from %s', async (_, input) => {
   const hub = await having(EXCHANGE)
   expect((await hub.rotate('one', input)).notes.join()).toContain('was not tested')
-  expect([await hub.login('one'), await versionIn(hub), await hub.pending()]).toMatchObject([PAIR, '2', []])
+  expect([await hub.login('one'), await versionIn(hub), await hub.pending()]).toMatchObject([PAIR, 2, []])
   await hub.set('one', 'extra.api_secret', FIRST)
   expect(await hub.run(listRotations)).toMatchObject([{ login: 'untested' }])
   await expect(hub.rotate('one', { retired: true })).rejects.toMatchObject({ code: 'rotation-changed' })
@@ -43,7 +40,7 @@ it('refuses half a pair or another field, unless the rule lists one field', asyn
   const hub = await having(EXCHANGE)
   for (const input of [KEY, { password: KEY }, { ...PAIR, host: 'other' }, `{"password": "${KEY}",}`])
     await expect(hub.rotate('one', piped(input))).rejects.toMatchObject(invalid('change together'))
-  expect(await versionIn(hub)).toBe('1')
+  expect(await versionIn(hub)).toBe(1)
   await hub.edit('"hand"', '"hand","field":["password"]').rotate('one', piped(KEY))
   expect(await hub.login('one')).toMatchObject({ password: KEY, extra: { api_secret: FIRST } })
 })
@@ -84,8 +81,10 @@ it('keeps a key file that is stored as an object in that form', async () => {
     private_key_id,
   })
   const rotate = { by: 'hand', field: 'extra.keyfile_dict.private_key' }
-  const extra = { keyfile_dict: file({ prompt: 'PEM' }, ASKED) }
-  const hub = await having({ conn_type: 'google_cloud_platform', extra, rotate }, { PEM: newKeyPair().pem })
+  const old = Object.entries(file(newKeyPair().pem, 'first'))
+  const extra = { keyfile_dict: Object.fromEntries(old.map(([key]) => [key, { prompt: `its ${key}.` }])) }
+  const answers = Object.fromEntries(old.map(([key, value]) => [`its ${key}.`, value]))
+  const hub = await having({ conn_type: 'google_cloud_platform', extra, rotate }, answers)
   const keyfile_dict = file(newKeyPair().pem, 'second')
   await hub.rotate('one', piped(keyfile_dict))
   expect([await hub.login('one'), await hub.pending()]).toMatchObject([{ extra: { keyfile_dict } }, []])
@@ -103,7 +102,7 @@ it('writes a value only if it passes the declared test, which --check runs too',
   const hub = await having({ conn_type: 'http', host, login: 'u', password: ASKED, test: { path: '/open' } })
   await expect(hub.rotate('one', piped(KEY))).rejects.toMatchObject(refused('could not confirm'))
   await expect(hub.edit('/open', '/me').rotate('one', piped(SECRET))).rejects.toMatchObject(refused('test failed'))
-  expect([await versionIn(hub), await hub.run(listRotations)]).toMatchObject(['1', [{ stage: null }]])
+  expect([await versionIn(hub), await hub.run(listRotations)]).toMatchObject([1, [{ stage: null }]])
   expect((await hub.rotate('one', piped(KEY))).notes.join()).toContain('passed the connection test')
   expect(await hub.run(checkRotations)).toMatchObject([{ status: 'works' }])
   valid = SECRET

@@ -154,14 +154,12 @@ it('moves a password to a key with an administrator, under one unchanged declara
 
   await hub.edit('first', 'second').apply()
   expect([await storedKey(hub), await hub.reveal('snow', 'description')]).toEqual([user.RSA_PUBLIC_KEY, 'second'])
-  await hub.target.request('DELETE', `${hub.name}/data/connections/trading/snow`)
+  await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/trading/snow`)
+  expect(await hub.pending()).toEqual(['create connection:snow'])
   await hub.apply()
   expect(await storedKey(hub)).toBe(user.RSA_PUBLIC_KEY)
-  await hub
-    .edit(/,"rotate":\{.*?\}/, '')
-    .apply()
-    .catch((error) => expect(error).toBeInstanceOf(Error))
-  expect(await storedKey(hub)).toBe(user.RSA_PUBLIC_KEY)
+  const { blocked } = await hub.edit(/,"rotate":\{.*?\}/, '').plan()
+  expect(blocked).toMatchObject([{ text: expect.stringContaining('remove the private key') }])
 })
 
 it('leaves a working key when it is killed after any write, and then finishes', async () => {
