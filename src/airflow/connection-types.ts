@@ -10,8 +10,8 @@ export interface FormField {
   /** The name of a standard field such as `host`, or of one key in `extra`. A dot in the name does not mean nesting. */
   readonly name: string
   readonly label: string
-  /** `json` means that the hook needs an object, and fails on JSON text. */
-  readonly kind: 'text' | 'number' | 'boolean' | 'json'
+  /** `object` means that the hook needs an object, and fails on JSON text. */
+  readonly kind: 'text' | 'number' | 'boolean' | 'object'
   readonly isSecret: boolean
   /** Whether most connections of this type set the field. */
   readonly isUsual: boolean
@@ -25,6 +25,8 @@ export interface KeyLogin {
   readonly passphrase?: string
   /** The field for the path of a key file, if the hook refuses to have both. */
   readonly path?: string
+  /** Other ways to log in that the hook refuses next to the key. */
+  readonly excludes?: readonly string[]
 }
 
 export interface ConnectionForm {
@@ -74,7 +76,12 @@ const GOOGLE = {
   ...ONLY_EXTRA,
   extra:
     'project! keyfile_dict!* key_path credential_config_file* scope impersonation_chain num_retries# is_anonymous?',
-  key: { field: 'extra.keyfile_dict', reader: 'google', path: 'extra.key_path' },
+  key: {
+    field: 'extra.keyfile_dict',
+    reader: 'google',
+    path: 'extra.key_path',
+    excludes: ['extra.credential_config_file', 'extra.key_secret_name', 'extra.is_anonymous'],
+  },
 } as const
 const SSH_KEY = { field: 'extra.private_key', passphrase: 'extra.private_key_passphrase', path: 'extra.key_file' }
 const PLAIN_KEY = { field: 'extra.private_key', reader: 'cryptography' } as const
@@ -321,7 +328,7 @@ function extraField(written: string): FormField {
       : written.includes('?')
         ? 'boolean'
         : written.includes('{')
-          ? 'json'
+          ? 'object'
           : 'text',
     isSecret: written.includes('*') || isSensitiveName(name),
     isUsual: written.includes('!'),

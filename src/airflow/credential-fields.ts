@@ -55,6 +55,13 @@ export function canGenerate(connType: string, field: string, present: readonly s
   return !isApi || !present.some((one) => isSigningSecret(connType, one))
 }
 
+/** Whether the name of a variable or a secret's field suggests a format that a random string does not have. */
+export function namesFormat(name: string): boolean {
+  return /privatekey|keyfile|serviceaccount|connectionstring|(?:url|uri|dsn|json|pem|cert|certificate|webhook)$/.test(
+    squashed(name),
+  )
+}
+
 /** Returns the name under which a field is stored: with or without the legacy prefix, as one value or as an object. */
 export function storedName(field: string | undefined, present: readonly string[]): string | undefined {
   const names = present.map((name) => name.split(/(?<!\\)\./, 2).join('.'))

@@ -52,7 +52,7 @@ function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, pass
   const key = privateKeyIn(text)
   if (key === undefined)
     return /PUBLIC KEY|^(?:ssh|ecdsa)-\S+ AAAA/.test(text)
-      ? error('is a public key', 'use the private key file')
+      ? error('is a public key, not a private key', 'use the private key file')
       : error('is not a private key in PEM format')
   if (key.format === 'openssh' && !isSsh)
     return error("is in OpenSSH's format, which the hook cannot read", converted('-m PKCS8 '))

@@ -41,34 +41,32 @@ export function connectionProblems(connection: ReadConnection, airflow?: Install
 function combinationProblems(type: string, connection: ReadConnection): FormatProblem[] {
   const { title, key, required, credentials, password } = formOf(type)
   const has = (field: string | undefined) => !isFalsy(valueOf(connection, field))
-  const problem = (field: string, text: string, hint: string, dependsOn: readonly string[]) =>
-    at(field.split('.'), { severity: 'error', text, hint, dependsOn })
-  const problems = required.flatMap((field) =>
-    has(field)
-      ? []
-      : problem(field, `is not set, but the ${title} hook needs it`, missingHint(field, connection), ['conn_type']),
-  )
-  if (key?.path !== undefined && has(key.field) && has(key.path))
-    problems.push(
-      ...problem(
-        key.field,
-        `and ${key.path} are both set, which the hook refuses`,
-        `remove one, for example with \`plenum set ID ${key.path} --unset\``,
-        [key.path],
-      ),
+  const problems: FormatProblem[] = []
+  const add = (field: string, problem: Omit<Problem, 'severity'>, severity: Problem['severity'] = 'error') =>
+    problems.push({ keys: field.split('.'), severity, ...problem })
+  for (const field of required.filter((one) => !has(one))) {
+    // Older Slack providers also take the token from the host or from `extra`.
+    const mayBeElsewhere =
+      field === 'password' && (textIn(connection.host) !== '' || ['extra.token', 'extra.webhook_token'].some(has))
+    const text = `is not set, but the ${title} hook needs it`
+    add(
+      field,
+      { text, hint: missingHint(field, connection), dependsOn: ['conn_type'] },
+      mayBeElsewhere ? 'warning' : 'error',
     )
-  // The AWS hook ignores half of an access key, and logs in with the machine's own credentials instead.
+  }
+  const other = [key?.path, ...(key?.excludes ?? [])].find(has)
+  if (key !== undefined && other !== undefined && has(key.field)) {
+    const hint = `remove one, for example with \`plenum set ID ${other} --unset\``
+    add(key.field, { text: `and ${other} are both set, which the hook refuses`, hint, dependsOn: [other] })
+  }
+  // The AWS hook cannot use half of an access key, and may log in with the machine's own credentials instead.
   const pairs = password === 'signing' ? credentials.map((group) => group.slice(0, 2)) : []
-  const half = pairs.some((pair) => pair.every(has)) ? undefined : pairs.find((pair) => pair.some(has))
-  for (const field of half?.filter((one) => !has(one)) ?? [])
-    problems.push(
-      ...problem(
-        field,
-        `is not set, so the hook ignores ${half?.find(has)}`,
-        missingHint(field, connection),
-        pairs.flat(),
-      ),
-    )
+  const half = pairs.some((pair) => pair.every(has)) ? [] : (pairs.find((pair) => pair.some(has)) ?? [])
+  for (const field of half.filter((one) => !has(one))) {
+    const text = `is not set, so the hook cannot use ${half.find(has)}`
+    add(field, { text, hint: missingHint(field, connection), dependsOn: pairs.flat() })
+  }
   return problems
 }
 
@@ -156,7 +154,7 @@ function extraProblems(type: string, key: string, value: Json): FormatProblem[] 
   const keys = ['extra', key]
   const name = withoutPrefix(key)
   if (name === 'keyfile_dict' || name === 'service_account_json') return keyFileProblems(keys, value)
-  if (!isJsonObject(value) && formOf(type).extra.some((one) => one.name === name && one.kind === 'json'))
+  if (!isJsonObject(value) && formOf(type).extra.some((one) => one.name === name && one.kind === 'object'))
     return at(keys, NOT_OBJECT)
   if (typeof value !== 'string') return problemsIn(keys, value)
   // `credential_config_file` can be either a path or the contents of the file.

@@ -14,7 +14,7 @@ export interface Catalog {
   /** The project's name in Vault, used for its folders, roles, policies and this catalog. */
   readonly vaultName: string
   readonly owner: string | null
-  readonly airflow: { readonly version: string; readonly provider: string }
+  readonly airflow: Pick<Hub['airflow'], 'version' | 'provider' | 'snowflakeProvider'>
   readonly vault: Hub['vault']
   readonly teams: 'together' | 'moving' | 'apart'
   /**

@@ -41,7 +41,7 @@ export function parseCatalog(json: string): StoredCatalog {
   const { format, owner = null, airflow, vault, teams, newIds, parts, entries } = fieldsIn(parseJson(json))
   if (typeof format === 'number' && format > 1)
     throw new CatalogError('was written by a newer version of Plenum. Serve the web UI with that version')
-  const { version, provider } = fieldsIn(airflow)
+  const { version, provider, snowflakeProvider } = fieldsIn(airflow)
   const { mount, connections, variables, projects } = fieldsIn(vault)
   const isValid =
     format === 1 &&
@@ -59,7 +59,8 @@ export function parseCatalog(json: string): StoredCatalog {
   if (!isValid) throw new CatalogError('is damaged')
   if (parts > MAX_PARTS) throw new CatalogError('is too large')
   const folders = { mount, connections, variables, projects }
-  return { owner, airflow: { version, provider }, vault: folders, teams, newIds, parts, entries }
+  const versions = { version, provider, ...(isText(snowflakeProvider) ? { snowflakeProvider } : {}) }
+  return { owner, airflow: versions, vault: folders, teams, newIds, parts, entries }
 }
 
 /**

@@ -13,7 +13,7 @@ import { entriesOfProject } from './entry-groups.ts'
 export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
   const parts = splitIntoParts(entriesOfProject(hub.entries, name).map((one) => entryOf(hub, one)))
   const {
-    airflow: { version, provider },
+    airflow: { version, provider, snowflakeProvider },
     vault,
     teams = 'together',
   } = hub
@@ -21,7 +21,7 @@ export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project):
     project: name,
     vaultName,
     owner: owner ?? null,
-    airflow: { version, provider },
+    airflow: { version, provider, ...(snowflakeProvider === undefined ? {} : { snowflakeProvider }) },
     vault,
     teams,
     newIds: newIdsOf(hub, name),

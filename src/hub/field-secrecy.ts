@@ -3,7 +3,7 @@
  * secret. Pure, and also runs in the browser.
  */
 import { formOf, isSecretField } from '../airflow/connection-types.ts'
-import { classifyName, findSecrets, isSecretHost } from '../airflow/detect/index.ts'
+import { classifyName, findSecrets, hasUuidInUrl, isSecretHost } from '../airflow/detect/index.ts'
 import { canonicalJson, type Json, type Sensitive } from '../base/sensitive/index.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Reference } from './hub.ts'
@@ -49,6 +49,7 @@ function isSecretValue(subject: FieldOfEntry, value: Sensitive<Json>): boolean {
   if (typeof clear === 'boolean') return false
   if (kind === 'connection' && isSecretField(type, splitFieldPath(field))) return true
   if (field === 'host' && typeof clear === 'string') return isSecretHost(clear)
+  if (kind === 'connection' && typeof clear === 'string' && hasUuidInUrl(clear)) return true
   return findSecrets(classificationName(subject), clear).length > 0
 }
 
@@ -58,7 +59,7 @@ function isSetting({ kind, type, field }: FieldOfEntry, value: Sensitive<Json>):
   return (
     key === undefined ||
     ['boolean', 'number'].includes(typeof value.reveal()) ||
-    formOf(type).extra.some((one) => one.name === key && one.kind !== 'json')
+    formOf(type).extra.some((one) => one.name === key && one.kind !== 'object')
   )
 }
 

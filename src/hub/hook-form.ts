@@ -18,6 +18,6 @@ export function inHookForm(
   let stored: Json = text
   if (key?.reader === 'snowflake' && key.field === name)
     stored = encodeSnowflakeKey(text, airflow, old && textOf(old).reveal())
-  else if (extra.some((one) => one.kind === 'json' && `extra.${one.name}` === name)) stored = objectIn(text) ?? text
+  else if (extra.some((one) => one.kind === 'object' && `extra.${one.name}` === name)) stored = objectIn(text) ?? text
   return stored === text ? value : value.map(() => stored)
 }

@@ -270,6 +270,8 @@ export interface Hub {
     readonly version: string
     /** Version of apache-airflow-providers-hashicorp: `4.8` */
     readonly provider: string
+    /** Version of apache-airflow-providers-snowflake, if declared. */
+    readonly snowflakeProvider?: string
     /**
      * The Airflow configuration options that are read from Vault. Maps an option name (`core.fernet_key`) to the id of
      * a service secret. Airflow reads the option from that secret's `value` field.

@@ -439,6 +439,16 @@ function credential(written: WrittenCredential, folder: string): Reference {
   return reading.kind === 'reference' ? reading.reference : { kind: 'literal', value: written }
 }
 
-function airflowOf({ options = {}, ui_url: uiUrl, ...rest }: WrittenHub['airflow']): Hub['airflow'] {
-  return { ...rest, options: new Map(Object.entries(options)), ...(uiUrl === undefined ? {} : { uiUrl }) }
+function airflowOf({
+  options = {},
+  ui_url: uiUrl,
+  snowflake_provider: snowflakeProvider,
+  ...rest
+}: WrittenHub['airflow']): Hub['airflow'] {
+  return {
+    ...rest,
+    options: new Map(Object.entries(options)),
+    ...(uiUrl === undefined ? {} : { uiUrl }),
+    ...(snowflakeProvider === undefined ? {} : { snowflakeProvider }),
+  }
 }

@@ -355,6 +355,11 @@ const hub = z
           description: 'Version of apache-airflow-providers-hashicorp. Determines how Airflow reads secrets.',
           examples: ['4.8', '4.8.4'],
         }),
+        snowflake_provider: nonEmpty.optional().meta({
+          ...TEXT_OR_NUMBER,
+          description: 'Version of apache-airflow-providers-snowflake. Determines how a private key is encoded.',
+          examples: ['6.10'],
+        }),
         options: z
           .record(z.string(), nonEmpty)
           .optional()

@@ -5,7 +5,7 @@
 import type { DocPath } from './messages.ts'
 
 const STRING_KEYS: readonly (readonly [above: readonly string[], keys: ReadonlySet<string | number>])[] = [
-  [['airflow'], new Set(['version', 'provider'])],
+  [['airflow'], new Set(['version', 'provider', 'snowflake_provider'])],
   [['projects', '*', 'connections', '*'], new Set(['description', 'host', 'login', 'schema'])],
 ]
 

@@ -9,7 +9,7 @@ import {
   readStoredConnection,
   valueProblems,
 } from '../airflow/index.ts'
-import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES, withoutPrefix } from '../airflow/connection-types.ts'
+import { CONNECTION_TYPES, formOf, OTHER_CONNECTION_TYPES, withoutPrefix } from '../airflow/connection-types.ts'
 import type { InstalledAirflow } from '../airflow/snowflake.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { assembleData } from './entry-data.ts'
@@ -50,9 +50,21 @@ export function problemsOfFields(
   const unknown = [...fields.keys()].filter((name) => fields.get(name) === undefined)
   const known = names.filter((name) => !unknown.includes(name))
   const data = assembleData(entry.kind, new Map([...fields].map(([name, value]) => [name, value ?? sensitive('')])))
-  return problemsOfData(entry, data, airflow).filter(({ field, dependsOn = [] }) => {
+  const problems = problemsOfData(entry, data, airflow).filter(({ field, dependsOn = [] }) => {
     const involved = [field, ...dependsOn]
     return overlap(involved, known) && !overlap(involved, unknown)
+  })
+  const type = entry.kind === 'connection' ? fields.get('conn_type')?.reveal() : undefined
+  const { key } = formOf(typeof type === 'string' ? type : '')
+  if (key?.passphrase === undefined || problems.some(isRefused)) return problems
+  const pair = [key.field, key.passphrase]
+  const hasKey = [...fields.keys()].some((name) => withoutPrefix(name) === key.field)
+  if (!hasKey || !overlap(pair, known) || !overlap(pair, unknown)) return problems
+  return problems.concat({
+    field: key.field,
+    severity: 'warning',
+    text: `${key.field} and ${key.passphrase} were not checked together`,
+    hint: `${key.passphrase} must be the key's passphrase, or unset if the key has none: check it with \`plenum verify\``,
   })
 }
 

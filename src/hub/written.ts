@@ -131,6 +131,7 @@ export interface WrittenHub {
   readonly airflow: {
     readonly version: string
     readonly provider: string
+    readonly snowflake_provider?: string | undefined
     readonly options?: Readonly<Record<string, string>> | undefined
     readonly page?: boolean | undefined
     readonly ui_url?: string | undefined

@@ -2,17 +2,19 @@
  * Validates input in the web UI with the same checks as `plenum add` and `plenum set`. Messages never contain a value.
  * Pure.
  */
-import { type JsonObject, numbersSurvive } from '../../src/airflow/index.ts'
+import { type JsonObject, numbersSurvive, parseJsonText } from '../../src/airflow/index.ts'
 import { nearIds } from '../../src/airflow/near-ids.ts'
 import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { NO_TYPE } from '../../src/hub/connection-text.ts'
 import { assembleData, flattenData } from '../../src/hub/entry-data.ts'
 import { entryName } from '../../src/hub/entry-name.ts'
+import { inHookForm } from '../../src/hub/hook-form.ts'
 import { affectsLogin } from '../../src/hub/login-mark.ts'
 import { objectIn } from '../../src/hub/stored-fields.ts'
-import { FERNET_KEY_WARNINGS, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
+import { FERNET_KEY_WARNINGS, isRefused, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
 import { sentence } from '../format.ts'
 import { type Catalogs, declaredEntries, type Entry, isDefinedInConfig } from './entry.ts'
+import { type Fields, overlap } from './fields.ts'
 
 export interface Findings {
   /** Problems that block the write. */
@@ -25,21 +27,39 @@ interface Stored {
   readonly exists: boolean
   /** The stored `conn_type`, if known. It determines how some keys are interpreted. */
   readonly type?: string | undefined
+  /** For a patch, the names of the stored fields. */
+  readonly names: readonly string[]
 }
 
 /** Returns the errors and warnings for the fields in `data`. Other fields are not checked, so `data` may be a patch. */
-export function valueFindings({ kind, id, declared }: Entry, data: JsonObject, { exists, type }: Stored): Findings {
-  const written = new Map([...flattenData(kind, sensitive(data))].filter(([, value]) => value.reveal() !== null))
+export function valueFindings(entry: Entry, data: JsonObject, { exists, type, names }: Stored): Findings {
+  const { kind, id, declared, airflow } = entry
+  const patch = flattenData(kind, sensitive(data))
+  const changed = [...patch.keys()]
+  const written = new Map([...patch].filter(([, value]) => value.reveal() !== null))
+  const unread = names
+    .filter((name) => !changed.some((one) => overlap(one, name)))
+    .map((name) => [name, undefined] as const)
   const kept = kind === 'connection' ? [['conn_type', sensitive<Json>(type ?? 'generic')] as const] : []
-  const problems = problemsOfFields(declared ?? { kind, id }, new Map([...kept, ...written]), [...written.keys()])
-  const texts = (wanted: string) =>
-    problems.filter(({ severity }) => severity === wanted).map(({ text, hint }) => `${text}. ${sentence(hint)}`)
+  const problems = problemsOfFields(
+    declared ?? { kind, id },
+    new Map([...unread, ...kept, ...written]),
+    changed,
+    airflow,
+  )
+  const texts = (refused: boolean) =>
+    problems.filter((one) => isRefused(one) === refused).map(({ text, hint }) => `${text}. ${sentence(hint)}`)
+  // The web UI does not read the old value, so it cannot tell whether that was JSON.
+  const entered = kind === 'variable' && problems.length === 0 ? data['value'] : undefined
+  const mayBreakJson =
+    exists && typeof entered === 'string' && /^\s*[{["]|[}\]]\s*$/.test(entered) && !parseJsonText(entered)
   const newType = kind === 'connection' ? data['conn_type'] : undefined
   const replacesKey = exists && declared?.isFernetKey === true && written.has('value')
   return {
-    errors: texts('error'),
+    errors: texts(true),
     warnings: [
-      ...texts('warning'),
+      ...texts(false),
+      ...(mayBreakJson ? ['value is not valid JSON. A DAG that reads it as JSON will fail.'] : []),
       ...(typeof newType === 'string' ? misspeltType(newType) : []),
       ...(replacesKey ? FERNET_KEY_WARNINGS.map(sentence) : []),
       ...[...written].flatMap(([name, value]) => {
@@ -84,11 +104,26 @@ export function missingParts({ kind }: Entry, data: JsonObject): string[] {
  * Normalizes data the way `plenum add` does: drops empty fields, and parses `extra` into an object. `extra` stays a
  * string if it contains a number that JavaScript cannot preserve exactly.
  */
-export function inStoredForm({ kind }: Entry, data: JsonObject): JsonObject {
+export function inStoredForm(entry: Entry, data: JsonObject): JsonObject {
+  const { kind, airflow } = entry
   if (kind !== 'connection') return data
   const { extra } = data
   const parsed = typeof extra === 'string' && numbersSurvive(extra) ? objectIn(extra) : undefined
-  return assembleData(kind, flattenData(kind, sensitive(parsed ? { ...data, extra: parsed } : data))).reveal()
+  const type = typeof data['conn_type'] === 'string' ? data['conn_type'] : ''
+  const fields = [...flattenData(kind, sensitive(parsed ? { ...data, extra: parsed } : data))]
+  return assembleData(
+    kind,
+    new Map(fields.map(([name, value]) => [name, inHookForm({ type, airflow }, name, value)])),
+  ).reveal()
+}
+
+/** Converts the values of a patch as `plenum set` does. `stored` is the connection's type before the patch. */
+export function patchInStoredForm({ airflow }: Entry, stored: string | undefined, patch: Fields): Fields {
+  const type = patch.get('conn_type') ?? stored
+  if (typeof type !== 'string') return patch
+  return new Map(
+    [...patch].map(([name, value]) => [name, inHookForm({ type, airflow }, name, sensitive(value)).reveal()]),
+  )
 }
 
 /** Returns an error for each plenum.yaml rule that a new id would break. `plenum add` rejects the same ids. */

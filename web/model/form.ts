@@ -1,6 +1,7 @@
 /** Builds the rows of an entry's form: its existing fields, plus the usual fields for its connection type. Pure. */
 import { CONNECTION_FIELDS } from '../../src/airflow/connection.ts'
 import { formOf, isSecretField } from '../../src/airflow/connection-types.ts'
+import { canGenerate, namesFormat } from '../../src/airflow/credential-fields.ts'
 import { isSensitiveName } from '../../src/airflow/sensitive-names.ts'
 import { joinFieldPath, splitFieldPath } from '../../src/hub/field-path.ts'
 import { type Entry, isDefinedInConfig } from './entry.ts'
@@ -10,8 +11,10 @@ export interface FormRow {
   readonly label: string
   readonly isExtra: boolean
   readonly isSecret: boolean
-  /** Whether the connection type expects a number or a boolean in this field. */
+  /** Whether the connection type expects a number, a boolean or an object in this field. */
   readonly isJson: boolean
+  /** Whether a random string is a valid value. */
+  readonly canGenerate: boolean
 }
 
 export function rowsOf(entry: Entry, type: string, names: readonly string[]): FormRow[] {
@@ -23,6 +26,9 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       isExtra: false,
       isSecret: kind === 'secret' || isSensitiveName(id) || entry.declared?.isFernetKey === true,
       isJson: false,
+      canGenerate:
+        entry.declared?.isFernetKey === true ||
+        ((kind === 'secret' || isSensitiveName(id)) && !namesFormat(name === 'value' ? id : name)),
     }))
   }
   const form = formOf(type)
@@ -61,6 +67,7 @@ export function rowsOf(entry: Entry, type: string, names: readonly string[]): Fo
       isExtra,
       isSecret: isSecretField(type, keys),
       isJson: (field?.kind ?? 'text') !== 'text',
+      canGenerate: type !== '' && canGenerate(type, name, names),
     }
   })
 }

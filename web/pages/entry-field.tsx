@@ -132,7 +132,7 @@ interface EditableProps extends RowProps {
 
 function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edits, onEdits, onReview }: EditableProps) {
   const id = useId()
-  const { name, label, isSecret } = row
+  const { name, label, canGenerate } = row
   const { entry } = seen
   const source = sourceOf(entry, name)
   const isSet = seen.names.includes(name)
@@ -184,7 +184,7 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
       />
       <span class="beside">
         {secretActions}
-        {(isSecret || source?.kind === 'generate') && !isCompound && (
+        {(canGenerate || source?.kind === 'generate') && !isCompound && (
           <Action text="Generate" row={row} onClick={generate} />
         )}
         {edit && row.isExtra && (

@@ -31,8 +31,8 @@ import {
   WRITTEN_VERSION,
 } from '../../src/hub/marks.ts'
 import type { DeclarationRequest } from '../../src/hub/ui-format.ts'
-import { inStoredForm, missingParts, rotationWarnings, valueFindings } from '../model/checks.ts'
-import { editedIn, isDefinedInConfig, isEditable, isWrittenByPlenum } from '../model/entry.ts'
+import { inStoredForm, missingParts, patchInStoredForm, rotationWarnings, valueFindings } from '../model/checks.ts'
+import { declaredType, editedIn, isDefinedInConfig, isEditable, isWrittenByPlenum } from '../model/entry.ts'
 import {
   type Changes,
   changesBetween,
@@ -130,7 +130,11 @@ function skipped(seen: EntrySnapshot, why: string): Write {
 /** Prepares a write that changes only the fields in `patch`. The other fields never pass through the browser. */
 export function preparePatch(seen: EntrySnapshot, patch: Fields): Write {
   if (seen.history?.state !== 'there') return prepareReplace(seen, dataOf(patch))
-  return blockIfErrors(patchWrite(seen, patch))
+  return blockIfErrors(patchWrite(seen, patchInStoredForm(seen.entry, typeOf(seen), patch)))
+}
+
+function typeOf({ entry, history, summary }: EntrySnapshot): string | undefined {
+  return (summaryOf(entry, history, undefined) ?? summary)?.type ?? declaredType(entry)
 }
 
 function patchWrite(seen: EntrySnapshot, patch: Fields): Write {
@@ -321,11 +325,10 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
   ]
   if (entry.catalog?.teams === 'moving' && !entry.declared && entry.kind !== 'secret' && copies.length === 0)
     notes.push(`Team isolation is being set up. The next ${applyCommand(env)} copies this entry to its team’s folder.`)
-  const type = (summaryOf(entry, history, undefined) ?? seen.summary)?.type
   return {
     seen,
     action: `Save version ${cas + 1}`,
-    ...valueFindings(entry, data, { exists, type }),
+    ...valueFindings(entry, data, { exists, type: typeOf(seen), names: kind === 'patch' ? seen.names : [] }),
     notes,
     declaration: exists ? undefined : 'add',
     steps,

@@ -9,4 +9,4 @@ export { type Classification, classifyName, findSecrets, type FoundSecret } from
 export { jsonOf } from './json.ts'
 export { isSecretName } from './names.ts'
 export { ARGO_PLACEHOLDER, findStandIn, type StandIn, TEMPLATE, VARIABLE_REFERENCE } from './secret-references.ts'
-export { isSecretHost } from './hosts.ts'
+export { hasUuidInUrl, isSecretHost } from './hosts.ts'

@@ -88,6 +88,11 @@ export const DOCTOR = {
     happened: 'Vault is exposed or accessed without TLS, so tokens and secrets cross the network in plaintext',
     hint: 'enable TLS, or prefix the port with `127.0.0.1:`',
   },
+  'snowflake-password-login': {
+    happened:
+      "a connection logs in to Snowflake with only a password. Snowflake's schedule ends such logins for new users in May to July 2026, and for all users in August to October 2026. This finding never changes the exit status, because the password may be an access token",
+    hint: 'add `rotate: { by: snowflake }` to the connection in plenum.yaml, and run `plenum rotate ID` to move it to a key pair',
+  },
   'connection-defined-twice': {
     happened:
       'the same id is defined in several places. Airflow uses the first definition that it finds, so edits to the others have no effect. If the Vault lookup fails, Airflow may fall back to an outdated value',

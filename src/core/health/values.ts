@@ -25,7 +25,7 @@ export async function checkValues({ session, states, values }: CheckContext): Pr
       const hint = `fix it with \`plenum edit ${nameOf(session, entry)}\``
       return problem(`Airflow cannot read ${titleOf(entry)}: ${loss}`, hint, about(entry))
     }
-    return (entry.declared === undefined ? [] : valueFindings(entry.declared, data))
+    return (entry.declared === undefined ? [] : valueFindings(session.hub, entry.declared, data))
       .filter(({ severity }) => severity === 'error')
       .map(({ text, hint }) => problem(`${titleOf(entry)}: ${text}`, hint, about(entry)))
   })

@@ -74,7 +74,7 @@ export async function compareWithVault(hub: OpenHub, options: ComparisonOptions)
   // check that all new `vault` references are allowed.
   if (options.partial === true && (plan.administrator ?? plan).changes.some(({ kind }) => kind === 'policy'))
     await refuseNewReferences(hub, ({ reference }) => reference.kind === 'vault', options)
-  warnOfMalformedValues(plan, options.resolved, options.observer)
+  warnOfMalformedValues(hub.hub, plan, options.resolved, options.observer)
   return options.partial === true ? plan : withOrigins(plan, hub, hub.hub.overrides?.has(hub.environment) === true)
 }
 

@@ -3,16 +3,27 @@
  * import incomplete.
  */
 import { visible } from '../../base/sensitive/index.ts'
-import { type DeclaredEntry, problemsOfResolved, type ResolvedEntry, type ValueProblem } from '../../hub/index.ts'
+import {
+  type DeclaredEntry,
+  type Hub,
+  problemsOfResolved,
+  type ResolvedEntry,
+  type ValueProblem,
+} from '../../hub/index.ts'
 import { addressOf, type Plan } from '../plan/index.ts'
 import { type Observer, warn } from '../runtime/observer.ts'
 
-export function warnOfMalformedValues({ changes }: Plan, resolved: readonly ResolvedEntry[], observer: Observer): void {
+export function warnOfMalformedValues(
+  { airflow }: Hub,
+  { changes }: Plan,
+  resolved: readonly ResolvedEntry[],
+  observer: Observer,
+): void {
   const written = new Set(
     changes.flatMap(({ action, address }) => (['create', 'update'].includes(action) ? address : [])),
   )
   for (const one of resolved.filter(({ entry }) => written.has(addressOf(entry.kind, entry.id))))
-    for (const problem of problemsOfResolved(one)) warnOfValue(observer, one.entry, problem)
+    for (const problem of problemsOfResolved(one, undefined, airflow)) warnOfValue(observer, one.entry, problem)
 }
 
 export function warnOfValue(observer: Observer, { kind, id }: DeclaredEntry, { text, hint }: ValueProblem): void {

@@ -3,18 +3,23 @@
  */
 import { isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
-import { type DeclaredEntry, problemsOfData, splitFieldPath, type ValueProblem } from '../../hub/index.ts'
+import { type DeclaredEntry, type Hub, problemsOfData, splitFieldPath, type ValueProblem } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import type { ValueFinding, VerifyReport } from './findings.ts'
 
-export function valueFindings(entry: DeclaredEntry, data: SecretData): ValueFinding[] {
+export function valueFindings({ airflow }: Hub, entry: DeclaredEntry, data: SecretData): ValueFinding[] {
   const { kind, id, project } = entry
-  return [...unanswered(entry, data.reveal()), ...problemsOfData(entry, data)].map((one) => ({
-    kind,
-    id,
-    project,
-    ...one,
-  }))
+  return [...unanswered(entry, data.reveal()), ...problemsOfData(entry, data, airflow)].map(
+    ({ field, severity, text, hint }) => ({
+      kind,
+      id,
+      project,
+      field,
+      severity,
+      text,
+      hint,
+    }),
+  )
 }
 
 /**

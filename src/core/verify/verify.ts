@@ -134,7 +134,7 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   }
 
   const values: ValueFinding[] = []
-  const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(entry, data))
+  const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(hub, entry, data))
 
   /** The paths whose newest version is soft-deleted, each with the number of that version. */
   const deleted = new Map<string, number>()

@@ -114,7 +114,9 @@ function takesJson({ declared }: Entry, type: string, field: string, fields: Val
   if (source !== undefined) return source.kind === 'literal' && typeof source.value !== 'string'
   const old = fields.get(field) ?? UNREAD
   if (old !== UNREAD) return typeof (old.reveal() ?? '') !== 'string'
-  return formOf(type).extra.some(({ name, kind }) => kind !== 'text' && joinFieldPath(['extra', name]) === field)
+  return formOf(type).extra.some(
+    ({ name, kind }) => ['number', 'boolean'].includes(kind) && joinFieldPath(['extra', name]) === field,
+  )
 }
 
 function asJson(field: string, text: Sensitive<string>): Value {

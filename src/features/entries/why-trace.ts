@@ -136,7 +136,9 @@ async function traceReads(
       },
       onFound(data) {
         if (reader.isNamesOnly()) return
-        const problems = entry?.declared ? valueFindings(entry.declared, data) : problemsOfData(asked, data)
+        const problems = entry?.declared
+          ? valueFindings(hub, entry.declared, data)
+          : problemsOfData(asked, data, hub.airflow)
         malformed = problems.find(({ severity }) => severity === 'error')
       },
     },

@@ -5,15 +5,27 @@ import type { RuleContext } from './rule.ts'
 
 type Key = 'version' | 'provider'
 
+const VERSION = /^\d{1,4}\.\d{1,4}(?:\.\d{1,4})?$/
+
 export function checkVersions({ draft, findings }: RuleContext): void {
   for (const key of ['version', 'provider'] as const) {
     const written = draft.hub.airflow[key]
     const spot = { path: ['airflow', key], on: 'value' } as const
-    if (!/^\d{1,4}\.\d{1,4}(?:\.\d{1,4})?$/.test(written)) findings.error(spot, MALFORMED[key])
+    if (!VERSION.test(written)) findings.error(spot, MALFORMED[key])
     else if (supportedRelease(written, key === 'version' ? 'airflow' : key) === undefined)
       findings.error(spot, TOO_OLD[key])
     else if (!IS_KNOWN[key](written.split('.').map(Number))) findings.warning(spot, UNKNOWN[key])
   }
+  const { snowflakeProvider } = draft.hub.airflow
+  if (snowflakeProvider !== undefined && !VERSION.test(snowflakeProvider))
+    findings.error(
+      { path: ['airflow', 'snowflake_provider'], on: 'value' },
+      {
+        ...MALFORMED.provider,
+        text: 'invalid apache-airflow-providers-snowflake version',
+        hint: 'for example  snowflake_provider: "6.10"',
+      },
+    )
 }
 
 /**

@@ -52,7 +52,9 @@ export async function doctor(given: string | undefined, options: DoctorFlags, sc
       'Not checked: secrets in comments and in other kinds of files, because gitleaks did not run. Doctor itself only checks the usual locations of Airflow secrets.',
     )
   if (examined.missingTools.length > 0) screen.say(`Skipped (not installed): ${examined.missingTools.join(', ')}.`)
-  return findings.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
+  // Doctor cannot tell a Snowflake password from an access token that it does not see.
+  const certain = findings.filter(({ code }) => code !== 'snowflake-password-login')
+  return certain.some(({ severity }) => LEVELS.indexOf(severity) <= LEVELS.indexOf(options.failOn)) ? 1 : 0
 }
 
 /**

@@ -113,6 +113,7 @@ export interface Definition {
    * Python scripts count as `database`.
    */
   readonly store: 'hub' | 'vault' | 'environment' | 'database'
+  readonly isSnowflakePassword?: boolean | undefined
   readonly at: FilePosition | string
 }
 

@@ -9,6 +9,7 @@ import { findCodeMounts } from './mounts.ts'
 import { isSample, NOT_IN_USE } from './places.ts'
 import { readDagLiterals } from './read/dag-literals.ts'
 import { kindOfFile, readFile } from './read/file.ts'
+import { isSnowflakePassword } from './read/snowflake-logins.ts'
 import { readManaged } from './read/managed.ts'
 import { markAirflow } from './read/merged-services.ts'
 import { readWrites } from './read/python-writes.ts'
@@ -106,10 +107,15 @@ export function hasAirflow({
   )
 }
 
-function definitionOf({ name, at }: Setting): Definition[] {
+function definitionOf({ name, value, at }: Setting): Definition[] {
   const [, kind, id] = /^AIRFLOW_(CONN|VAR)_(.+)$/.exec(name) ?? []
   if (id === undefined) return []
-  return [{ kind: kind === 'CONN' ? 'connection' : 'variable', id: id.toLowerCase(), store: 'environment', at }]
+  const defined = { id: id.toLowerCase(), store: 'environment', at } as const
+  return [
+    kind === 'CONN'
+      ? { ...defined, kind: 'connection', isSnowflakePassword: isSnowflakePassword(value) }
+      : { ...defined, kind: 'variable' },
+  ]
 }
 
 function emptyFileFacts(): FileFacts {

@@ -25,7 +25,14 @@ import { confirmOrFail, withPlace } from '../../../terminal/confirm.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import type { AddConnectionFlags, AddSecretFlags, AddVariableFlags, ChangeFlags, SetFlags } from './options.ts'
+import type {
+  AddConnectionFlags,
+  AddSecretFlags,
+  AddVariableFlags,
+  ChangeFlags,
+  SetFlags,
+  ValueFlags,
+} from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 import type { Shape } from '../../../hub/hub.ts'
 
@@ -70,7 +77,7 @@ export function addSecret(options: AddSecretFlags, screen: Screen, id: string): 
   })
 }
 
-export function edit(options: ChangeFlags, screen: Screen, name: string): Promise<number> {
+export function edit(options: ValueFlags, screen: Screen, name: string): Promise<number> {
   let draft: EntryDraft | undefined
   return change(options, screen, async (hub, how, memory) => {
     draft ??= await draftEntry(hub, name, how)
@@ -93,11 +100,11 @@ export function rename(options: ChangeFlags, screen: Screen, name: string, newNa
 }
 
 function change(
-  options: ChangeFlags,
+  options: ValueFlags,
   screen: Screen,
   work: (hub: OpenHub, how: ChangeOptions, memory: RetryState) => Promise<EntryChanged>,
 ): Promise<number> {
-  const { yes = false, dryRun = false } = options
+  const { yes = false, dryRun = false, force = false } = options
   const memory: RetryState = {
     processEnv: options.processEnv,
     async once(enter) {
@@ -118,7 +125,11 @@ function change(
     for (;;) {
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
-        return report(await work(hub, { observer: screen, signal, approve, isDryRun: dryRun }, memory), options, screen)
+        return report(
+          await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, force }, memory),
+          options,
+          screen,
+        )
       } catch (error) {
         const failure = describeFailure(error)
         const code = failure.problems[0]?.code ?? 'internal'

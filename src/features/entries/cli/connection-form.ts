@@ -74,7 +74,7 @@ export async function enterConnection(
   }
   if (options.privateKeyFile !== undefined && form.key === undefined) throw notForType('--private-key-file', type)
   const problem = problemOf(type, new Map([...extra].map(([key, value]) => [joinFieldPath(['extra', key]), value])))
-  if (problem !== undefined) throw badValue(problem.text, problem.hint)
+  if (problem !== undefined && options.force !== true) throw badValue(problem.text, problem.hint)
 
   const password = options.passwordStdin === true ? await enterValue('password', true, screen, signal) : undefined
   if (password !== undefined) fields.set('password', password.reveal())
@@ -94,7 +94,7 @@ export async function enterConnection(
     const isRecorded = shape !== undefined && normalizeConnType(shape.type ?? type) === normalizeConnType(type)
     const questions = questionsOf(form, isRecorded ? shape : undefined)
     // The prompt for a key that has a passphrase comes before the prompt for the password.
-    const isOffered = !isRecorded || questions.some(({ name }) => name === form.key?.field)
+    const isOffered = questions.some(({ name }) => name === form.key?.field)
     const login = isOffered && form.key?.passphrase !== undefined ? form.key : undefined
     for (const question of questions) {
       const hasKey = [login?.field, login?.path].some((field) => field !== undefined && extra.has(keyIn(field)))
@@ -104,7 +104,11 @@ export async function enterConnection(
       const [values, name] = key === undefined ? [fields, question.name] : [extra, key]
       if (values.has(name) || (key !== undefined && [login?.field, login?.passphrase].includes(question.name))) continue
       const path = key === undefined ? name : joinFieldPath(['extra', key])
-      const answer = await askField(question, (value) => validateAnswer(type, path, value), io)
+      const answer = await askField(
+        question,
+        (value) => (options.force === true ? undefined : validateAnswer(type, path, value)),
+        io,
+      )
       if (path === 'extra' && isJsonObject(answer)) for (const pair of Object.entries(answer)) extra.set(...pair)
       else if (answer !== '') values.set(name, answer)
     }

@@ -54,11 +54,17 @@ export const WHY_OPTIONS = {
 } as const
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 
+export const VALUE_OPTIONS = {
+  '--force': 'store a value that fails a format check',
+  ...CHANGE_OPTIONS,
+} as const
+export type ValueFlags = Flags<typeof VALUE_OPTIONS>
+
 export const SET_OPTIONS = {
   '--from-file <path>': { help: 'read the value from this file', conflicts: ['unset'] },
   '--unset': 'remove the field',
   '--as-json': { help: 'parse the value as JSON (for extra.KEY fields)', conflicts: ['unset'] },
-  ...CHANGE_OPTIONS,
+  ...VALUE_OPTIONS,
 } as const
 export type SetFlags = Flags<typeof SET_OPTIONS>
 
@@ -91,17 +97,17 @@ export const ADD_CONNECTION_OPTIONS = {
   '--login <login>': 'user name',
   '--description <description>': 'description',
   '--role-arn <arn>': 'aws: the IAM role to assume',
-  '--private-key-file <path>': "snowflake: PEM private key; the password is the key's passphrase",
+  '--private-key-file <path>': 'snowflake, ssh, sftp, Google: the key file; the password is its passphrase',
   '--extra <json>': 'extra fields as a JSON object (must not contain secrets)',
   '--password-stdin': 'read the password from standard input',
-  ...CHANGE_OPTIONS,
+  ...VALUE_OPTIONS,
 } as const
 export type AddConnectionFlags = Flags<typeof ADD_CONNECTION_OPTIONS>
 
 export const ADD_VARIABLE_OPTIONS = {
   ...OWNER,
   '--from-file <path>': 'read the value from this file',
-  ...CHANGE_OPTIONS,
+  ...VALUE_OPTIONS,
 } as const
 export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
 
@@ -109,6 +115,6 @@ export const ADD_SECRET_OPTIONS = {
   ...OWNER,
   '--field <name>': { help: 'name of a field to set', repeat: true },
   '--from-file <path>': "read a JSON object from this file; with --field, read that field's value",
-  ...CHANGE_OPTIONS,
+  ...VALUE_OPTIONS,
 } as const
 export type AddSecretFlags = Flags<typeof ADD_SECRET_OPTIONS>

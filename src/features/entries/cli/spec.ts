@@ -11,6 +11,7 @@ import {
   LIST_OPTIONS,
   SET_OPTIONS,
   SHOW_OPTIONS,
+  VALUE_OPTIONS,
   WHY_OPTIONS,
 } from './options.ts'
 
@@ -136,7 +137,7 @@ export const EDIT_COMMAND = defineCommand({
   description:
     'Opens the entry as JSON in $VISUAL or $EDITOR. Secrets are shown as placeholders; leave a placeholder unchanged to keep its value. Changed fields are saved in the same way as with `plenum set`.',
   arguments: ID,
-  options: CHANGE_OPTIONS,
+  options: VALUE_OPTIONS,
   examples: ['plenum edit warehouse'],
   run: async (options, screen, { id }) => (await change()).edit(options, screen, id),
 })

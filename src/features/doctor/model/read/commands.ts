@@ -6,6 +6,7 @@ import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts } from '../facts.ts'
 import { loginOf } from '../values.ts'
+import { isSnowflakePassword } from './snowflake-logins.ts'
 import { holderOf, readChartValue, readLiteral } from './keys.ts'
 
 const WORD = /(?:\$\{\{[^{}]*\}\}|[^\s"'\\;|&]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;|&]/g
@@ -64,7 +65,14 @@ export function readCommand(whole: string, at: FilePosition, into: FileFacts): v
     const text =
       options.get('conn-password') ?? loginOf(options.get('conn-uri') ?? options.get('conn-json') ?? '').password
     into.passwords.push({ id, text, at })
-    if (isId(id)) into.definitions.push({ kind: 'connection', id, store: 'database', at })
+    if (isId(id))
+      into.definitions.push({
+        kind: 'connection',
+        id,
+        store: 'database',
+        at,
+        isSnowflakePassword: isSnowflakePassword(Object.fromEntries(options)),
+      })
   }
   for (const words of after(/\bairflow +variables +set /)) {
     const [id = '', text = ''] = splitArguments(words).plain

@@ -6,13 +6,16 @@ import { posix } from 'node:path'
 import { isSecretName } from '../../../../airflow/detect/index.ts'
 import type { Definition, FileFacts } from '../facts.ts'
 import { loginOf } from '../values.ts'
+import { isSnowflakePasswordIn, recordsSnowflakePassword } from './snowflake-logins.ts'
 import type { Tree } from './tree.ts'
 import { objectOfName } from '../../../../sources/dags/index.ts'
 
 export function readExport(tree: Tree, into: FileFacts): void {
-  const add = (kind: Definition['kind'], id: string, { at }: Tree, password: string): void => {
+  const add = (kind: Definition['kind'], id: string, one: Tree, password: string): void => {
     if (id === '') return
-    into.definitions.push({ kind, id, store: 'database', at })
+    const { at } = one
+    const isSnowflakePassword = kind === 'connection' && isSnowflakePasswordIn(one)
+    into.definitions.push({ kind, id, store: 'database', at, isSnowflakePassword })
     into.passwords.push({ id, text: password, at })
   }
   const connection = (id: string, one: Tree): void => {
@@ -29,7 +32,18 @@ export function readExport(tree: Tree, into: FileFacts): void {
   for (const [id, one] of tree.entries) read(id, one)
 }
 
-export function readHub(hub: Tree, open: (path: string) => Tree | undefined, into: FileFacts): void {
+export function readHub(
+  hub: Tree,
+  open: (path: string) => Tree | undefined,
+  read: (path: string) => string | undefined,
+  into: FileFacts,
+): void {
+  const files = new Map<string, string[]>()
+  const linesOf = (entry: Tree): string[] => {
+    const { file, line } = entry.at
+    if (!files.has(file)) files.set(file, read(file)?.split('\n') ?? [])
+    return files.get(file)?.slice(line - 1, Math.max(line, ...entry.entries.map(([, { at }]) => at.line))) ?? []
+  }
   const version = hub.get('airflow').get('version').text
   if (/^\d+(?:\.\d+){1,2}$/.test(version)) into.hubVersions.push(version)
   into.hubOptions.push(
@@ -49,7 +63,11 @@ export function readHub(hub: Tree, open: (path: string) => Tree | undefined, int
   }
   for (const kind of ['connection', 'variable'] as const) {
     const entries = projects.flatMap((project) => project.get(`${kind}s`).entries)
-    for (const [id, { at }] of entries) into.definitions.push({ kind, id, store: 'hub', at })
+    for (const [id, one] of entries) {
+      const isSnowflakePassword =
+        kind === 'connection' && (isSnowflakePasswordIn(one) || recordsSnowflakePassword(linesOf(one)))
+      into.definitions.push({ kind, id, store: 'hub', at: one.at, isSnowflakePassword })
+    }
     if (entries.length === 0 || hub.get('teams').text === 'apart') continue
     const vault = hub.get('vault')
     const [mount, path] = [vault.get('mount').text || 'secret', vault.get(`${kind}s`).text || `airflow/${kind}s`]

@@ -31,7 +31,7 @@ export function readFile(file: string, named: FileKind, read: Read, into: FileFa
   const kind = named === 'script' ? named : (kindOfFile(file, text) ?? named)
   if (kind === 'hub') {
     const open = (path: string) => treesOf(path, read(path) ?? '', into.unread)[0]
-    for (const tree of treesOf(file, text, into.unread)) readHub(tree, open, into)
+    for (const tree of treesOf(file, text, into.unread)) readHub(tree, open, read, into)
   } else if (kind === 'export' || kind === 'airflow-settings') {
     for (const tree of treesOf(file, text, into.unread)) readExport(tree, into)
   } else READERS[kind](file, text, into)

@@ -28,6 +28,7 @@ import { serviceCannotStart } from './service-cannot-start.ts'
 import { serviceLosesCommonEnvironment } from './service-loses-common-environment.ts'
 import { settingsLostToQuoting } from './settings-lost-to-quoting.ts'
 import { settingsPageShowsSecrets } from './settings-page-shows-secrets.ts'
+import { snowflakePasswordLogin } from './snowflake-password-login.ts'
 import { vaultCredentialInSettings } from './vault-credential-in-settings.ts'
 import { vaultDevServer } from './vault-dev-server.ts'
 import { vaultHealthCheckCannotPass } from './vault-health-check-cannot-pass.ts'
@@ -57,6 +58,7 @@ export const RULES: readonly Rule[] = [
   settingsPageShowsSecrets,
   ...DAG_RULES,
   vaultOpenWithoutTls,
+  snowflakePasswordLogin,
   connectionDefinedTwice,
   emptyEntryHidesVariable,
   passwordChangedByDollar,

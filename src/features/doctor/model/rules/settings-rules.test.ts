@@ -391,3 +391,21 @@ examples(
 - plenum.yaml | projects: {} ;; ${AIRFLOW} env_file: .plenum/airflow.env}}
 - ${AIRFLOW} image: a}}`,
 )
+
+examples(
+  'snowflake-password-login',
+  String.raw`
++ plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {env: P}, extra: {account: a}}}}}
+- plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {env: P}, extra: {private_key_content: {env: K}}}}}}
+- plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {env: P}, extra: {env: E}}}}}
+- plenum.yaml | projects: {sea: {connections: {lake: {conn_type: postgres, password: {env: P}}}}}
++ plenum.yaml | projects: {sea: {file: sea.yaml}} ;; sea.yaml | connections:\n  lake: {external: true} # plenum: snowflake (login, password)
++ plenum.yaml | projects:\n sea:\n  connections:\n   lake: # plenum: snowflake (password)\n    external: true
+- plenum.yaml | projects:\n sea:\n  connections:\n   lake: {external: true} # plenum: snowflake (password, extra.private_key_file)
++ .env | AIRFLOW_CONN_LAKE=snowflake://loader:$\{P}@/public?account=a
+- .env | AIRFLOW_CONN_LAKE=snowflake://loader:$\{P}@/public?authenticator=oauth
+- .env | AIRFLOW_CONN_LAKE=snowflake://loader:eyJa.b.c@/public?account=a
+- .env | AIRFLOW_CONN_LAKE=snowflake://loader:p@/?extra__snowflake__private_key_file=k
++ connections.json | {"lake": {"conn_type": "snowflake", "password": "p", "extra": "{\"private_key_file\": null}"}}
++ setup.sh | airflow connections add lake --conn-type snowflake --conn-password "$P"`,
+)
