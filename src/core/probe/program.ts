@@ -1,8 +1,9 @@
 /**
  * Assembles the probe: a program for Python 3.8 or later that looks up entries with a workload's own Airflow.
  *
- * Invariants: the program prints keyed digests and the classes of errors, never a value or an error's message. It
- * leaves no file behind. It ends by itself, because killing `docker exec`, `kubectl exec` or `ssh` does not end it.
+ * Invariants: the program prints keyed digests and the classes of errors, never a value. An error's message is printed
+ * only for `plenum test --show-error`. It leaves no file behind. It ends by itself, because killing `docker exec`,
+ * `kubectl exec` or `ssh` does not end it.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { CHAIN_PART } from './chain-part.ts'

@@ -6,7 +6,7 @@
  * against mistakes, and is no sandbox.
  */
 export const SECRET_USE_PART: string = String.raw`
-import base64, contextlib, functools, hmac, importlib, io, json, re, socket, ssl, types, urllib.error, urllib.parse, urllib.request, zlib
+import base64, contextlib, functools, hmac, importlib, io, json, re, socket, ssl, types, urllib.parse, urllib.request, zlib
 
 DRIVERS = {"postgres": ("psycopg2", "psycopg"), "mysql": ("MySQLdb",), "snowflake": ("snowflake.connector",)}
 KEY_LOADERS = "cryptography.hazmat.primitives.serialization"
@@ -17,7 +17,8 @@ class Stopped(BaseException):
 
 def import_watched(kind):
     for name in (KEY_LOADERS, *DRIVERS.get(kind, ()), *(["paramiko"] if kind in ("ssh", "sftp") else [])):
-        with contextlib.suppress(ImportError):
+        # The hook's own import reports a missing or broken driver.
+        with contextlib.suppress(Exception):
             importlib.import_module(name)
 
 def intercept(owner, names, around):
@@ -225,7 +226,8 @@ class SecretWatch:
         return status in (302, 303, 307, 400, 401, 403)
 
     def last_status(self):
-        return next((one.status for one in reversed(self.exchanges) if one.names and one.status), None)
+        servers = {one.origin for one in self.exchanges if one.names}
+        return next((one.status for one in reversed(self.exchanges) if one.origin in servers and one.status), None)
 
     def usage(self, is_controlled):
         """Returns the secrets that a server accepted, and whether others went to an endpoint that needs no login."""

@@ -1,8 +1,9 @@
 /**
  * Tests whether connections work: where their tasks run if Airflow can be asked, and from this machine otherwise.
  *
- * Invariants: `ok` means that a server accepted the connection exactly as it is stored in Vault. Without the user's
- * consent, a test never runs code from the repository and never uses a local file as a credential.
+ * Invariants: `ok` means that a server accepted the connection as it is stored in Vault, with every secret. Without
+ * the user's consent, a test never runs code from the repository, uses a local file as a credential or sends a signing
+ * secret.
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import { exactJsonText } from '../../base/sensitive/index.ts'

@@ -3,7 +3,9 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import { join } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { run } from '../../../src/cli/run.ts'
 import { freePort } from '../../ports.helper.ts'
 import { searchFolder, searchFor } from '../../support/canary.helper.ts'
 import { certify, type TestCertificate } from '../../support/certificate.helper.ts'
@@ -158,7 +160,17 @@ describe('the built-in tests', () => {
       public: ['unverified builtin', at('/public', { password: WRONG_ONE })],
       form: ['ok builtin', at('/form')],
       form_wrong: ['unverified builtin', at('/form', { password: WRONG_ONE })],
-      root: ['unverified builtin', at('', { host, port: servers.api.port })],
+      root: ['unverified builtin', at('', { host, port: servers.api.port, schema: 'http' })],
+      no_scheme: ['unverified reachability', at('', { host, port: servers.elsewhere.port })],
+      declared: ['ok builtin', at('', { test: { path: '/private' } })],
+      call: ['unverified reachability', at('/private', { test: { call: 'hooks:check' } })],
+      signing: ['unverified builtin', at('/private', { extra: { api_secret: WRONG_ONE } })],
+      not_agreed: [
+        'unverified reachability',
+        at('/private', { extra: { api_secret: WRONG_ONE }, test: { send: ['extra.api_secret'] } }),
+      ],
+      spare: ['unverified builtin', at('/private', { login: undefined, extra: { 'X-Api-Key': RIGHT_ONE } })],
+      replaced: ['unverified builtin', at('/private', { extra: { Authorization: WRONG_ONE } })],
       broken: ['failed builtin request', at('/broken')],
       moved: ['ok builtin', at('/moved')],
       not_followed: ['unverified builtin', at('/moved', { extra: { allow_redirects: false } })],
@@ -183,6 +195,35 @@ describe('the built-in tests', () => {
       path_as_scheme: { hint: expect.stringContaining('stores the path of the URI in `schema`') },
     })
     expect(await hub.outcomes(['root', '--http-path', 'private'])).toEqual({ root: 'ok builtin' })
+  })
+
+  it("show the server's error without secrets, and only in a terminal", async () => {
+    const api = {
+      conn_type: 'http',
+      host: `http://${host}:${servers.api.port}/broken`,
+      login: 'etl',
+      password: RIGHT_ONE,
+    }
+    const hub = await new TestedHub().declare({ api, db: pg({ password: WRONG_ONE }) }).applied()
+    const args = ['test', '--all', '--no-airflow', '--show-error']
+    expect(await hub.run(args)).toMatchObject({ status: 2, stdout: '' })
+    const inTerminal = async (more: string[], env: object = {}) => {
+      const stdout = Object.assign(new PassThrough(), { isTTY: true })
+      const { hub: folder, home } = hub.place
+      const io = { stdin: new PassThrough(), stdout, stderr: new PassThrough() }
+      const status = await run([...args, '--hub', folder, ...more], {
+        ...io,
+        env: { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), ...env },
+      })
+      return { status, text: String(stdout.read()) }
+    }
+    const { text } = await inTerminal([])
+    expect(text).toMatch(/error: .*\[sensitive\][^]*error: password authentication failed/)
+    expect(text).not.toContain(PASSWORD)
+    expect([await inTerminal(['--json']), await inTerminal([], { CI: '1' })]).toMatchObject([
+      { status: 2 },
+      { status: 2 },
+    ])
   })
 
   it('never report ok for other connection types', async () => {

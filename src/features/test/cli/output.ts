@@ -21,7 +21,7 @@ export function resultsText({ airflow, results, checks }: TestedConnections, pai
     const { status, id, step, message, hint, note, differs, error } = result
     const color = status === 'ok' ? paint.good : status === 'failed' ? paint.bad : paint.warn
     const advice = error !== undefined && hint === SHOW_ERROR ? null : hint
-    const details = [methodText(result, airflow?.version), note, advice].filter((line) => line !== null)
+    const details = [methodText(result, airflow?.version), note, advice].flatMap((text) => text?.split('\n') ?? [])
     const fields = differs.map(visible).join(', ')
     const difference = `tested the values in Vault, which differ from plenum.yaml (${fields}): see \`plenum plan\``
     return [

@@ -2,8 +2,11 @@ import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { addressOf, shownAddress } from './address.ts'
 import { failureOf, HOOK_RULES, isForHook, verdictOfPassedHook, checkHookUsable, localKeysOf } from './hooks.ts'
+import { planRequest } from './http.ts'
 import { outcomeOf, passed } from './result.ts'
+import { allowsPlainHttp, redactError, secretsOf } from './secrets.ts'
 import { subjectOf } from './subject.ts'
+import { callRefusal } from './workloads.ts'
 
 const subject = (connType: string, { password, extra, ...rest }: Record<string, unknown> = {}) =>
   subjectOf({
@@ -95,4 +98,59 @@ it.each([
 it('shows no address that could be part of a password', () => {
   const spilled = subject('mongo', { host: 'mongodb://user:1234/5@db' })
   expect([addressOf(spilled), shownAddress(spilled)]).toEqual([expect.anything(), null])
+})
+
+it.each([
+  ['mssql', { password: 'one' }, 'ok'],
+  ['mssql', { password: 'one', extra: { api_token: 'two' } }, 'unverified'],
+  ['postgres', { password: 'one', extra: { password: 'two' } }, 'unverified'],
+  [
+    'google_cloud_platform',
+    { extra: { keyfile_dict: { private_key: 'k', private_key_id: 'i', client_email: 'e' } } },
+    'ok',
+  ],
+  ['google_cloud_platform', { password: 'one' }, 'unverified'],
+  ['aws', { password: 'one' }, 'unverified'],
+])('judges a passed test of %s with %j, whose login was not seen, as %s', (type, fields, status) => {
+  expect(verdictOfPassedHook(subject(type, fields), { kind: 'passed', tester: 'Hook', used: [] }).status).toBe(status)
+})
+
+it('does not require a server to accept settings that only sound secret', () => {
+  const extra = { token_endpoint: 'u', private_key_file: '/k', proxy_host: 'p', use_token: true, secret_id: 's' }
+  expect(secretsOf(subject('generic', { extra }))).toEqual(['extra.secret_id'])
+})
+
+it('leaves signing secrets out of the built-in request', () => {
+  const extra = { api_secret: 'one', secretKey: 'two', hmac: { key: 'three' }, 'X-Api-Key': 'four' }
+  const { credentials } = planRequest(subject('http', { host: 'https://api.invalid', extra }))
+  expect(credentials.reveal()).toEqual({ 'x-api-key': 'four' })
+})
+
+it.each([
+  ['http', { host: 'api', port: 443 }, false],
+  ['http', { host: 'api', extra: { base_url: 'http://other' } }, false],
+  ['http', { host: 'https://api', schema: 'http' }, false],
+  ['jenkins', { host: 'api' }, false],
+  ['jenkins', { host: 'api', extra: { scheme: 'http' } }, true],
+  ['vault', { host: 'api', extra: { use_tls: false } }, true],
+])('allows plain HTTP for %s with %j: %s', (type, fields, expected) => {
+  expect(allowsPlainHttp(subject(type, fields))).toBe(expected)
+})
+
+it('removes short passwords, sent headers and the secrets of a URL from an error', () => {
+  const one = subject('http', { host: 'https://u:in-the-url@api/hook/0123456789abcdefgh', password: 'ab' })
+  const text = redactError(one, 'about ab\nin-the-url /hook/0123456789abcdefgh dTphYg==', ['Basic dTphYg=='])
+  expect(text.reveal()).toBe('about [sensitive] [sensitive] /hook/[sensitive] [sensitive]')
+})
+
+it.each([
+  ['apart', { project: 'etl' }, true],
+  ['apart', { project: 'sales' }, false],
+  ['apart', {}, false],
+  ['apart', { project: 'etl', runsAsUser: true }, false],
+  ['moving', { project: 'sales' }, false],
+  [undefined, {}, true],
+])("with teams %s, runs the call of etl's file in %j: %s", (teams, place, expected) => {
+  const hub = { teams, projects: [{ name: 'etl', file: 'etl.yaml' }] }
+  expect(callRefusal(hub, { project: 'etl', test: { call: 'a:b' } }, place) === undefined).toBe(expected)
 })

@@ -11,7 +11,7 @@ import { FAILURES, failed, PASSWORD_NOT_USED, passed, type TestOutcome, unverifi
 import {
   allowsPlainHttp,
   DECLARE_CALL,
-  NO_SCHEME,
+  noSchemeVerdict,
   redactError,
   requireUsed,
   secretsOf,
@@ -298,7 +298,7 @@ function stoppedVerdict(subject: Subject, cause: StopCause): Verdict {
         'tasks that use this hook do send it (HttpHook sends all of extra as headers)',
       )
     case 'plain':
-      return NO_SCHEME
+      return noSchemeVerdict(subject)
     case 'redirect':
       return unverified(
         'stopped the hook from following a redirect to another server with a secret',

@@ -7,13 +7,13 @@ import { isSecretHost } from '../../../airflow/detect/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
-import { joinFieldPath } from '../../../hub/index.ts'
+import { joinFieldPath, splitFieldPath } from '../../../hub/index.ts'
 import { hasPortAfterPath } from './address.ts'
 import { failed, passed, unverified, type Verdict } from './result.ts'
 import {
   allowsPlainHttp,
   DECLARE_CALL,
-  NO_SCHEME,
+  noSchemeVerdict,
   requireUsed,
   secretsOf,
   withheldOf,
@@ -81,9 +81,9 @@ export function planHookRequest(subject: Subject): HttpPlan {
   const url = urlOf(subject, subject.test.path ?? '')
   if (url === undefined) return invalid('the host, port and schema fields do not form a valid http or https URL')
   const login = fieldOf(subject, 'login')
-  const withheld = withheldOf(subject)
+  const withheld = withheldOf(subject).map((name) => splitFieldPath(name)[1])
   const given = Object.entries(extra).filter(
-    ([name, value]) => !OPTIONS.test(name) && value !== null && !withheld.includes(fieldName(name)),
+    ([name, value]) => !OPTIONS.test(name) && value !== null && !withheld.includes(name),
   )
   const headers = given.filter(isHeader)
   const hasSecret =
@@ -93,7 +93,7 @@ export function planHookRequest(subject: Subject): HttpPlan {
     login !== '' ||
     headers.some(([name]) => !PLAIN_HEADER.test(name))
   if (hasSecret && url.protocol === 'http:' && !allowsPlainHttp(subject))
-    return { kind: 'unsafe', verdict: { ...NO_SCHEME, hint: `${NO_SCHEME.hint}; ${DECLARE_CALL}` } }
+    return { kind: 'unsafe', verdict: noSchemeVerdict(subject) }
   const wrong = given.find((header) => !isHeader(header))
   if (wrong !== undefined)
     return invalid(`HttpHook sends extra as headers, and extra.${visible(wrong[0])} is not a valid one`, DECLARE_CALL)
@@ -215,7 +215,7 @@ function judgeStatus(request: HttpRequest, status: number, anonymous: number | u
   if (request.hasUnsentPassword && (isDenied(status) || !hasCredentials(request)))
     return unverified(
       `HTTP ${status}; the password was not sent, because the connection's \`login\` field is empty`,
-      `if the password is a token, put it in extra.Authorization so that HttpHook sends it as a header; ${DECLARE_CALL}`,
+      `if the password is a token, put it in extra.Authorization so that HttpHook sends it as a header\n${DECLARE_CALL}`,
     )
   if (isDenied(status))
     return failed(

@@ -54,16 +54,23 @@ export function allowsPlainHttp(subject: Subject): boolean {
 export const DECLARE_CALL: string =
   'to test with your own hook, add  test: { call: "module:Hook.method" }  to the connection in plenum.yaml'
 
-export const NO_SCHEME: Verdict = unverified(
-  'the credentials were not sent: the hook would use plain HTTP, which the connection does not ask for',
-  'start the host with https://, or with http:// to allow plain HTTP',
-)
+export function noSchemeVerdict({ type, test }: Subject): Verdict {
+  // A project's hook may put the scheme before the host itself, so `schema` is the safer place.
+  const fix =
+    type === 'http'
+      ? 'set `schema` to https, or to http to allow plain HTTP'
+      : 'enable TLS in the connection, or set extra.scheme to http to allow plain HTTP'
+  return unverified(
+    'the credentials were not sent: the hook would use plain HTTP, which the connection does not ask for',
+    test.call === undefined ? `${fix}\n${DECLARE_CALL}` : fix,
+  )
+}
 
 export function withheldVerdict(names: readonly string[], what: string, advice = DECLARE_CALL): Verdict {
   const list = names.map(visible).join(', ')
   return unverified(
     `${what}; the signing secret ${list} was not sent`,
-    `${advice}; if the server expects the secret itself, set test.send to [${list}]`,
+    `${advice}\nif the server expects the secret itself, set test.send to [${list}]`,
   )
 }
 
