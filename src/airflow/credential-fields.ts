@@ -39,6 +39,9 @@ export function credentialFields(connType: string, present: readonly string[]): 
 export function isSigningSecret(connType: string, field: string, present: readonly string[] = []): boolean {
   if (isPassphrase(connType, field, present)) return true
   if (!field.startsWith('extra.')) return field === 'password' && formOf(connType).password === 'signing'
+  // An OAuth client's secret is sent at login. Salesforce calls it the consumer secret.
+  if (connType === 'salesforce' && field.endsWith('consumer_secret')) return false
+  if (formOf(connType).isApi && /(?<!client)_secret$/i.test(field)) return true
   return field
     .split(/(?<!\\)\./)
     .map(squashed)
