@@ -66,7 +66,8 @@ function compareEntry(
   if (reason !== undefined && !overwrite) {
     return { kind: 'drift', drift: { kind, address, reason, version: cas, changedAt: actual.changedAt, fields } }
   }
-  if (!overwrite && dropsRotatedKey(actual, fields)) return { kind: 'blocked', blocked: { kind, address, ...KEY_DROPPED } }
+  if (!overwrite && dropsRotatedKey(actual, fields))
+    return { kind: 'blocked', blocked: { kind, address, ...KEY_DROPPED } }
   if (fields.length > 0) return { kind: 'change', change: { action: 'update', kind, address, cas, fields } }
   const marks = changedMarks(desired, actual)
   if (marks.length === 0) return { kind: 'unchanged' }

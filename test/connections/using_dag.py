@@ -1,0 +1,30 @@
+"""
+Uses each connection of the recipes again and again, without a retry, until AIRFLOW_HOME has a file `stop`. Then runs dbt.
+Each round adds a character to the file `rounds`.
+"""
+
+import os
+import time
+from pathlib import Path
+
+import hooks
+from airflow.providers.snowflake.hooks.snowflake import SnowflakeHook
+from airflow.sdk import DAG, task
+
+HOME = Path(os.environ["AIRFLOW_HOME"])
+
+
+def use():
+    while not (HOME / "stop").exists():
+        for name in ("snow", "project_analytics_snowflake"):
+            SnowflakeHook(name).get_first("SELECT 1")
+        hooks.IBKRHook().accounts()
+        hooks.binance_account("project_trading_binance")
+        with (HOME / "rounds").open("a") as rounds:
+            rounds.write(".")
+        time.sleep(0.5)
+    hooks.run_dbt("debug", "--connection", "--no-send-anonymous-usage-stats", "--profiles-dir", str(HOME))
+
+
+with DAG("using", schedule=None):
+    task(use)()
