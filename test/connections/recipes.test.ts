@@ -103,15 +103,15 @@ it('adds, tests and rotates each connection without failing the task', { timeout
   apis.secrets.set(secret('KEY1'), secret('SECRET1')).set(secret('KEY2'), 'another secret')
 
   await shell('plenum up --port 8200 --detach --yes && plenum verify --trust')
+  Object.assign(env, JSON.parse(await shell('plenum airflow config json 2>/dev/null')))
   for (const block of blocks('sh').filter((one) => one.startsWith('plenum add'))) await shell(block)
   await shell(`plenum add connection project_analytics_snowflake --project analytics --type snowflake --login reporter \
     --extra '{"account": "acme-main", "role": "reporting", "warehouse": "small"}' --password-stdin --yes < passphrase`)
   declare(snowflake.extra)
 
-  const settings = JSON.parse(await shell('plenum airflow config --format json 2>/dev/null'))
   const dag = startChild(DRIVERS_PYTHON, inTurn(MIGRATE, ['dags', 'test', 'using']), {
     cwd: home,
-    env: { ...env, ...settings, AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200' },
+    env: { ...env, AIRFLOW__CORE__DAGBAG_IMPORT_TIMEOUT: '200' },
   })
   onTestFinished(async () => void (await dag.stop()))
   const ended = once(dag.process, 'close')

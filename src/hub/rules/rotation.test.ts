@@ -30,6 +30,10 @@ it.each([
   ['`admin` and `users` must be used together', connection(`${KEPT}, rotate: { by: postgres, admin: dba }`)],
   ['`by: command` and the `command` key must be used together', connection(`${KEPT}, rotate: { by: command }`)],
   ['every is missing or invalid', connection(`${KEPT}, rotate: { by: hand, every: 90 }`)],
+  ['only `by: hand`', secret('{ a: { prompt: a }, b: { prompt: b }, rotate: { by: generate, field: [a, b] } }')],
+  ['old value of the login', connection(`login: a, ${KEPT}, rotate: { by: hand, field: [password, login] }`)],
+  ['only rotate the private key', connection(`${KEPT}, rotate: { by: snowflake, field: password }`)],
+  ['takes one user', connection(`${KEPT}, rotate: { by: snowflake, admin: dba, users: [a, b] }`)],
   ['Fernet', option('core.fernet_key', `{ value: { prompt: a }, ${HAND} }`)],
   [
     'b copies',
@@ -55,6 +59,7 @@ it.each([
   'rotate: { by: command, command: [./mine.sh] }',
   'rotate: { by: postgres, admin: dba, users: [a] }',
   'login: { env: DBA }, rotate: { by: postgres }',
+  'extra: { role: { env: DBA } }, rotate: { by: snowflake }',
 ])("accepts %s from the operator, but not from a team's file", (keys) => {
   const team = (more: string) => ownFile(`owner: a\nconnections: { a: { conn_type: postgres, ${KEPT}, ${more} } }`)
   const overrides = (over: string) =>
@@ -62,7 +67,7 @@ it.each([
   const [text, world] = team(keys)
   for (const hub of [text, text + overrides('port: 1')])
     expect(shownMessages(load(hub, world)).join()).toMatch(
-      /rotate\.command and rotate\.admin are not allowed in a project file|a project file, .* database rotation rule cannot use .* its login field/,
+      /rotate\.command and rotate\.admin are not allowed in a project file|a project file, .* database rotation rule cannot use .* its (?:login|extra\.role) field/,
     )
   expect(load(text + overrides(keys), { ...team('')[1], references: 'unchecked' }).kind).toBe('hub')
 })
