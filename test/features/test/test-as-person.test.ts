@@ -18,7 +18,7 @@ beforeAll(async () => {
   api = await listen(
     createServer(({ headers }, response) => response.writeHead(headers.authorization ? 200 : 401).end()),
   )
-  const one = { conn_type: 'http', host: '127.0.0.1', port: api.port, login: 'etl', password: { generate: {} } }
+  const one = { conn_type: 'http', host: 'http://127.0.0.1', port: api.port, login: 'etl', password: { generate: {} } }
   const projects = { trading: { connections: { broker: one } }, analytics: { connections: { reports: one } } }
   hub = await new TeamsHub().declare({ projects: JSON.stringify(projects) }).up()
 })

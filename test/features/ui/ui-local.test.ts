@@ -42,7 +42,7 @@ async function another(...given: Parameters<typeof serve>): Promise<ServedUi> {
   return one
 }
 
-const connection = (more: object = {}) => ({ conn_type: 'http', host: '127.0.0.1', port, login: 'app', ...more })
+const connection = (more: object = {}) => ({ conn_type: 'http', host: 'http://127.0.0.1', port, login: 'app', ...more })
 
 beforeAll(async () => {
   await once(api.listen(0, '127.0.0.1'), 'listening')

@@ -121,7 +121,13 @@ it('does not require a server to accept settings that only sound secret', () => 
 })
 
 it('leaves signing secrets out of the built-in request', () => {
-  const extra = { api_secret: 'one', secretKey: 'two', hmac: { key: 'three' }, 'X-Api-Key': 'four' }
+  const extra = {
+    api_secret: 'one',
+    secretKey: 'two',
+    venue_secret: 'five',
+    hmac: { key: 'three' },
+    'X-Api-Key': 'four',
+  }
   const { credentials } = planRequest(subject('http', { host: 'https://api.invalid', extra }))
   expect(credentials.reveal()).toEqual({ 'x-api-key': 'four' })
 })
