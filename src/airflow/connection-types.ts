@@ -202,7 +202,7 @@ const FORM_DEFINITIONS: Readonly<Record<string, FormDefinition>> = {
     host: false,
     port: false,
     extra:
-      'account! warehouse! database! role! region private_key_file private_key_content!* insecure_mode? session_parameters{',
+      'account! warehouse! database! role! region authenticator private_key_file private_key_content!* insecure_mode? session_parameters{',
     key: {
       field: 'extra.private_key_content',
       reader: 'snowflake',

@@ -58,11 +58,16 @@ function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, pass
     return error("is in OpenSSH's format, which the hook cannot read", converted('-m PKCS8 '))
   if (key.format === 'pkcs8' && reader === 'paramiko')
     return error('is in PKCS #8 format, which the SSH hook cannot read', converted(''))
+  // paramiko skips leading lines only before an RSA or ECDSA key in OpenSSH's format.
+  const begin = key.format === 'openssh' && !key.bytes.includes('ssh-ed25519') ? /^-----BEGIN/m : /^-----BEGIN/
+  if (reader === 'paramiko' && !begin.test(text))
+    return error('has text or spaces before its BEGIN line, which the SSH hook cannot read')
 
   const loaded = loadKey(key, reader === 'snowflake' ? passphrase.trim() : passphrase)
   if (loaded === 'failed' && !key.isEncrypted) return error(PEM_TEXTS.content)
-  if (typeof loaded === 'object' && !isSsh && !['rsa', 'ec'].includes(loaded.algorithm))
-    return error('is not an RSA or ECDSA key', 'create a key with `openssl genpkey -algorithm RSA`')
+  const algorithms = reader === 'snowflake' ? ['rsa', 'ec'] : ['rsa']
+  if (typeof loaded === 'object' && !isSsh && !algorithms.includes(loaded.algorithm))
+    return error('is a kind of key that the hook cannot sign with', 'use an RSA key')
   if (field === undefined)
     return key.isEncrypted
       ? error('is encrypted, but the hook takes no passphrase', 'use an unencrypted key')

@@ -9,6 +9,9 @@ export interface InstalledAirflow {
   readonly snowflakeProvider?: string | undefined
 }
 
+/** The `authenticator` for a key. Drivers before version 5 choose it by themselves. */
+export const KEY_AUTHENTICATOR = 'SNOWFLAKE_JWT'
+
 type Encoding = 'PEM' | 'base64'
 
 /**

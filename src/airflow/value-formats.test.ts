@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { type Json, sensitive } from '../base/sensitive/index.ts'
 import { connectionProblems, dropsFernetKey, fernetKeyProblems, valueProblems } from './value-formats.ts'
 
-const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const PEM = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
 const LINES = PEM.split('\n')
 const CUT = LINES.slice(0, 2).join('\n')
 const ESCAPED = PEM.replaceAll('\n', String.raw`\n`)
 const JOINED = PEM.replaceAll('\n', ' ')
-const keyFile = (key: string) => ({ type: 'service_account', private_key: key })
+const keyFile = (key: string) => ({ type: 'service_account', private_key: key, client_email: 'a', token_uri: 'b' })
 const KEY_FILE = JSON.stringify(keyFile(PEM), null, 2)
 
 describe('a connection', () => {
@@ -27,8 +27,8 @@ describe('a connection', () => {
     ['google_cloud_platform', 'credential_config_file', '{"type":', 'error'],
     ['yandexcloud', 'service_account_json', '{', 'error'],
     ['azure', 'key_json', { clientId: 'a' }],
-    ['azure', 'key_json', '{"clientId": "a"}', 'warning'],
-    ['ssh', 'private_key', PEM.replaceAll('\n', '\r\n')],
+    ['azure', 'key_json', '{"clientId": "a"}', 'error'],
+    ['git', 'private_key', PEM.replaceAll('\n', '\r\n')],
     ['ssh', 'private_key', JOINED, 'error'],
     ['sftp', 'private_key', ESCAPED, 'error'],
     ['snowflake', 'private_key_content', JOINED],
@@ -36,7 +36,11 @@ describe('a connection', () => {
     ['snowflake', 'private_key_content', ESCAPED, 'error'],
     ['http', 'tls', { key: CUT }, 'error'],
   ])('%#: %s with %s', (connType, key, value, severity) => {
-    const problems = connectionProblems({ connId: 'c', connType, extra: sensitive({ [key]: value }) })
+    const problems = connectionProblems({
+      connId: 'c',
+      connType,
+      extra: sensitive({ account: 'a', authenticator: 'SNOWFLAKE_JWT', [key]: value }),
+    })
     expect(problems.map((one) => one.severity)).toEqual(severity === undefined ? [] : [severity])
     expect(JSON.stringify(problems)).not.toContain(LINES[1]?.slice(0, 12))
   })
@@ -62,7 +66,7 @@ describe('any other value', () => {
     KEY_FILE,
     rootCertificates.join('\n'),
     `Bag Attributes\n    friendlyName: a\n${PEM}`,
-    String(privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'test' })),
+    String(privateKey.export({ type: 'pkcs1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'test' })),
     '-----BEGIN PGP SIGNED MESSAGE-----\n\nhi\n-----BEGIN PGP SIGNATURE-----\n\nabc\n-----END PGP SIGNATURE-----',
     JSON.stringify({ key: PEM }),
     'grep -- "-----BEGIN CERTIFICATE-----" file',

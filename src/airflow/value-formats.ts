@@ -10,7 +10,7 @@ import { formOf, hasHook, type KeyLogin, withoutPrefix } from './connection-type
 import { keyProblems, pemProblem, type Problem, WHOLE_FILE } from './key-problems.ts'
 import { pemDamage } from './pem.ts'
 import type { ReadConnection } from './reading.ts'
-import type { InstalledAirflow } from './snowflake.ts'
+import { type InstalledAirflow, KEY_AUTHENTICATOR } from './snowflake.ts'
 
 export interface FormatProblem extends Problem {
   /** The key path of the field, such as `['extra', 'keyfile_dict']`. */
@@ -59,6 +59,12 @@ function combinationProblems(type: string, connection: ReadConnection): FormatPr
   if (key !== undefined && other !== undefined && has(key.field)) {
     const hint = `remove one, for example with \`plenum set ID ${other} --unset\``
     add(key.field, { text: `and ${other} are both set, which the hook refuses`, hint, dependsOn: [other] })
+  }
+  const authenticator = textIn(valueOf(connection, 'extra.authenticator'))
+  if (key?.reader === 'snowflake' && [key.field, key.path].some(has) && /^(?:snowflake)?$/i.test(authenticator)) {
+    const text = `is not ${KEY_AUTHENTICATOR}, so version 5 of Snowflake's driver refuses the key`
+    const hint = `run \`echo ${KEY_AUTHENTICATOR} | plenum set ID extra.authenticator --yes\``
+    add('extra.authenticator', { text, hint, dependsOn: [key.field, key.path ?? key.field] }, 'warning')
   }
   // The AWS hook cannot use half of an access key, and may log in with the machine's own credentials instead.
   const pairs = password === 'signing' ? credentials.map((group) => group.slice(0, 2)) : []

@@ -220,7 +220,7 @@ describe('a terminal', () => {
   })
 
   it('`add connection` asks again after a bad answer, retries after a failure, and saves on Enter', async () => {
-    const { privateKey } = generateKeyPairSync('ed25519')
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     writeFileSync(
       join(hub, 'key.p8'),
       privateKey.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'planted' }),

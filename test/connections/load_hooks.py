@@ -1,9 +1,11 @@
 """Reads a JSON list of connections, and prints for each one why its hook cannot use it, or null."""
 
 import json
-import os
 import sys
 from unittest.mock import MagicMock
+
+from airflow.sdk import BaseHook, Connection
+from airflow.sdk._shared.secrets_masker import reset_secrets_masker
 
 # Google's hook imports API clients that play no part in loading a key.
 for name in (
@@ -57,10 +59,12 @@ def slackwebhook(conn_id):
 
 
 failures = []
-for index, connection in enumerate(json.load(sys.stdin)):
-    os.environ[f"AIRFLOW_CONN_C{index}"] = json.dumps(connection)
+for connection in json.load(sys.stdin):
+    # Airflow's log masker gets slower with each secret that it has seen.
+    reset_secrets_masker()
+    BaseHook.get_connection = MagicMock(return_value=Connection.from_json(json.dumps(connection), "c"))
     try:
-        globals()[connection["conn_type"]](f"c{index}")
+        globals()[connection["conn_type"]]("c")
         failures.append(None)
     except Exception as error:
         failures.append(repr(error)[:200])

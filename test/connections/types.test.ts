@@ -22,7 +22,7 @@ const VERSION = 'from importlib.metadata import version; print(version("apache-a
 const airflow = { version: '3.3', snowflakeProvider: python(['-c', VERSION]) }
 
 const PHRASE = 'tide table'
-const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 })
+const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 })
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const pem = ({ privateKey }: { privateKey: KeyObject }, type: 'pkcs1' | 'pkcs8' | 'sec1', cipher?: string) =>
   String(privateKey.export({ type, format: 'pem', ...(cipher && { cipher, passphrase: PHRASE }) }))
@@ -38,7 +38,7 @@ const pkcs8 = (...args: string[]) =>
     encoding: 'utf8',
   })
 
-const OPEN = { pkcs8: PLAIN, pkcs1: pem(rsa, 'pkcs1'), openssh: openssh('ed25519', '') }
+const OPEN = { pkcs8: PLAIN, pkcs1: pem(rsa, 'pkcs1'), openssh: openssh('ed25519', ''), ecdsa: openssh('ecdsa', '') }
 const WHOLE = {
   ...OPEN,
   sec1: pem(ec, 'sec1'),
@@ -57,6 +57,9 @@ const EDITS: Record<string, (key: string) => string> = {
   joined: (key) => key.replaceAll('\n', ' '),
   escaped: (key) => key.replaceAll('\n', String.raw`\n`),
   quoted: (key) => `"${key}"`,
+  'after a blank line': (key) => `\n${key}`,
+  'before a blank line': (key) => `${key}\n`,
+  'with an indented rest': (key) => key.replaceAll('\n', '\n  '),
   'with a heading': (key) => `Bag Attributes\n${key}`,
   'without a line': (key) => key.split('\n').toSpliced(3, 1).join('\n'),
   'body only': (key) => key.replaceAll(/-----.*|\n/g, ''),

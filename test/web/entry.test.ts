@@ -1,6 +1,7 @@
 /**
  * The entry screen: what it shows without reading the value, how it reveals secrets, and the panels next to the form.
  */
+import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -298,4 +299,29 @@ it('generates a Fernet key in the format that Airflow needs', async () => {
   await person.save(2)
   expect([key, Buffer.from(key, 'base64url').length]).toEqual([expect.stringMatching(/^[\w-]{43}=$/), 32])
   expect(field(await call('GET', 'data/projects/trading/fernet'), 'data', 'data')).toEqual({ value: key })
+})
+
+it('checks and converts a pasted key, and offers to generate neither the key nor its passphrase', async () => {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  await hub.write('connections/lake', { conn_type: 'snowflake', password: CANARY, extra: { account: 'acme' } })
+  await applyHub(hub.open(), AGREEING)
+  const person = await as('edit', 'connections/lake')
+  const generate = person.page.getByRole('button', { name: /^Generate/ })
+  await person.sees('Snowflake')
+  expect(await generate.count()).toBe(1)
+  await person.field('Private key').fill(String(publicKey.export({ type: 'spki', format: 'pem' })))
+  await person.press('Review changes')
+  await person.sees('is a public key')
+  await person.page.keyboard.press('Escape')
+  await person.field('Private key').fill(pem)
+  expect(await generate.count()).toBe(0)
+  await person.press('Review changes')
+  await person.sees('were not checked together')
+  await person.save((await metadataOf('lake')).version + 1)
+  expect(await hub.read('connections/lake')).toMatchObject({ extra: { private_key_content: btoa(pem) } })
+
+  await open(person, 'variables/limits')
+  await person.enter('value', '[1, 2,]')
+  await person.sees('not valid JSON')
 })

@@ -18,7 +18,7 @@ const succeeds = async (line: string, input?: string) => {
   return ran
 }
 
-const { privateKey, publicKey } = generateKeyPairSync('ed25519')
+const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const ENCRYPTED = privateKey.export({
   type: 'pkcs8',
   format: 'pem',
@@ -84,6 +84,7 @@ it('stores a Snowflake key as base64, with its passphrase as the password', asyn
     'add connection snow --type snowflake --database sales --private-key-file locked.p8 --password-stdin --yes'
   await succeeds(line, 'planted-phrase')
   expect(atob(await reveal('snow', 'Private key'))).toBe(ENCRYPTED)
+  expect(await reveal('snow', 'extra.authenticator')).toBe('SNOWFLAKE_JWT')
   expect([await reveal('snow', 'Passphrase'), await reveal('snow', 'extra.database')]).toEqual([
     'planted-phrase',
     'sales',

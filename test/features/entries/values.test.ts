@@ -2,7 +2,7 @@
  * Tests that a value is stored intact and usable when it comes from a file, a pipe or `apply`, and that `verify` checks
  * it.
  */
-import { generateKeyPairSync } from 'node:crypto'
+import { createPrivateKey, generateKeyPairSync, randomUUID } from 'node:crypto'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -13,10 +13,16 @@ import { openTarget, type Target } from '../../support/target.helper.ts'
 usePlaces()
 
 const place = newPlace()
-const PEM = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }))
+const PEM = String(
+  generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }),
+)
 const [BEGIN = '', BODY = ''] = PEM.split('\n')
 const CUT = `${BEGIN}\n${BODY}`
-const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PEM }, null, 2)
+const KEY_FILE = JSON.stringify(
+  { type: 'service_account', private_key: PEM, client_email: 'a', token_uri: 'b' },
+  null,
+  2,
+)
 let target: Target
 
 /** Runs a command and checks that its output contains no part of the private key, unless --reveal is passed. */
@@ -133,6 +139,67 @@ it('fills two prompt fields from pipes, and `verify` fails in between', async ()
   await plenum('set bank login --yes', 'first')
   expect([await stored('bank', 'login'), await stored('bank', 'password')]).toEqual(['first', 'second'])
   expect([(await plenum('verify')).status, (await plenum('plan --exit-code')).status]).toEqual([0, 0])
+})
+
+it('keeps a JSON variable JSON, unless --force is passed', async () => {
+  await plenum('add variable crates --project platform --yes', '{"rows": 10}')
+  expectRefusal(await plenum('set crates --yes', '{"rows": 20,}'), { message: /not valid JSON[^]*--force/ })
+  expect(await stored('crates', 'value')).toBe('{"rows": 10}')
+  await plenum('set crates --yes --force', 'none')
+  expect(await stored('crates', 'value')).toBe('none')
+})
+
+it('moves a Snowflake connection to a key one field at a time, and `verify` fails in between', async () => {
+  const given = { conn_type: 'snowflake', host: 'acme-eu.snowflakecomputing.com', login: 'u', password: 'old' }
+  const added = await plenum('add connection snow --project platform --yes', JSON.stringify(given))
+  expect(added.stdout).toMatch(/echo acme-eu \| plenum set snow extra.account[^]*plenum rotate snow/)
+  const doctor = await plenum('doctor --no-tools --json')
+  expect(doctor.stdout).toContain('snowflake-password-login')
+  expect((await plenum('set snow extra.private_key_content --yes', PEM)).stdout).toContain('password --unset')
+  expect(atob(await stored('snow', 'extra.private_key_content'))).toBe(PEM)
+  const verify = await plenum('verify --json')
+  expect([verify.status, JSON.parse(verify.stdout).values]).toMatchObject([
+    1,
+    [
+      { field: 'extra.account' },
+      { field: 'extra.authenticator', severity: 'warning' },
+      { field: 'extra.private_key_content' },
+    ],
+  ])
+  await plenum('set snow extra.account --yes', 'acme-eu')
+  await plenum('set snow password --unset --yes')
+  await plenum('set snow extra.session_parameters --yes', '{"QUERY_TAG": "nightly"}')
+  expect(await stored('snow', 'extra.session_parameters.QUERY_TAG')).toBe('nightly')
+  expect((await plenum('verify')).status).toBe(0)
+})
+
+it('takes a key file for SSH and Google', async () => {
+  const locked = createPrivateKey(PEM).export({
+    type: 'pkcs1',
+    format: 'pem',
+    cipher: 'aes-128-cbc',
+    passphrase: 'tide',
+  })
+  put('locked.pem', locked)
+  await plenum(
+    'add connection drop --project platform --type sftp --private-key-file locked.pem --password-stdin --yes',
+    'tide',
+  )
+  expect(await stored('drop', 'extra.private_key_passphrase')).toBe('tide')
+  // The hook would send a password to the server.
+  expect((await plenum('show drop --reveal password')).status).not.toBe(0)
+  await plenum('add connection query --project platform --type gcpbigquery --private-key-file key.json --yes')
+  expect(JSON.parse(await stored('query', 'extra.keyfile_dict'))).toEqual(JSON.parse(KEY_FILE))
+})
+
+it('masks a webhook URL whose token is a UUID', async () => {
+  const url = `https://ping.test/${randomUUID()}`
+  await plenum(
+    'add connection ping --project platform --yes',
+    JSON.stringify({ conn_type: 'slack', host: url, password: 'p', extra: { base_url: url } }),
+  )
+  const { status, stdout } = await plenum('show ping')
+  expect([status, stdout]).toEqual([0, expect.not.stringContaining(url.slice(-12))])
 })
 
 it('`up` and `import` warn about malformed values and write them, while `verify` and `why` fail', async () => {

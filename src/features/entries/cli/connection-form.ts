@@ -6,6 +6,7 @@
  */
 import { fieldLabelled, formOf, isJsonObject, normalizeConnType } from '../../../airflow/index.ts'
 import type { ConnectionForm, KeyLogin } from '../../../airflow/connection-types.ts'
+import { KEY_AUTHENTICATOR } from '../../../airflow/snowflake.ts'
 import { joinFieldPath, objectIn, parsePort, PORT_TEXT, problemsOfFields } from '../../../hub/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { exactJsonText, type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
@@ -78,15 +79,15 @@ export async function enterConnection(
 
   const password = options.passwordStdin === true ? await enterValue('password', true, screen, signal) : undefined
   if (password !== undefined) fields.set('password', password.reveal())
-  const useKey = ({ field, passphrase }: KeyLogin, pair: KeyPair | undefined): void => {
+  const useKey = ({ field, passphrase, reader }: KeyLogin, pair: KeyPair | undefined): void => {
     if (pair === undefined) return
     extra.set(keyIn(field), pair.key.reveal())
+    if (reader === 'snowflake' && !extra.has('authenticator')) extra.set('authenticator', KEY_AUTHENTICATOR)
     const text = pair.passphrase.reveal()
-    if (passphrase === 'password') fields.set('password', text)
-    else if (passphrase !== undefined && text !== '') {
-      extra.set(keyIn(passphrase), text)
-      fields.set('password', '')
-    } else if (password === undefined) fields.set('password', '')
+    const isInExtra = passphrase !== undefined && passphrase !== 'password' && text !== ''
+    if (isInExtra) extra.set(keyIn(passphrase), text)
+    // The hook would send a passphrase that stays in `password` to the server. An empty value skips the prompt.
+    fields.set('password', isInExtra ? '' : (password?.reveal() ?? text))
   }
   if (form.key !== undefined && options.privateKeyFile !== undefined)
     useKey(form.key, await readKeyPair(form.key, options.privateKeyFile, password, screen))
