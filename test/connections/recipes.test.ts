@@ -102,7 +102,7 @@ it('adds, tests and rotates each connection without failing the task', { timeout
   apis.tokens.add(secret('token1')).add(secret('token2'))
   apis.secrets.set(secret('KEY1'), secret('SECRET1')).set(secret('KEY2'), 'another secret')
 
-  await shell('plenum up --port 8200 --detach --yes && plenum verify --trust')
+  await shell('plenum up --port 8200 --detach --yes')
   Object.assign(env, JSON.parse(await shell('plenum airflow config json 2>/dev/null')))
   for (const block of blocks('sh').filter((one) => one.startsWith('plenum add'))) await shell(block)
   await shell(`plenum add connection project_analytics_snowflake --project analytics --type snowflake --login reporter \
@@ -122,10 +122,10 @@ it('adds, tests and rotates each connection without failing the task', { timeout
   }
   await wholeRound()
 
-  expect(await shell('plenum rotate project_trading_binance --yes < new-pair.json', 1)).toContain('test failed')
+  expect(await shell('plenum rotate project_trading_binance --yes --trust < new-pair.json', 1)).toContain('test failed')
   apis.secrets.set(secret('KEY2'), secret('SECRET2'))
   for (const block of blocks('sh').filter((one) => !one.startsWith('plenum add'))) await shell(block)
-  const move = 'plenum rotate project_analytics_snowflake --yes'
+  const move = 'plenum rotate project_analytics_snowflake --yes --trust'
   const administer = (printed: string) => snowflake.execute(/ALTER USER .*;/.exec(printed)[0])
   administer(await shell(move, 1))
   expect(await shell(move)).toContain('passed the connection test')

@@ -1,7 +1,7 @@
 /** Makes the new credential of a rotation, and checks it before anything is changed. */
 import { randomBytes } from 'node:crypto'
 import { isJsonObject, parseJsonText } from '../../airflow/index.ts'
-import { usesSnowflakePassword } from '../../airflow/snowflake.ts'
+import { KEY_AUTHENTICATOR, usesSnowflakePassword } from '../../airflow/snowflake.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { generateValue } from '../../core/apply/index.ts'
 import { badValue, storedChanges } from '../../core/entries/change-fields.ts'
@@ -101,7 +101,7 @@ function generated(subject: Subject, policy: PasswordPolicy | undefined): Values
   const values = new Map([[field, generateKey(passphrase)]])
   if (passphrase !== undefined) values.set('password', passphrase)
   // Version 5 of Snowflake's driver refuses a key together with the hook's default authenticator.
-  if (movesToKey(subject)) values.set(SNOWFLAKE_AUTHENTICATOR, sensitive('SNOWFLAKE_JWT'))
+  if (movesToKey(subject)) values.set(SNOWFLAKE_AUTHENTICATOR, sensitive(KEY_AUTHENTICATOR))
   return values
 }
 
