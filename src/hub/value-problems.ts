@@ -10,12 +10,13 @@ import {
   valueProblems,
 } from '../airflow/index.ts'
 import { CONNECTION_TYPES, formOf, OTHER_CONNECTION_TYPES, withoutPrefix } from '../airflow/connection-types.ts'
-import type { InstalledAirflow } from '../airflow/snowflake.ts'
+import { type InstalledAirflow, usesSnowflakePassword } from '../airflow/snowflake.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../base/sensitive/index.ts'
 import { assembleData } from './entry-data.ts'
 import { joinFieldPath } from './field-path.ts'
 import type { DeclaredEntry } from './hub.ts'
 import type { ResolvedEntry } from './resolve.ts'
+import { fieldsOf, textOf } from './stored-fields.ts'
 
 type Subject = Pick<DeclaredEntry, 'kind' | 'id' | 'isFernetKey'>
 
@@ -72,6 +73,13 @@ export function problemsOfFields(
 function overlap(some: readonly string[], others: readonly string[]): boolean {
   const [first = [], second = []] = [some, others].map((names) => names.map((name) => `${withoutPrefix(name)}.`))
   return first.some((a) => second.some((b) => a.startsWith(b) || b.startsWith(a)))
+}
+
+export function hasSnowflakePassword(entry: Subject, data: Sensitive<JsonObject>): boolean {
+  if (entry.kind !== 'connection') return false
+  const fields = fieldsOf(entry, data)
+  const text = (field: string) => textOf(sensitive(fields.get(field)?.reveal() ?? '')).reveal()
+  return usesSnowflakePassword(text('conn_type'), [...fields.keys()], text)
 }
 
 /** Whether a write is refused. Fields that do not fit together are not, because scripts set one field at a time. */

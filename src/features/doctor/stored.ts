@@ -1,5 +1,5 @@
 /**
- * Lists the names of the connections and variables in Vault and in Airflow's database. No values are read.
+ * Lists the names of the connections and variables in Vault and in Airflow's database. No values are kept.
  *
  * Connects only to an address that the caller passes. An address from the project's files could point to an untrusted
  * server, which would then receive the user's token.
@@ -7,6 +7,7 @@
 import { openAirflowDatabase, parseDsn } from '../../airflow/db/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type Definition, definitionsIn, type Facts, foldersOf, prefixOf, type VaultSecret } from './model/index.ts'
+import { hasSnowflakePassword } from '../../hub/value-problems.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { listPlainSecrets, listSecrets, readPlainSecret, readSecret, type VaultClient } from '../../vault/index.ts'
 import { endpointAt, openClient } from '../../core/runtime/endpoint.ts'
@@ -37,7 +38,7 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
 
 async function secretsIn(
   client: VaultClient,
-  { mount, path, isVersioned }: Facts['hubFolders'][number],
+  { kind, mount, path, isVersioned }: Facts['hubFolders'][number],
 ): Promise<VaultSecret[]> {
   const folders = [path === '' ? '' : `${path}/`]
   const paths: string[] = []
@@ -50,7 +51,14 @@ async function secretsIn(
       : await readPlainSecret(client, mount, one)
     return data === undefined
       ? []
-      : [{ path: `${mount}/${one}`, fields: Object.keys(data.reveal()), at: `${mount}/${one}` }]
+      : [
+          {
+            path: `${mount}/${one}`,
+            fields: Object.keys(data.reveal()),
+            at: `${mount}/${one}`,
+            isSnowflakePassword: hasSnowflakePassword({ kind, id: one }, data),
+          },
+        ]
   })
   return read.flat()
 }

@@ -16,9 +16,8 @@ import {
   pathsOfObject,
 } from '../../hub/index.ts'
 import { readConnectionText } from '../../hub/connection-text.ts'
-import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice, usesSnowflakePassword } from '../../airflow/snowflake.ts'
-import { textOf } from '../../hub/stored-fields.ts'
-import { misspeltType } from '../../hub/value-problems.ts'
+import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice } from '../../airflow/snowflake.ts'
+import { hasSnowflakePassword, misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
@@ -103,7 +102,9 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
         fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
         notes: [
           ...checkValues(entry, new Map(), fields, { hub: hub.hub, force: options.force }),
-          ...passwordNotes(entry, fieldsOf(entry, data)),
+          ...(hasSnowflakePassword(entry, data)
+            ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(id)}`]
+            : []),
           ...misspeltType(typeOf(entry, fields)),
           ...shapeNotes,
           ...forOtherEnvironments(
@@ -123,13 +124,6 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     const { serveAdded } = await import('./serve-added.ts')
     return { ...added, unfinished: [...added.unfinished, ...(await serveAdded(session))] }
   })
-}
-
-function passwordNotes(entry: Entry, fields: Values): string[] {
-  const text = (field: string) => textOf(fields.get(field)?.map((value) => value ?? '') ?? sensitive('')).reveal()
-  return entry.kind === 'connection' && usesSnowflakePassword(typeOf(entry, fields), [...fields.keys()], text)
-    ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(entry.id)}`]
-    : []
 }
 
 export function pathsOfNew(

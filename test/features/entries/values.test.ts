@@ -27,7 +27,11 @@ let target: Target
 
 /** Runs a command and checks that its output contains no part of the private key, unless --reveal is passed. */
 async function plenum(line: string, input?: string): Promise<Ran> {
-  const env = { HOME: place.home, ADMIN: target.token }
+  const env = {
+    HOME: place.home,
+    ADMIN: target.token,
+    ...(line.includes('--address') && { VAULT_TOKEN: target.token }),
+  }
   const ran = await runPlenum(line.split(' '), { cwd: place.hub, env, input })
   if (!line.includes('--reveal')) expect(ran.stdout + ran.stderr).not.toContain(BODY.slice(-20))
   return ran
@@ -153,8 +157,12 @@ it('moves a Snowflake connection to a key one field at a time, and `verify` fail
   const given = { conn_type: 'snowflake', host: 'acme-eu.snowflakecomputing.com', login: 'u', password: 'old' }
   const added = await plenum('add connection snow --project platform --yes', JSON.stringify(given))
   expect(added.stdout).toMatch(/echo acme-eu \| plenum set snow extra.account[^]*plenum rotate snow/)
-  const doctor = await plenum('doctor --no-tools --json')
-  expect(doctor.stdout).toContain('snowflake-password-login')
+  put('snow.json', JSON.stringify({ imported: { ...given, extra: '{"account": "acme"}' } }))
+  const imported = await plenum('import airflow-export snow.json --project platform --yes')
+  expect([imported.status, imported.stderr]).toEqual([0, expect.stringContaining('plenum rotate imported')])
+  const doctor = await plenum(`doctor --no-tools --fail-on warning --address ${target.address}`)
+  expect([doctor.status, doctor.stdout]).toEqual([0, expect.stringMatching(/plenum.yaml:\S+ +snow logs in/)])
+  expect(doctor.stdout).toContain('imported logs in')
   expect((await plenum('set snow extra.private_key_content --yes', PEM)).stdout).toContain('password --unset')
   expect(atob(await stored('snow', 'extra.private_key_content'))).toBe(PEM)
   const verify = await plenum('verify --json')

@@ -50,10 +50,10 @@ export function prefixOf({ mount, path }: VaultFolder): string {
 
 /** Returns the connections and variables that Airflow would find among these Vault secrets. */
 export function definitionsIn(secrets: readonly VaultSecret[], folders: readonly VaultFolder[]): Definition[] {
-  return secrets.flatMap(({ path, at }): Definition[] => {
+  return secrets.flatMap(({ path, at, isSnowflakePassword }): Definition[] => {
     const folder = folders.find((one) => path.startsWith(prefixOf(one)))
     if (folder === undefined || path.includes('$')) return []
-    return [{ kind: folder.kind, id: path.slice(prefixOf(folder).length), store: 'vault', at }]
+    return [{ kind: folder.kind, id: path.slice(prefixOf(folder).length), store: 'vault', at, isSnowflakePassword }]
   })
 }
 

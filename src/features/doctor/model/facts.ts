@@ -123,6 +123,7 @@ export interface VaultSecret {
   readonly path: string
   /** The secret's field names, or undefined if they cannot be determined. */
   readonly fields: readonly string[] | undefined
+  readonly isSnowflakePassword?: boolean
   readonly at: FilePosition | string
 }
 

@@ -12,7 +12,7 @@ export const snowflakePasswordLogin: Rule = {
           at,
           id,
           text: `${id} ${SNOWFLAKE_PASSWORD}`,
-          hint: `${store === 'hub' ? '' : 'import the connection first; '}${snowflakeKeyAdvice('ID')}`,
+          hint: `${store === 'hub' || store === 'vault' ? '' : 'import the connection first; '}${snowflakeKeyAdvice('ID')}`,
           level: typeof at === 'string' ? undefined : noteInSample(at),
         }
   },
