@@ -80,6 +80,9 @@ it.each([
   ['postgres', { target_session_attrs: 'standby', channel_binding: 'require', service: 's' }, ['service']],
   ['http', { 'X-Api-Key': 'key', cert: '/cert.pem' }, ['cert']],
   ['odbc', { driver: '/lib.so' }, ['driver']],
+  ['aws', { config_kwargs: { client_cert: '/cert.pem' } }, ['config_kwargs']],
+  ['snowflake', { authenticator: 'WORKLOAD_IDENTITY' }, ['authenticator']],
+  ['snowflake', { authenticator: 'SNOWFLAKE_JWT' }, []],
 ])('requires confirmation before the hook of %s receives %j', (type, extra, keys) => {
   expect(localKeysOf(subject(type, { extra }), 'hook')).toEqual(keys)
 })

@@ -74,7 +74,7 @@ const PLAIN_KEY =
 const PLAIN_LIBPQ_KEY =
   /^(?:target_session_attrs|load_balance_hosts|channel_binding|require_auth|gssencmode|fallback_application_name|tcp_user_timeout|ssl(?:compression|negotiation|sni|certmode|crl|crldir)|(?:ssl_)?m(?:in|ax)_protocol_version)$/
 const LOCAL_KEY =
-  /^(?:auth|auth_type|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
+  /^(?:auth|auth_type|authenticator|iam|in_cluster|driver.*|kube_config.*|credential_config_file|keyfile_dict|keytab|spark-binary|.+_(?:file|path))$/
 
 /**
  * Returns the keys of `extra` that are unsafe to test with. Such a key could run a program, or authenticate with this
@@ -84,13 +84,15 @@ const LOCAL_KEY =
  * Unknown keys are safe with HttpHook, which just sends them as headers.
  */
 export function localKeysOf({ type, extra }: Subject, by: 'hook' | 'builtin'): string[] {
-  const known = new Set(formOf(type).extra.map(({ name }) => name))
+  // An object holds any of a library's options, such as the path of a client certificate.
+  const known = new Set(formOf(type).extra.flatMap(({ name, kind }) => (kind === 'object' ? [] : name)))
   const isLocal = (key: string, text: string): boolean =>
     by === 'builtin' || type === 'http'
       ? /^(?:ssl_?)?(?:cert|key)$/.test(key) || (key === 'ssl' && /cert|key/.test(text))
       : key !== 'http_path' &&
         !PLAIN_KEY.test(key) &&
         !(type === 'postgres' && PLAIN_LIBPQ_KEY.test(key)) &&
+        !(type === 'snowflake' && key === 'authenticator' && /^"snowflake(?:_jwt)?"$/i.test(text)) &&
         (!known.has(key) || LOCAL_KEY.test(key))
   return Object.entries(extra.reveal())
     .filter(([key, value]) => !isFalsy(value) && typeof value !== 'number' && isLocal(key, JSON.stringify(value)))
