@@ -24,6 +24,8 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   content: 'contains incomplete or corrupted PEM data',
 }
 
+const INDENTED: Problem = { severity: 'warning', text: 'is indented, so the SSH hook may not read it', hint: WHOLE_FILE }
+
 /** Checks PEM data for an unknown program, which may repair line breaks. */
 export function pemProblem(text: string): Problem | undefined {
   const damage = pemDamage(text)
@@ -31,7 +33,9 @@ export function pemProblem(text: string): Problem | undefined {
 }
 
 export function keyProblems(login: KeyLogin, text: string, passphrase: string, airflow?: InstalledAirflow): Problem[] {
-  if (login.reader !== 'snowflake') return [loadProblem(login, text, passphrase) ?? []].flat()
+  // Whether paramiko reads an indented key depends on the padding of its base64.
+  const doubt = login.reader === 'paramiko' && /^[ \t]+-----END/m.test(text) ? INDENTED : []
+  if (login.reader !== 'snowflake') return [loadProblem(login, text, passphrase) ?? doubt].flat()
   const { pem, encoding } = decodeSnowflakeKey(text)
   const { only = encoding, isCertain } = requiredEncoding(airflow)
   const problems = [loadProblem(login, pem, passphrase) ?? []].flat()

@@ -1,11 +1,16 @@
 """Reads a JSON list of connections, and prints for each one why its hook cannot use it, or null."""
 
 import json
+import os
 import sys
 from unittest.mock import MagicMock
 
+import airflow.providers
 from airflow.sdk import BaseHook, Connection
 from airflow.sdk._shared.secrets_masker import reset_secrets_masker
+
+if "PYTHONPATH" in os.environ:
+    airflow.providers.__path__ = [os.environ["PYTHONPATH"] + "/airflow/providers", *airflow.providers.__path__]
 
 # Google's hook imports API clients that play no part in loading a key.
 for name in (

@@ -28,7 +28,7 @@ const pem = ({ privateKey }: { privateKey: KeyObject }, type: 'pkcs1' | 'pkcs8' 
   String(privateKey.export({ type, format: 'pem', ...(cipher && { cipher, passphrase: PHRASE }) }))
 function openssh(type: string, passphrase: string): string {
   const file = join(folder, type + passphrase)
-  execFileSync('ssh-keygen', ['-q', '-a', '1', '-t', type, '-N', passphrase, '-f', file])
+  execFileSync('ssh-keygen', ['-q', '-a', '1', '-C', 'test', '-t', type, '-N', passphrase, '-f', file])
   return readFileSync(file, 'utf8')
 }
 const PLAIN = pem(rsa, 'pkcs8')
@@ -59,7 +59,6 @@ const EDITS: Record<string, (key: string) => string> = {
   quoted: (key) => `"${key}"`,
   'after a blank line': (key) => `\n${key}`,
   'before a blank line': (key) => `${key}\n`,
-  'with an indented rest': (key) => key.replaceAll('\n', '\n  '),
   'with a heading': (key) => `Bag Attributes\n${key}`,
   'without a line': (key) => key.split('\n').toSpliced(3, 1).join('\n'),
   'body only': (key) => key.replaceAll(/-----.*|\n/g, ''),

@@ -175,6 +175,7 @@ it('moves a Snowflake connection to a key one field at a time, and `verify` fail
     ],
   ])
   await plenum('set snow extra.account --yes', 'acme-eu')
+  await plenum('set snow extra.authenticator --yes', 'SNOWFLAKE_JWT')
   await plenum('set snow password --unset --yes')
   await plenum('set snow extra.session_parameters --yes', '{"QUERY_TAG": "nightly"}')
   expect(await stored('snow', 'extra.session_parameters.QUERY_TAG')).toBe('nightly')
