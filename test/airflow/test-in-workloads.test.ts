@@ -62,7 +62,7 @@ async function deploy(line: AirflowLine, projects: object, teams?: string) {
     },
   })
   const test = async (workloads: Workload[]) => {
-    const consent = { obtain: async () => false, isWithheld: () => false }
+    const consent = { obtain: async ({ target }) => target.includes('which calls'), isWithheld: () => false }
     const options = { timeoutMs: 60_000, observer: silent, signal: new AbortController().signal }
     const found = await inSession(hub.open(), options, 'look', (session) => lookUpConnections(session, {}))
     const { outcomes, checks } = await testInAirflow({ ...hub.open(), consent }, workloads, found, options)
@@ -96,6 +96,7 @@ it("tests with the identity of the team's worker, which learns nothing about oth
     right: ['ok airflow', pg()],
     wrong: ['failed airflow login', pg({ password: WRONG_ONE })],
     own_identity: ['ok airflow', pg({ password: undefined })],
+    declared: ['ok airflow', pg({ test: { call: 'airflow.providers.postgres.hooks.postgres:PostgresHook.get_conn' } })],
     echoed: ['failed airflow hook', pg({ conn_type: 'ftp', port: echoing.port })],
     no_hook: ['unverified reachability', pg({ conn_type: 'generic' })],
     closed: ['failed reachability tcp', pg({ conn_type: 'generic', port: await freePort() })],
@@ -122,6 +123,7 @@ it('follows an Airflow 3 worker to the API server, and fails a working connectio
     served: pg({ extra: { sslmode: 'disable' } }),
     wrong: pg({ password: WRONG_ONE }),
     shadowed: pg(),
+    declared: pg({ test: { call: 'airflow.providers.postgres.hooks.postgres:PostgresHook.get_conn' } }),
   }
   const { settings, workload, test } = await deploy('3.3', { etl: { connections } })
   const { results, checks } = await test([
@@ -134,6 +136,7 @@ it('follows an Airflow 3 worker to the API server, and fails a working connectio
   expect(checks).toEqual([])
   expect(results).toMatchObject({
     served: { status: 'ok', evidence: 'direct, client' },
+    declared: { status: 'ok', evidence: 'direct, client' },
     wrong: { step: 'login', evidence: 'direct, client' },
     shadowed: { step: 'lookup', evidence: 'client', note: 'ok in direct' },
   })

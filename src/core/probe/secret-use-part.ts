@@ -26,7 +26,12 @@ def intercept(owner, names, around):
         return functools.wraps(original)(lambda *args, **kwargs: around(original, *args, **kwargs))
     for name in names.split():
         if hasattr(owner, name):
-            setattr(owner, name, replace(getattr(owner, name)))
+            original = getattr(owner, name)
+            setattr(owner, name, replace(original))
+            # A module that is already loaded may have its own name for the function.
+            for module in list(sys.modules.values()) if isinstance(owner, types.ModuleType) else ():
+                if type(module) is types.ModuleType:
+                    vars(module).update({alias: getattr(owner, name) for alias, one in vars(module).items() if one is original})
 
 def decodings(run):
     with contextlib.suppress(ValueError):
