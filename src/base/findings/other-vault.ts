@@ -1,5 +1,21 @@
-/** Error codes for importing from another Vault. */
+/** Error codes for importing from another Vault or secrets backend. */
 export const OTHER_VAULT = {
+  'import-backend-unasked': {
+    happened: "Airflow's secrets backend could not be asked, or Airflow has none to import from",
+    fix: 'say where Airflow runs with `--airflow`, `--compose` or `--kubectl`. That Airflow must still have its old backend',
+  },
+  'import-backend-failed': {
+    happened: 'a lookup in the secrets backend was denied or failed, so the secret may exist',
+    fix: "check Airflow's access to the secret, and the secret's format. Or skip it with `--except`",
+  },
+  'import-backend-missing': {
+    happened: 'the secrets backend does not have the id, or its settings exclude the id',
+    fix: "check the id. Airflow may get the value from its environment or database instead",
+  },
+  'import-backend-unseen': {
+    happened: 'the secrets backend may have ids that were not looked up',
+    fix: "compare with the backend's own list, and pass the other ids to `plenum import backend`",
+  },
   'import-no-vault': {
     happened: 'no source Vault was specified for the import',
     fix: "pass the source Vault's address with `--from-address`, and a token with `--from-token-file`",

@@ -3,6 +3,7 @@
  *
  * Invariants: the program prints keyed digests and the classes of errors, never a value or an error's message. It
  * leaves no file behind. It ends by itself, because killing `docker exec`, `kubectl exec` or `ssh` does not end it.
+ * Only the extension in `backend-part.ts` returns values, which it encrypts.
  */
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { CHAIN_PART } from './chain-part.ts'

@@ -13,7 +13,7 @@ import { openImport } from './selection.ts'
 
 export interface ImportCall extends Pick<ImportRunOptions, 'approve' | 'observer' | 'signal'> {
   readonly source: ImportSource
-  /** The source files, or the folder. */
+  /** The source files, or the folder. For `backend`, the ids to look up besides those that DAGs use. */
   readonly paths: readonly string[]
   /** The options of `plenum import`, with the same defaults. */
   readonly options: HubOptions & Partial<ImportOptions>

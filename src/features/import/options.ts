@@ -83,6 +83,11 @@ export interface ImportOptions extends HubOptions {
   readonly withoutDatabase?: boolean
   // Options for the `airflow-export` and `folder` sources.
   readonly what?: 'connections' | 'variables'
+  // Options for the `backend` source, besides `airflowHome`, `compose` and `kubectl`.
+  /** Airflow's Python interpreter. */
+  readonly airflow?: string
+  readonly release?: string
+  readonly namespace?: string
   // Options for the `vault` source.
   readonly fromAddress?: string
   readonly fromTokenFile?: string

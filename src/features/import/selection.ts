@@ -26,13 +26,15 @@ import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { declaringOptions } from './backend/declare-options.ts'
+import { readBackend } from './backend/read.ts'
 import { dagFiles, lazyDagFiles } from './dags.ts'
 import { openText } from './files.ts'
 import { historyOf } from './history.ts'
 import { type ImportHub, openImportHub } from './import-hub.ts'
 import { otherVault } from './other-vault.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
-import { readLocalSources } from './sources.ts'
+import { readLocalSources, type ReadSources } from './sources.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import type { OpenedImport } from './opened-import.ts'
 import { declaredName } from '../../hub/index.ts'
@@ -48,17 +50,19 @@ export async function openImport(
   if (source === 'vault') {
     const hub = openImportHub(options, observer, [])
     const read = await readOtherVault(hub, options, observer, signal)
-    const sources = {
-      readings: [read],
-      versions: [],
-      database: undefined,
-      passedOver: [],
-      files: [],
-      airflowHome: undefined,
-      reread: () => [],
-    }
+    const sources = withoutFiles(read)
     const dags = lazyDagFiles(options, sources, observer)
     return { ...sources, hub, history: historyOf(read), selection: selectFrom([read], hub, options, dags), dags }
+  }
+  if (source === 'backend') {
+    const first = openImportHub(options, observer, [])
+    const open = first.current ?? first.declaring([], 'trial').hub
+    const read = await readBackend(open, paths, { ...options, observer, signal })
+    const sources = withoutFiles(read)
+    const hub = first.current === undefined ? openImportHub(options, observer, sources.versions) : first
+    const dags = lazyDagFiles(options, sources, observer)
+    const selection = selectFrom([read], hub, options, dags)
+    return { ...sources, hub: declaringOptions(hub, selection.entries, observer), history: new Map(), selection, dags }
   }
   const local = await readLocalSources(source, paths, options, signal)
   const { readings } = local
@@ -68,6 +72,18 @@ export async function openImport(
   const dags = lazyDagFiles(options, local, observer)
   const selection = selectFrom(readings, hub, options, dags)
   return { ...local, hub, history: new Map(), selection, dags }
+}
+
+function withoutFiles(read: Reading): ReadSources {
+  return {
+    readings: [read],
+    versions: read.versions ?? [],
+    database: undefined,
+    passedOver: [],
+    files: [],
+    airflowHome: undefined,
+    reread: () => [],
+  }
 }
 
 /**

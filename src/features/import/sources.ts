@@ -72,8 +72,8 @@ export interface ReadSources {
   readonly reread: (files: ReadonlyMap<string, TextFile>) => readonly Reading[]
 }
 
-/** Every source type except `vault`, which needs a client and is read in `selection.ts`. */
-export type LocalSource = Exclude<ImportSource, 'vault'>
+/** Every source type except `vault` and `backend`, which need the hub and are read in `selection.ts`. */
+export type LocalSource = Exclude<ImportSource, 'vault' | 'backend'>
 
 export async function readLocalSources(
   source: LocalSource,

@@ -35,4 +35,5 @@ const INSTRUCTIONS: Readonly<Record<SourceKind, string>> = {
   'airflow-settings': 'remove the values from the file, and check the git history too: this file is often committed',
   helm: 'remove the secrets from the values file and upgrade the Helm release (the release history still contains the old values, in Kubernetes Secrets)',
   vault: 'once nothing reads the old secret, delete all of its versions with `vault kv metadata delete`',
+  backend: "once Airflow reads Vault, delete the old secret with the backend's own tools",
 }

@@ -139,7 +139,7 @@ function manualStepsOf(places: readonly VerifiedLocation[]): ManualStep[] {
     const { place } = origin
     if (place.kind === 'row' || editorOf(origin) !== undefined) continue
     const text = instruction(origin)
-    const key = JSON.stringify([place.kind === 'vault' ? 'vault' : place.file, text])
+    const key = JSON.stringify(['file' in place ? place.file : place.kind, text])
     const group = groups.get(key) ?? { where: new Set(), ids: new Set(), text }
     groups.set(key, group)
     group.where.add(origin.where)

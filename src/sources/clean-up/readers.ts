@@ -49,7 +49,7 @@ export function stillReadOf(
     if (change !== undefined) return { name, text: change }
     // The checks below look for programs that read the value from their environment. They do not apply to a value from
     // a database row or another Vault.
-    if (place.kind === 'row' || place.kind === 'vault') return undefined
+    if (!('file' in place)) return undefined
     const kind = kinds.get(origin) ?? entry.kind
     if (kind === 'connection' || kind === 'variable') {
       const file = code.get(name) ?? (source === 'helm' ? inValues : inCompose).get(name)

@@ -113,7 +113,7 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
     )
   }
   const isWanted = declared.length > 0 || options.withDefaults || isNamed(found, options.only)
-  if (!isWanted && isUntouchedDefault(found)) {
+  if (!isWanted && found.origin.source !== 'backend' && isUntouchedDefault(found)) {
     return skipEntry(
       found,
       'default',

@@ -26,6 +26,7 @@ export const SOURCE_KINDS = [
   'airflow-settings',
   'helm',
   'vault',
+  'backend',
 ] as const
 export type SourceKind = (typeof SOURCE_KINDS)[number]
 
@@ -58,6 +59,8 @@ export type ValueLocation =
       readonly instruction?: string
     }
   | { readonly kind: 'vault'; readonly path: string; readonly version: number }
+  /** `option` is the Airflow option that gets this value, such as `core.fernet_key`. */
+  | { readonly kind: 'backend'; readonly option: string | undefined }
 
 /** One item in chart values: an element of an `env` or `secret` list, or a key of a Secret or ConfigMap. */
 export interface Part {

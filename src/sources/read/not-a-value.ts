@@ -36,7 +36,7 @@ export function notAValueFinding(standIn: StandIn, id: string | undefined, where
  */
 export function standInOf(found: FoundEntry): StandIn | undefined {
   const { id, data, origin } = found
-  if (origin.source === 'airflow-db' || origin.source === 'vault') return undefined
+  if (['airflow-db', 'vault', 'backend'].includes(origin.source)) return undefined
   return (
     [id, ...stringsIn(data.reveal())].map(findStandIn).find((standIn) => standIn !== undefined) ?? placeholderOf(found)
   )

@@ -30,6 +30,9 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { confirmApply } from '../../../terminal/apply-report.ts'
 import { plural } from '../../../base/text/plural.ts'
 
+const AFTER_BACKEND =
+  "Airflow still reads its old backend, whose other ids were not seen. Once all are imported, remove that backend's settings, and run `plenum adopt` or start Airflow with `plenum run`"
+
 export async function importCommand(
   source: ImportSource,
   given: ImportOptions,
@@ -39,7 +42,7 @@ export async function importCommand(
   const mode = modeOf(given)
   checkReportFile(given)
   keepHeapTight()
-  const isPiped = mode !== 'undo' && source !== 'folder' && paths.includes(STANDARD_INPUT)
+  const isPiped = mode !== 'undo' && source !== 'folder' && source !== 'backend' && paths.includes(STANDARD_INPUT)
   const options = { ...given, decrypt: true, ...(isPiped ? { input: await readPipe(screen) } : {}) }
   if (mode === 'finish') return (await import('./import-finish.ts')).finishCommand(source, options, screen, paths)
   if (mode === 'undo') {
@@ -60,6 +63,11 @@ export async function importCommand(
         )
         return conclude(run, undefined)
       }
+      if (source === 'backend') {
+        if (options.dryRun === true) screen.say('to see the plan, omit --dry-run: Plenum asks before it writes')
+        else screen.fail(`no entry of the backend was ${mode === 'check' ? 'checked' : 'imported'}`)
+        return conclude(run, undefined, options.dryRun)
+      }
       // Fail the check if piped input has no entries: the command before the pipe probably used the wrong namespace or
       // filter. A file with no entries passes, because that is normal after `plenum import finish`.
       const isFailure = mode === 'check' && opened.files.some(isPipe)
@@ -71,7 +79,9 @@ export async function importCommand(
       else screen.say(mode === 'check' ? 'nothing was checked: there are no entries to import' : 'nothing to import')
       return conclude(run, undefined, !isFailure)
     }
-    return mode === 'check' ? check(run) : runImport(run)
+    const status = await (mode === 'check' ? check(run) : runImport(run))
+    if (source === 'backend' && status === 0) screen.say(AFTER_BACKEND)
+    return status
   })
 }
 

@@ -140,6 +140,17 @@ export const EXPORT_SOURCE = {
   },
 } as const
 
+export const BACKEND_SOURCE = {
+  '--airflow <python>': "Airflow's Python interpreter on this machine",
+  '--airflow-home <dir>': 'folder with the airflow.cfg of that Airflow',
+  '--compose <dir>': {
+    help: "ask the running containers of this folder's compose project",
+    conflicts: ['airflow', 'airflowHome'],
+  },
+  '--release <name>': 'with --kubectl, the Helm release whose pods to ask',
+  '--namespace <name>': "with --kubectl, the release's namespace",
+} as const
+
 export const VAULT_SOURCE = {
   '--from-address <url>': "address of the source Vault (default: the hub's Vault)",
   '--from-token-file <file>': { help: 'file containing a token for the source Vault', env: 'PLENUM_IMPORT_TOKEN_FILE' },

@@ -1,7 +1,7 @@
 /** The help, arguments and options of each source that `plenum import` can read. */
 import type { CommandSpec } from '../../../terminal/command.ts'
 import type { ImportSource } from '../options.ts'
-import { DATABASE_SOURCE, EXPORT_SOURCE, VAULT_SOURCE } from './options.ts'
+import { BACKEND_SOURCE, DATABASE_SOURCE, EXPORT_SOURCE, VAULT_SOURCE } from './options.ts'
 
 export interface SourceSpec extends Pick<CommandSpec, 'description' | 'arguments' | 'options' | 'examples'> {
   readonly name: ImportSource
@@ -103,6 +103,20 @@ export const SOURCES: readonly SourceSpec[] = [
     examples: [
       'plenum import vault --mount kv --kv-version 1',
       'plenum import vault --from-address https://old:8200 --prefix airflow',
+    ],
+  },
+  {
+    name: 'backend',
+    what: "Airflow's current secrets backend",
+    usage: '--compose .',
+    description:
+      "Reads AWS Secrets Manager, Google Secret Manager, Azure Key Vault or any other backend through your Airflow, with Airflow's own credentials. Looks up the ids that DAGs use, that plenum.yaml declares as external, and that you name, plus the options set with _SECRET. Other ids are not seen. Needs your consent to run Python where Airflow runs.",
+    arguments: { '[id...]': 'further ids to look up: ID, connection:ID or variable:ID' },
+    options: BACKEND_SOURCE,
+    examples: [
+      'plenum import backend --compose .',
+      'plenum import backend connection:warehouse variable:region --airflow .venv/bin/python',
+      'plenum import backend --kubectl --release airflow --namespace data',
     ],
   },
 ]

@@ -9,13 +9,14 @@ import { SOURCES, type SourceSpec } from './source-specs.ts'
 interface Paths {
   readonly dir?: string
   readonly file?: readonly string[]
+  readonly id?: readonly string[]
 }
 
 async function run(
   source: ImportSource,
   options: ImportOptions,
   screen: Screen,
-  { dir, file = [] }: Paths,
+  { dir, id = [], file = id }: Paths,
 ): Promise<number> {
   return (await import('./import.ts')).importCommand(source, options, screen, dir === undefined ? file : [dir])
 }
@@ -93,7 +94,8 @@ const FINISH = defineCommand({
   summary: 'Remove imported values from their source',
   description: FINISH_DESCRIPTION,
   examples: ['plenum import finish env-file .env', 'plenum import finish airflow-db --airflow-home ~/airflow --remove'],
-  commands: SOURCES.map(finishCommandFor),
+  // Airflow cannot delete from a secrets backend.
+  commands: SOURCES.filter(({ name }) => name !== 'backend').map(finishCommandFor),
 })
 
 const UNDO_LIST = defineCommand({
@@ -134,7 +136,7 @@ const UNDO = defineCommand({
 
 export const IMPORT_COMMAND = defineCommand({
   name: 'import',
-  summary: "Import secrets from files, Airflow's database or another Vault",
+  summary: "Import secrets from files, Airflow's database or another store",
   description:
     'Reads a source without changing it, and shows a plan. After you confirm, writes the values to Vault and the declarations to plenum.yaml. Then reads each entry back as Airflow or your service would, and compares every field with the source. Run the command again to resume an interrupted import. No secrets are written to disk along the way.',
   examples: [
