@@ -24,7 +24,7 @@ import { changeValues, chartValues } from './model/chart-files.ts'
 import { withLogins } from './model/chart-logins.ts'
 import { type Code, refusedReader, sharingFor } from '../../core/kubernetes/chart-sharing.ts'
 import { RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf } from './model/step.ts'
-import { importVaultCommand, leadsToHub } from './model/wiring.ts'
+import { importCommand, leadsToHub } from './model/wiring.ts'
 import { type OptionsPlan, switchOptions } from './move-options.ts'
 import type { Project } from './project.ts'
 import { provideForTasks } from './provide.ts'
@@ -128,7 +128,7 @@ export async function connectChart(
     if (foreign !== undefined)
       throw new NotWirable(
         `${foreign.where} configures another secrets backend. Import its secrets, then remove that setting`,
-        [importVaultCommand(survey.facts.backends[0]?.kwargs), RERUN_ADOPT],
+        [importCommand(survey.facts, deployment), RERUN_ADOPT],
       )
     record.draft()
     if (settings.length === 0) provideForTasks(project, survey, options)

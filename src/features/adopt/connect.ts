@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join, posix, relative } from 'node:path'
 import { acceptedServers } from './model/accepted.ts'
 import { hideFromCompose } from './model/astro.ts'
+import { IMPORT_BACKEND, otherBackends } from '../../airflow/other-backend.ts'
 import { type ComposeWiring, hasAddress } from './model/compose.ts'
 import { composeWords } from './model/deployment.ts'
 import { requireUnmanaged } from './model/managed.ts'
@@ -10,7 +11,7 @@ import { pinOf, PROVIDER } from './model/provider.ts'
 import { formatOf } from './model/settings.ts'
 import { inEnvironment, type Item, NotWirable } from './model/step.ts'
 import { OLD_KEYS_VARIABLE } from './model/vault-service.ts'
-import { importVaultCommand, KWARGS, requireNoOtherStore, type Wiring } from './model/wiring.ts'
+import { importCommand, importVaultCommand, KWARGS, requireNoOtherStore, type Wiring } from './model/wiring.ts'
 import { type AirflowSettings, shellQuote } from '../../airflow/index.ts'
 import { environmentName } from '../../airflow/render.ts'
 import { readsKwargsCommand } from '../../airflow/settings.ts'
@@ -103,7 +104,8 @@ export async function connect(
       oldHost: survey.choice.movesFrom === 'embedded' && !needsHost(project, survey) ? CONTAINER_HOST_NAME : undefined,
       stays: (server) => isUsed(project, survey, server),
     }
-    requireNoOtherStore(draft, wiring, place)
+    requireNoOtherStore(draft, wiring, place, importCommand(survey.facts, deployment))
+    requireNoPassedBackend(project)
     if (deployment.kind === 'astro') {
       const base = COMPOSE_NAMES.find((name) => existsSync(project.at(posix.join(deployment.home, name))))
       if (base !== undefined)
@@ -180,10 +182,11 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
     started.some((text) => text.includes(posix.basename(path))),
   )
   const exporter = [...scripts, ...project.airflow().map(({ name, command }) => ({ path: name, text: command }))].find(
-    ({ text }) => /\bexport +["']?AIRFLOW__SECRETS__BACKEND\w*=/.test(text),
+    ({ text }) => /\bexport +["']?AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND\w*=/.test(text),
   )
   if (exporter !== undefined)
     throw new NotWirable(`${exporter.path} configures a secrets backend. Import its secrets, then remove that line`, [
+      importCommand(survey.facts, deployment),
       'plenum adopt --allow-dirty',
     ])
   const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
@@ -209,6 +212,21 @@ function requireWirable(project: Project, survey: Survey, options: ConnectOption
         'plenum adopt --allow-dirty --wired',
       ],
     )
+}
+
+/** A service can get its backend from the shell, which no file shows. @throws {NotWirable} */
+function requireNoPassedBackend(project: Project): void {
+  for (const { name, environment } of project.airflow()) {
+    const [other] = otherBackends(
+      (variable) => environment.get(variable)?.reveal(),
+      () => true,
+    )
+    if (other !== undefined)
+      throw new NotWirable(
+        `${other.variable} of service ${name} points to another secret store. Import its secrets, then remove that setting`,
+        [IMPORT_BACKEND, 'plenum adopt --allow-dirty'],
+      )
+  }
 }
 
 type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'>

@@ -11,10 +11,10 @@ import { isShellSafe } from './model/shell-env.ts'
 import { PROVIDER } from './model/provider.ts'
 import { formatOf, settingsInText } from './model/settings.ts'
 import { NotWirable } from './model/step.ts'
-import { type HubVaultLocation, KWARGS, leadsToHub } from './model/wiring.ts'
+import { type HubVaultLocation, importVaultCommand, leadsToHub } from './model/wiring.ts'
 import { shellQuote } from '../../airflow/index.ts'
-import { BACKEND } from '../../airflow/settings.ts'
-import { readingCode } from '../../sources/clean-up/index.ts'
+import { IMPORT_BACKEND, otherBackends } from '../../airflow/other-backend.ts'
+import { kwargsIn, readingCode } from '../../sources/clean-up/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import type { FoundAirflow } from '../../core/runtime/find-python.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -96,11 +96,11 @@ export function requireRunnable(project: Project, { installed, facts, code }: Su
   const cfg = diskFilesWith(new Map()).read(project.at(path))
   const options = new Map(cfg === undefined ? [] : settingsInText('airflow.cfg', decodeText(cfg).text))
   const setting = (name: string): string => variableOf(project, name) ?? options.get(name) ?? ''
-  const backend = setting('AIRFLOW__SECRETS__BACKEND')
-  if (backend !== '' && !(backend === BACKEND && leadsToHub(setting(KWARGS) || setting(`${KWARGS}_CMD`), place)))
+  const [other] = otherBackends(setting, (kwargs) => leadsToHub(kwargs, place))
+  if (other !== undefined)
     throw new NotWirable(
       `another secrets backend is configured in Airflow's environment or in ${path}, and \`plenum run\` would replace it. Import that backend's secrets, then remove its setting`,
-      [RERUN_ADOPT],
+      [other.isVault ? importVaultCommand(kwargsIn(setting(`${other.variable}_KWARGS`))) : IMPORT_BACKEND, RERUN_ADOPT],
     )
 }
 

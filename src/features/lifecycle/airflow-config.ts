@@ -45,6 +45,7 @@ import {
   type KubernetesConfigOptions,
   type KubernetesFormat,
 } from './kubernetes-config.ts'
+import { warnOfReplacedBackend } from './replaced-backend.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { serviceEndpoint } from '../../core/runtime/service/running.ts'
@@ -98,6 +99,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const unaided = { ...hub, target: { ...hub.target, agent: undefined } }
   const common = airflowSettings(ofKubernetes === undefined ? hub : unaided, role, endpoint)
   for (const warning of common.warnings) warn(observer, warning)
+  warnOfReplacedBackend(hub, observer)
   const hasEnvVars = envVarsOf(hub.hub, purpose).length > 0
   if (hasEnvVars && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...NO_ENV_VARS)
   if (ofKubernetes !== undefined) {
@@ -108,7 +110,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
       options,
     )
     const how = start !== undefined && format === 'patch' ? [startNote(start)] : []
-    return { ...made, note: [...how, ...notes].join('\n') || undefined }
+    return { ...made, note: [...how, ...notes, ...(format === 'pod-override' ? [] : [REPLACES])].join('\n') || undefined }
   }
   if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, PROJECTED_TOKEN_HINT)
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
@@ -153,6 +155,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   ]
   return { text, settings: settings.settings, note: notes.length === 0 ? undefined : notes.join('\n') }
 }
+
+const REPLACES = 'these settings replace any other secrets backend: import it first with `plenum import backend --kubectl`'
 
 const NO_ENV_VARS = [
   'these settings do not give pods the variables under env_vars',

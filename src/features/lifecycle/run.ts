@@ -31,6 +31,7 @@ import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { connect, usesAppRole } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import type { PreparedProgramEnv } from '../services/index.ts'
+import { warnOfReplacedBackend } from './replaced-backend.ts'
 import { withEnvVars } from './run-env-vars.ts'
 
 export interface RunOptions extends OperationOptions, ProgramOptions {
@@ -91,6 +92,7 @@ export async function runWithAirflow(
           },
         })
       }
+      warnOfReplacedBackend(hub, observer)
       prepared = await withEnvVars(hub, login, { endpoint, observer, signal })
       signal.throwIfAborted()
       // Signals are still caught while the server shuts down, so that a second Ctrl-C does not interrupt the shutdown.

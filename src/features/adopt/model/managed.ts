@@ -58,7 +58,7 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
     ...(other === undefined
       ? []
       : [
-          `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first`,
+          `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first, with \`plenum import backend\` and a local Airflow that has the same backend settings`,
         ]),
     early.target.kind === 'embedded'
       ? "The managed service cannot reach the embedded server. Add an environment with a reachable Vault to plenum.yaml. Run the commands below, replacing ENVIRONMENT with the new environment's name. Then load the generated settings into the service"

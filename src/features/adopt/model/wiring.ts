@@ -6,9 +6,11 @@
  * does not import that store's secrets, so switching backends would cut Airflow off from them.
  */
 import { posix } from 'node:path'
+import { BACKEND_CLASS_VARIABLES, IMPORT_BACKEND } from '../../../airflow/other-backend.ts'
 import { BACKEND, shellQuote } from '../../../airflow/settings.ts'
-import { type Hub, NotEditable } from '../../../hub/index.ts'
+import type { Hub } from '../../../hub/index.ts'
 import { kwargsIn, refersToPlenumFile, readsOnlyHub } from '../../../sources/clean-up/index.ts'
+import type { Facts } from '../../doctor/index.ts'
 import { BACKEND_SETTING, type ComposeWiring, isReplaced, OLD_FOLDER_VARIABLE, wireCompose } from './compose.ts'
 import type { Deployment } from './deployment.ts'
 import { ignoreFilesOf, withRunFolderIgnored } from '../../../core/runtime/docker-ignore.ts'
@@ -103,6 +105,15 @@ export function importVaultCommand(kwargs: Readonly<Record<string, unknown>> = {
   ].join(' ')
 }
 
+/** Returns the command that can read the project's current backend. `import vault` reads only a Vault. */
+export function importCommand({ settings, backends }: Facts, { kind }: Deployment): string {
+  const classes = settings.filter(({ name, value }) => BACKEND_CLASS_VARIABLES.includes(name) && value !== '')
+  const known = classes.filter(({ value }) => value.includes('.'))
+  if (known.length > 0 && known.every(({ value }) => value.includes(BACKEND)))
+    return importVaultCommand(backends[0]?.kwargs)
+  return kind === 'helm' ? `${IMPORT_BACKEND} --kubectl` : IMPORT_BACKEND
+}
+
 /** Where Airflow finds the hub's entries. */
 export interface HubVaultLocation {
   readonly address: string
@@ -123,13 +134,15 @@ export function leadsToHub(text: string, place: HubVaultLocation | undefined): b
 /** @throws {NotEditable} */
 export function requireNoOtherStore(
   draft: Draft,
-  { files, devServers, importVault }: Wiring,
+  { files, devServers }: Wiring,
   place: HubVaultLocation,
+  importer: string,
 ): void {
+  const commands = [importer, 'plenum adopt --allow-dirty']
   for (const path of files) {
     if (formatOf(path) === undefined) {
-      if (!/^[^#]*AIRFLOW__SECRETS__BACKEND/m.test(draft.read(path))) continue
-      throw new NotEditable(`${path} configures a secrets backend; remove that setting first`)
+      if (!/^[^#]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(draft.read(path))) continue
+      throw new NotWirable(`${path} configures a secrets backend. Import its secrets, then remove that setting`, commands)
     }
     for (const [name, written] of settingsIn(draft, path)) {
       const value = written.replaceAll(/\$\{(\w+)[^}]*\}/g, (all, used: string) => draft.variable(used) || all)
@@ -137,7 +150,7 @@ export function requireNoOtherStore(
       if (!leadsToHub(value, place) && !devServers.some((server) => value.includes(`//${server}:`)))
         throw new NotWirable(
           `${name} in ${path} points to another secret store. Import its secrets, then remove that setting`,
-          [importVault, 'plenum adopt --allow-dirty'],
+          commands,
         )
     }
   }

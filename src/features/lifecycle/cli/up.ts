@@ -31,6 +31,7 @@ import { addressAt, atAnyPort, portFor } from '../../../core/runtime/ports.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { filledLines, missingLines, plannedFills, withClone } from './clone-output.ts'
 import { enterMissing } from './enter-missing.ts'
+import { warnOfReplacedBackend } from '../replaced-backend.ts'
 import { bringUpService } from '../up-service.ts'
 import { claimServiceStore } from '../../../core/runtime/service/claim.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
@@ -43,6 +44,7 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   // server starts.
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
+  if (options.reportToParent !== true) warnOfReplacedBackend(hub, screen)
   if (hub.target.kind === 'service') return upService(hub, options, screen)
   if (options.from !== undefined)
     throw usageError('--from requires `vault: service`', 'use `plenum promote` or `plenum import env-file` instead')
