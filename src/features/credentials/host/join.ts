@@ -7,6 +7,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ENV_VARS_LIST } from '../../../airflow/env-vars.ts'
+import { otherBackends } from '../../../airflow/other-backend.ts'
 import { BACKEND_VARIABLE, shellQuote } from '../../../airflow/settings.ts'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -18,6 +19,7 @@ import { credentialFiles, type Credentials } from '../../../core/runtime/credent
 import { type OperationOptions, warn, withStep } from '../../../core/runtime/observer.ts'
 import { requireSystemdHost, runSystem, trySystem } from '../../../core/systemd/host.ts'
 import { install, type Installation, type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
+import { backendConfig } from '../../../core/workloads/local-settings.ts'
 import { checkAirflow, type CheckTarget, type HostCheck } from './check.ts'
 import {
   type AirflowDetails,
@@ -95,6 +97,7 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
     `write Airflow's settings and credentials (${roles}) to ${layout.airflowFolder}, for user ${account.name}`,
     ...services.map(({ service: { unit } }) => `connect ${unit} with ${dropInPath(unit)}`),
     ...earlier.map((one) => `override ${one}`),
+    ...backendsInConfig(account, services).map((one) => `override ${one}: import its secrets first`),
     `enable and start ${layout.unit}.timer`,
   ]
   return { invitation, layout, account, services, changes }
@@ -107,6 +110,18 @@ function otherSetUps(services: JoinPlan['services']): string[] {
       [...env].flatMap(([name, value]) => (BACKEND_VARIABLE.test(name) && value ? `${name} in ${service.unit}` : [])),
     ),
   ]
+}
+
+function backendsInConfig({ home }: Account, services: JoinPlan['services']): string[] {
+  const found = services.flatMap(({ env }) => {
+    const { file, options } = backendConfig({ HOME: home, ...Object.fromEntries(env) }, home)
+    const others = otherBackends(
+      (name) => options.get(name),
+      (kwargs) => MANUAL_SET_UPS.some((path) => kwargs.includes(path)),
+    )
+    return others.map(({ name }) => `${name} in ${file}`)
+  })
+  return [...new Set(found)]
 }
 
 function otherJoin({ loginFile, airflowFolder }: HostLayout, account: Account, invitation: Invitation): string[] {
