@@ -25,6 +25,7 @@ const SAMPLES = [
   ['plenum-timer-due', '1', 'move'],
   ['plenum-renaming-to', 'db7', ''],
   ['plenum-copy-of', 'airflow/variables/7', 'move restore'],
+  ['plenum-from-backend', 'SecretsManagerBackend', 'move restore'],
   ['plenum-moved', '1', 'move restore'],
   ['sync-version', '#', 'move restore'],
   ['sync-held', '#', 'move restore'],

@@ -32,6 +32,11 @@ export const PROMOTED = 'plenum-promoted'
  * versions are written.
  */
 export const IMPORT_VERSIONS = 'plenum-import-versions'
+/**
+ * The metadata key for the class of the secrets backend that an entry was imported from. That backend hid any value in
+ * Airflow's environment or database, so such a value may be outdated.
+ */
+export const FROM_BACKEND = 'plenum-from-backend'
 
 /**
  * The metadata key that is set while a command copies an entry's version history. For example, `rename 3 7` means that
