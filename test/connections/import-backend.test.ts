@@ -145,7 +145,15 @@ it('gives Airflow the same values from Vault, and exposes none on the way', asyn
   )
   expect(readFileSync(join(cwd, 'plenum.yaml'), 'utf8')).not.toContain('unused')
 
-  const after = await runPlenum(['run', '--', DRIVERS_PYTHON, '-c', READ], { cwd, env: { HOME: env.HOME } })
+  // The backend hid this value, so neither a later import nor the adoption may bring it back.
+  const clean = { cwd, env: { HOME: env.HOME } }
+  writeFileSync(join(cwd, '.env'), 'AIRFLOW_VAR_ACCOUNT=outdated\n')
+  writeFileSync(join(cwd, 'airflow.cfg'), '[core]\nload_examples = False\n')
+  expect((await runPlenum(['import', 'env-file', '.env', '--yes'], clean)).status).toBe(1)
+  const adopted = await runPlenum(['adopt', '--yes', '--allow-dirty'], clean)
+  expect(adopted.status, adopted.stdout + adopted.stderr).toBe(0)
+
+  const after = await runPlenum(['run', '--', DRIVERS_PYTHON, '-c', READ], clean)
   expect(values(after.stdout), after.stderr).toEqual(before)
 }, 180_000)
 
@@ -170,6 +178,6 @@ it("tells failed lookups from missing ids, and prefers the workers' backend", as
       /^warning import-collision account/,
     ),
   )
-  const get = async (id: string) => (await runPlenum(['get', id], { cwd, env })).stdout.trim()
+  const get = async (id: string) => (await runPlenum(['show', id, '--reveal', 'value'], { cwd, env })).stdout.trim()
   expect([await get('account'), await get('limits')]).toEqual(['of the workers', VARIABLES.limits])
 }, 180_000)

@@ -10,7 +10,7 @@ export const OTHER_VAULT = {
   },
   'import-backend-missing': {
     happened: 'the secrets backend does not have the id, or its settings exclude the id',
-    fix: "check the id. Airflow may get the value from its environment or database instead",
+    fix: 'check the id. Airflow may get the value from its environment or database instead',
   },
   'import-backend-unseen': {
     happened: 'the secrets backend may have ids that were not looked up',

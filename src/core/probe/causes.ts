@@ -15,7 +15,12 @@ export function causesOf(asked: BackendInfo, settings: string): readonly Cause[]
   if (name === undefined) return [{ text: 'no secrets backend is configured', hint: `${startWith}. ${RECREATE}` }]
   if (!isVault) {
     const text = `${backendFrom} selects the secrets backend ${name} instead of VaultBackend`
-    return [{ text, hint: `import its secrets with \`plenum import backend\`, remove the setting that selects this backend, and ${startWith}` }]
+    return [
+      {
+        text,
+        hint: `import its secrets with \`plenum import backend\`, remove the setting that selects this backend, and ${startWith}`,
+      },
+    ]
   }
   const { differing, host, proxy, variables } = asked
   const causes: Cause[] = []

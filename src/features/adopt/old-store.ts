@@ -17,6 +17,7 @@ import { isSameOrAbsent, newestOf, type Original, readOriginal } from '../../cor
 import { ownFolder, peopleMount } from '../../hub/index.ts'
 import { type Store, storeOf } from '../../sources/clean-up/index.ts'
 import { listAllSecrets, listUsers, readAuthMounts, type VaultClient } from '../../vault/index.ts'
+import { FROM_BACKEND } from '../../hub/marks.ts'
 import { kvMount } from '../../vault/kv2-mount.ts'
 import { locateAirflow } from './locate.ts'
 import type { Remark } from './model/draft.ts'
@@ -39,6 +40,7 @@ export interface OldStore extends Content {
   /** Where the data is, for messages. */
   readonly where: string
   readonly values: Store
+  readonly fromBackend: Store
   /** The entries whose value was deleted, as `kind:id`. */
   readonly deleted: ReadonlySet<string>
   readonly addresses: readonly string[]
@@ -171,12 +173,15 @@ export function nameAt({ hub }: OpenHub, { path }: Pick<Original, 'path'>): stri
 function describe(hub: OpenHub, content: Content, service: OldService | undefined, differing: Original[]): OldStore {
   const { entries, people } = content
   const where = service === undefined ? shown(hub.run.vault) : `the volume ${service.volume}`
-  const values = storeOf(
-    entries.flatMap((one) => {
-      const [located, data] = [locateInHub(hub.hub, one.path), newestOf(one)]
-      return located === undefined || data === undefined ? [] : { ...located, data }
-    }),
-  )
+  const valuesOf = (some: readonly Original[]): Store =>
+    storeOf(
+      some.flatMap((one) => {
+        const [located, data] = [locateInHub(hub.hub, one.path), newestOf(one)]
+        return located === undefined || data === undefined ? [] : { ...located, data }
+      }),
+    )
+  const values = valuesOf(entries)
+  const fromBackend = valuesOf(entries.filter(({ marks }) => FROM_BACKEND in marks))
   const all = entries.flatMap(({ path }) => locateInHub(hub.hub, path) ?? []).map(({ kind, id }) => `${kind}:${id}`)
   const deleted = new Set(all.filter((key) => !values.has(key)))
   const about = (names: readonly string[], text: string): Remark[] =>
@@ -197,5 +202,5 @@ function describe(hub: OpenHub, content: Content, service: OldService | undefine
     ),
   ]
   const from = service === undefined ? 'embedded' : 'compose'
-  return { ...content, from, service, where, values, deleted, addresses: [...values.keys()], remarks }
+  return { ...content, from, service, where, values, fromBackend, deleted, addresses: [...values.keys()], remarks }
 }

@@ -134,7 +134,7 @@ async function attempt(
   limits: Limits,
 ): Promise<{ planned: Planned; changes: LookupChange[]; failed: ReadonlyMap<string, Reason> }> {
   const { skip = [] } = options
-  const { stores } = survey
+  const stores = options.overwrite === true ? { ...survey.stores, fromBackend: new Map() } : survey.stores
   const project = survey.open()
   const { draft } = project
   // If Airflow is started with `plenum run`, it may already be reading from Vault even though no file configures that.

@@ -17,6 +17,8 @@ export interface Stores {
   readonly place: HubVaultLocation | undefined
   /** The entries known to be in a secrets backend other than the hub's Vault. */
   readonly otherBackend: Store
+  /** What `import backend` copied to Vault. Airflow got these values, even if the backend's settings are gone by now. */
+  readonly fromBackend: Store
   readonly database: Store
   /** Whether Airflow uses the hub's Vault through settings that are not in the project's files. */
   readonly isWired: boolean
@@ -28,6 +30,7 @@ export const NO_STORES: Stores = {
   vault: new Map(),
   place: undefined,
   otherBackend: new Map(),
+  fromBackend: new Map(),
   database: new Map(),
   isWired: false,
 }
@@ -60,7 +63,7 @@ export function processesOf(project: Project, stores: Stores): Process[] {
       configured.get(KWARGS) ??
       configured.get(`${KWARGS}_CMD`)
     const readsHub = stores.isWired || (backend === BACKEND && leadsToHub(kwargs ?? '', stores.place))
-    const other = backend === '' ? new Map() : stores.otherBackend
+    const other = oldBackend(stores, backend !== '')
     return {
       name,
       runsDags,
@@ -70,6 +73,10 @@ export function processesOf(project: Project, stores: Stores): Process[] {
       database: stores.database,
     }
   })
+}
+
+function oldBackend({ otherBackend, fromBackend }: Stores, isConfigured: boolean): Store {
+  return isConfigured ? new Map([...otherBackend, ...fromBackend]) : fromBackend
 }
 
 /**
@@ -92,7 +99,7 @@ function podsOfChart(project: Project, stores: Stores): Process[] {
   }
   const readsHub =
     stores.isWired || (settings.length > 0 && settings.every(({ value }) => leadsToHub(value, stores.place)))
-  const backend = readsHub ? stores.vault : settings.length === 0 ? new Map() : stores.otherBackend
+  const backend = readsHub ? stores.vault : oldBackend(stores, settings.length > 0)
   // The User-Community chart writes its lists of connections and variables to the database.
   const database = new Map([...storeOf(found.filter((one) => one.environmentName === undefined)), ...stores.database])
   const pods = { name: 'the release', runsDags: true, environment, readsHub, backend, database }

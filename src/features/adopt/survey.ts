@@ -14,6 +14,7 @@ import { lookupOf, readingCode, requestedSpellings, type Store, storeOf } from '
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { type Examination, examineWithFacts, type Facts } from '../doctor/index.ts'
+import { FROM_BACKEND } from '../../hub/marks.ts'
 import type { DeclaredEntry } from '../../hub/index.ts'
 import { type FoundEntry, type Reading, type SpellingRules, versionsAt } from '../../sources/read/index.ts'
 import { fingerprintKey, type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -198,8 +199,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const processes = processesOf(project, NO_STORES)
   const asked = requestedSpellings(found.flatMap(lookupOf), { code: readingCode(code), uses, processes })
   const oldStore = movesFrom && (await readOldStore(early, { from: movesFrom, observer, signal }))
-  const { vault, deleted } = oldStore
-    ? { vault: oldStore.values, deleted: oldStore.deleted }
+  const { vault, deleted, fromBackend } = oldStore
+    ? { vault: oldStore.values, deleted: oldStore.deleted, fromBackend: oldStore.fromBackend }
     : await readStored(hub.current, options)
   const { target } = early
   const teams = teamsOf({
@@ -272,6 +273,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
           [...readingCode(code), ...project.containers().map(({ command: text }) => ({ text }))],
         ).map((key) => [key, vault.get(key) ?? UNKNOWN]),
       ),
+      fromBackend,
       database: storeOf(inDatabase(sources.readings, rows)),
       isWired: options.wired === true,
       inPods: live?.variables,
@@ -315,8 +317,9 @@ function inDatabase(files: readonly Reading[], rows: readonly Reading[]): FoundE
 async function readStored(
   hub: OpenHub | undefined,
   { observer, signal }: SurveyOptions,
-): Promise<{ vault: Store; deleted: Set<string> }> {
-  if (hub === undefined || hub.hub.entries.length === 0) return { vault: new Map(), deleted: new Set() }
+): Promise<{ vault: Store; deleted: Set<string>; fromBackend: Store }> {
+  if (hub === undefined || hub.hub.entries.length === 0)
+    return { vault: new Map(), deleted: new Set(), fromBackend: new Map() }
   const deleted = new Set<string>()
   requireOwnVault(hub)
   const { entries, vault } = hub.hub
@@ -329,10 +332,11 @@ async function readStored(
       mapBounded(entries, client.pace, async ({ kind, id, path }) => {
         const secret = await readEntryOrNothing(client, vault.mount, path, signal)
         if (secret?.kind === 'deleted') deleted.add(`${kind}:${id}`)
-        return secret?.kind === 'found' ? [{ kind, id, data: secret.data }] : []
+        return secret?.kind === 'found' ? [{ kind, id, data: secret.data, marks: secret.customMetadata }] : []
       }),
   })
-  return { vault: storeOf(read.flat()), deleted }
+  const fromBackend = storeOf(read.flat().filter(({ marks }) => FROM_BACKEND in marks))
+  return { vault: storeOf(read.flat()), deleted, fromBackend }
 }
 
 /** Reads an entry, or returns undefined if the mount does not exist yet. */

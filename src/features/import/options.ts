@@ -86,8 +86,8 @@ export interface ImportOptions extends HubOptions {
   // Options for the `backend` source, besides `airflowHome`, `compose` and `kubectl`.
   /** Airflow's Python interpreter. */
   readonly airflow?: string
-  readonly release?: string
-  readonly namespace?: string
+  readonly release?: string | undefined
+  readonly namespace?: string | undefined
   // Options for the `vault` source.
   readonly fromAddress?: string
   readonly fromTokenFile?: string

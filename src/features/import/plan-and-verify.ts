@@ -21,6 +21,7 @@ import {
   SOURCE,
   type ValueSource,
 } from '../../hub/index.ts'
+import { FROM_BACKEND } from '../../hub/marks.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import { addressOf, type Change, type Drift, type Plan } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
@@ -73,7 +74,28 @@ export async function planImport(
     (['foreign', 'changed'].includes(reason) &&
       growing.has(address) &&
       fields.every(({ change }) => change === 'added'))
-  return { plan: withUpdates(plan, plan.drifted.filter(isOurs)), access, resolved }
+  const guarded = overwrite ? plan : await keepingBackendValues(plan, resolved, { client, mount, signal })
+  return { plan: withUpdates(guarded, plan.drifted.filter(isOurs)), access, resolved }
+}
+
+/** Skips as drift each update that would replace a secrets backend's value with one that the backend used to hide. */
+async function keepingBackendValues(
+  plan: Plan,
+  resolved: readonly ResolvedEntry[],
+  { client, mount, signal }: Omit<SecretReadOptions, 'path'>,
+): Promise<Plan> {
+  const others = resolved.filter(({ metadata }) => metadata?.[FROM_BACKEND] === undefined)
+  const paths = new Map(others.map(({ entry }) => [addressOf(entry.kind, entry.id), entry.path]))
+  const updates = plan.changes.filter(({ action }) => action === 'update')
+  const found = await mapBounded(updates, client.pace, async ({ kind, address, fields }): Promise<Drift[]> => {
+    const path = paths.get(address)
+    const read = path === undefined ? undefined : await readSecret(client, mount, path, { signal })
+    if (read?.kind !== 'found' || !(FROM_BACKEND in read.customMetadata)) return []
+    return [{ kind, address, fields, reason: 'foreign', version: read.version, changedAt: read.createdAt }]
+  })
+  const kept = new Map(found.flat().map((one) => [one.address, one]))
+  const changes = plan.changes.filter(({ address }) => !kept.has(address))
+  return { ...plan, changes, drifted: [...plan.drifted, ...kept.values()] }
 }
 
 /**
@@ -137,11 +159,12 @@ function resolvedEntries(
       name,
       { kind: 'value', value },
     ])
+    const backend = origins.find(({ source }) => source === 'backend')
     return [
       {
         entry: { ...entry, external: false },
         fields: new Map(fields),
-        metadata: { ...metadata, [SOURCE]: 'import' },
+        metadata: { ...metadata, [SOURCE]: 'import', ...(backend && { [FROM_BACKEND]: backend.where }) },
         source: sourceOf(origins),
         followsHistory: older.get(entry.path),
       },

@@ -110,7 +110,10 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
       options,
     )
     const how = start !== undefined && format === 'patch' ? [startNote(start)] : []
-    return { ...made, note: [...how, ...notes, ...(format === 'pod-override' ? [] : [REPLACES])].join('\n') || undefined }
+    return {
+      ...made,
+      note: [...how, ...notes, ...(format === 'pod-override' ? [] : [REPLACES])].join('\n') || undefined,
+    }
   }
   if (format !== 'pod' && lacksAudience(role.login)) warn(observer, DEFAULT_TOKEN_WARNING, PROJECTED_TOKEN_HINT)
   const pod = format === 'pod' ? podTemplate(hub, role, endpoint) : undefined
@@ -156,7 +159,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   return { text, settings: settings.settings, note: notes.length === 0 ? undefined : notes.join('\n') }
 }
 
-const REPLACES = 'these settings replace any other secrets backend: import it first with `plenum import backend --kubectl`'
+const REPLACES =
+  'these settings replace any other secrets backend: import it first with `plenum import backend --kubectl`'
 
 const NO_ENV_VARS = [
   'these settings do not give pods the variables under env_vars',

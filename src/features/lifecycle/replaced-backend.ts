@@ -2,7 +2,7 @@
 import { join, resolve } from 'node:path'
 import { IMPORT_BACKEND, otherBackends } from '../../airflow/other-backend.ts'
 import { airflowCredentialsDir } from '../../core/credentials/airflow-files.ts'
-import { type Observer, warn } from '../../core/runtime/observer.ts'
+import type { Observer } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { backendConfig } from '../../core/workloads/local-settings.ts'
 import { readEnvLayers } from '../../hub/env-layers.ts'
@@ -33,7 +33,8 @@ export function warnOfReplacedBackend(open: OpenHub, observer: Observer): void {
       ] as const
     }),
   )
-  for (const [text, hint] of new Map(warnings)) warn(observer, text, hint)
+  for (const [text, hint] of new Map(warnings))
+    observer.tell({ kind: 'warning', text, hint, code: undefined, isUrgent: true })
 }
 
 function isHubs(open: OpenHub, text: string): boolean {
@@ -41,8 +42,7 @@ function isHubs(open: OpenHub, text: string): boolean {
   const kwargs = kwargsIn(text)
   // An outer `plenum run` has its files under `runs`, and `credentials join` under /etc/plenum.
   const folders = [join(config.path, 'runs'), '/etc/plenum', airflowCredentialsDir(open) ?? []].flat()
-  if (kwargs === undefined)
-    return refersToPlenumFile(text) || folders.some((one) => text.includes(one))
+  if (kwargs === undefined) return refersToPlenumFile(text) || folders.some((one) => text.includes(one))
   const addresses = target.kind === 'remote' ? [target.address, target.airflowAddress ?? target.address] : []
   return connectsToServer(kwargs, addresses, env.get('VAULT_ADDR')) && readsOnlyHub(kwargs, hub.vault, 'connection')
 }

@@ -89,6 +89,7 @@ it.each<[string, Record<string, string>, Record<string, string>, NodeJS.ProcessE
   ['does not have the HashiCorp provider', {}, virtualenv(null)],
   ['start.sh starts Airflow without Vault', { 'start.sh': '. ./.env\nexec airflow scheduler\n' }, virtualenv()],
   ['runs in a container', { Dockerfile: 'FROM python:3.12\nCMD ["airflow"]\n' }, virtualenv()],
+  ['another secrets backend', {}, virtualenv(), { AIRFLOW__WORKERS__SECRETS_BACKEND: OTHER_BACKEND }],
   ['another secrets backend', {}, virtualenv(), { AIRFLOW__SECRETS__BACKEND: OTHER_BACKEND }],
   [
     'another secrets backend',

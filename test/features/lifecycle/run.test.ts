@@ -79,6 +79,25 @@ describe('plenum run on the embedded server', () => {
       expect(stdout).not.toContain(secret)
   })
 
+  it('warns of each backend that it replaces, even with -q, but not of its own', async () => {
+    const place = await newHub()
+    const stderrWith = async (env: Record<string, string>) => {
+      const ran = await plenum(place, ['run', '-q', '--', 'true'], { env })
+      expect(ran.status).toBe(0)
+      return ran.stderr
+    }
+    const vault = { AIRFLOW__SECRETS__BACKEND: 'airflow.providers.hashicorp.secrets.vault.VaultBackend' }
+    const own = `cat ${place.run}/credentials/dev/airflow/backend_kwargs.json`
+    expect(await stderrWith({ ...vault, AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: own })).toBe('')
+    const other = await stderrWith({ ...vault, AIRFLOW__SECRETS__BACKEND_KWARGS: '{"token":"canary"}' })
+    expect([other.includes('plenum import vault'), other.includes('canary')]).toEqual([true, false])
+    writeFileSync(join(place.home, 'airflow.cfg'), '\uFEFF[workers]\r\nsecrets_backend = own.InConfig\r\n')
+    writeFileSync(join(place.hub, '.env'), '\uFEFFAIRFLOW__SECRETS__BACKEND=own.InEnvFile\r\n', 'utf16le')
+    expect(await stderrWith({ AIRFLOW_HOME: place.home })).toMatch(
+      /InEnvFile.*\.env[^]*InConfig.*airflow\.cfg[^]*plenum import backend/,
+    )
+  })
+
   it("exits with the command's status, and stops the processes that it leaves behind", async () => {
     const place = await newHub()
     const ran = await start(place, ['sh', '-c', 'sleep 600 & echo $!; exit 7']).ended

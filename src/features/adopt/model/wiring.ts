@@ -142,7 +142,10 @@ export function requireNoOtherStore(
   for (const path of files) {
     if (formatOf(path) === undefined) {
       if (!/^[^#]*AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND/m.test(draft.read(path))) continue
-      throw new NotWirable(`${path} configures a secrets backend. Import its secrets, then remove that setting`, commands)
+      throw new NotWirable(
+        `${path} configures a secrets backend. Import its secrets, then remove that setting`,
+        commands,
+      )
     }
     for (const [name, written] of settingsIn(draft, path)) {
       const value = written.replaceAll(/\$\{(\w+)[^}]*\}/g, (all, used: string) => draft.variable(used) || all)

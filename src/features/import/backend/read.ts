@@ -84,8 +84,8 @@ async function workloadsOf(open: OpenHub, options: ImportOptions & OperationOpti
   // The usual hints assume an Airflow that already reads the hub.
   const hintFor = ({ cause, hint }: Obstacle): string => {
     if (cause === 'no-consent') return TRUST_HINT
-    if (workloads.length > 0 || kubectl !== undefined) return hint
-    return cause === 'not-running' && airflowLocation.python !== undefined ? LOCATE : `${hint}; or ${LOCATE}`
+    if (workloads.length > 0 || kubectl !== undefined || (given && !given.python)) return hint
+    return cause === 'not-running' && airflowLocation.python !== undefined ? LOCATE : `${hint}\nor ${LOCATE}`
   }
   return { workloads, obstacles: obstacles.map((one) => ({ ...one, hint: hintFor(one) })) }
 }
@@ -95,7 +95,10 @@ function givenLocation(options: ImportOptions): AirflowLocation | undefined {
   if (compose !== undefined) {
     const location = composeIn(compose, options)
     if (location !== undefined) return location
-    throw usageError(`no compose file found in ${compose}`, 'name it in COMPOSE_FILE, or under airflow_location.compose')
+    throw usageError(
+      `no compose file found in ${compose}`,
+      'name it in COMPOSE_FILE, or under airflow_location.compose',
+    )
   }
   if ((airflow ?? airflowHome) === undefined) return undefined
   const python = airflow?.includes('/') ? resolve(airflow) : (airflow ?? AUTO_PYTHON)

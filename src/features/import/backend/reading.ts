@@ -41,9 +41,9 @@ export function backendReading(
     facts: [...new Set(reads.map(({ workload }) => workload))],
     found: results.filter((one) => 'data' in one),
     findings: [
-      ...results.filter((one) => 'code' in one),
       { severity: 'warning', code: 'import-backend-unseen', where: label, id: undefined, text, hint },
       ...wanted.gaps,
+      ...results.filter((one) => 'code' in one),
     ],
   }
 }

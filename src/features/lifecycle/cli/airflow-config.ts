@@ -57,7 +57,9 @@ async function managedConfig(options: AirflowConfigFlags, screen: Screen, servic
   const title = SERVICE_TITLES[service]
   screen.say(`Wrote ${shown(config.file)}. It contains Airflow's secret ID: do not commit or share it.`)
   screen.say(`These steps follow the ${title} documentation and have not been tested against the service.`)
-  screen.say('They replace any secrets backend that the service currently uses. Import it first with `plenum import backend`.')
+  screen.say(
+    'They replace any secrets backend that the service currently uses. Import it first with `plenum import backend`.',
+  )
   screen.print(config.steps.flatMap(({ text, commands }, index) => [`# ${index + 1}. ${text}`, ...commands]).join('\n'))
   screen.say(
     `Before you load the file, check the secret ID with \`${commandLineFor('verify', hub)}\`. To confirm that the service can reach Vault, run the DAG that \`${commandLineFor('airflow dag', hub)}\` prints on ${title}.`,
