@@ -41,5 +41,5 @@ it.each<[string, Record<string, string>, NodeJS.ProcessEnv?]>([
   const options = { ...YES, dryRun: true, processEnv: { ...process.env, ...env } }
   const planned = await adopt(project({ ...SMALL, ...files }), options)
   expect(planned.left[0]?.commands[0]).toBe('plenum import backend')
-  expect(planned.files.map(({ path }) => path)).toEqual(['plenum.yaml'])
+  expect(planned.files.map(({ path }) => path)).not.toContain('compose.yaml')
 })

@@ -83,7 +83,7 @@ describe('plenum run on the embedded server', () => {
     const place = await newHub()
     const stderrWith = async (env: Record<string, string>) => {
       const ran = await plenum(place, ['run', '-q', '--', 'true'], { env })
-      expect(ran.status).toBe(0)
+      expect(ran.status, ran.stderr).toBe(0)
       return ran.stderr
     }
     const vault = { AIRFLOW__SECRETS__BACKEND: 'airflow.providers.hashicorp.secrets.vault.VaultBackend' }
@@ -92,7 +92,9 @@ describe('plenum run on the embedded server', () => {
     const other = await stderrWith({ ...vault, AIRFLOW__SECRETS__BACKEND_KWARGS: '{"token":"canary"}' })
     expect([other.includes('plenum import vault'), other.includes('canary')]).toEqual([true, false])
     writeFileSync(join(place.home, 'airflow.cfg'), '\uFEFF[workers]\r\nsecrets_backend = own.InConfig\r\n')
-    writeFileSync(join(place.hub, '.env'), '\uFEFFAIRFLOW__SECRETS__BACKEND=own.InEnvFile\r\n', 'utf16le')
+    const dotenv = join(place.hub, '.env')
+    const lines = `\uFEFFAIRFLOW__SECRETS__BACKEND=own.InEnvFile\r\n${readFileSync(dotenv, 'utf8')}`
+    writeFileSync(dotenv, lines, 'utf16le')
     expect(await stderrWith({ AIRFLOW_HOME: place.home })).toMatch(
       /InEnvFile.*\.env[^]*InConfig.*airflow\.cfg[^]*plenum import backend/,
     )
