@@ -116,7 +116,8 @@ const TABLE = parseTable({
   'features/cluster/cli': 'features/credentials/cli features/login/cli',
   'features/cluster/model': 'core/cluster server/hcl',
   'features/doctor/cli': 'features/adopt features/adopt/cli',
-  'features/doctor/model': 'airflow airflow/db airflow/detect core/kubernetes sources/dags sources/read node:path zod',
+  'features/doctor/model':
+    'airflow airflow/db airflow/detect core/kubernetes hub sources/dags sources/read node:path zod',
   'features/entries': 'features/revoke features/rotate',
   'features/export': 'features/services',
   'features/import': 'features/doctor',

@@ -24,7 +24,11 @@ const PEM_TEXTS: Readonly<Record<PemDamage, string>> = {
   content: 'contains incomplete or corrupted PEM data',
 }
 
-const INDENTED: Problem = { severity: 'warning', text: 'is indented, so the SSH hook may not read it', hint: WHOLE_FILE }
+const INDENTED: Problem = {
+  severity: 'warning',
+  text: 'is indented, so the SSH hook may not read it',
+  hint: WHOLE_FILE,
+}
 
 /** Checks PEM data for an unknown program, which may repair line breaks. */
 export function pemProblem(text: string): Problem | undefined {

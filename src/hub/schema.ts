@@ -40,6 +40,8 @@ const nonEmpty = z.string().min(1)
  * number.
  */
 const TEXT_OR_NUMBER = { type: ['string', 'number'] } as const
+const release = (description: string, ...examples: string[]) =>
+  nonEmpty.meta({ ...TEXT_OR_NUMBER, description, examples })
 
 const env = z.strictObject({ env: z.string().regex(ENV_NAME) }).meta({
   description:
@@ -347,21 +349,16 @@ const hub = z
     }),
     airflow: z
       .strictObject({
-        version: nonEmpty.meta({
-          ...TEXT_OR_NUMBER,
-          description: 'Airflow version. Determines which settings Plenum generates for Airflow.',
-          examples: ['3.3', '2.11'],
-        }),
-        provider: nonEmpty.meta({
-          ...TEXT_OR_NUMBER,
-          description: 'Version of apache-airflow-providers-hashicorp. Determines how Airflow reads secrets.',
-          examples: ['4.8', '4.8.4'],
-        }),
-        snowflake_provider: nonEmpty.optional().meta({
-          ...TEXT_OR_NUMBER,
-          description: 'Version of apache-airflow-providers-snowflake. Determines how a private key is encoded.',
-          examples: ['6.10'],
-        }),
+        version: release('Airflow version. Determines which settings Plenum generates for Airflow.', '3.3', '2.11'),
+        provider: release(
+          'Version of apache-airflow-providers-hashicorp. Determines how Airflow reads secrets.',
+          '4.8',
+          '4.8.4',
+        ),
+        snowflake_provider: release(
+          'Version of the Snowflake provider. Determines how keys are encoded.',
+          '6.10',
+        ).optional(),
         options: z
           .record(z.string(), nonEmpty)
           .optional()
