@@ -5,12 +5,14 @@ import os
 import sys
 from unittest.mock import MagicMock
 
-import airflow.providers
+import airflow.providers.snowflake.hooks
 from airflow.sdk import BaseHook, Connection
 from airflow.sdk._shared.secrets_masker import reset_secrets_masker
 
 if "PYTHONPATH" in os.environ:
-    airflow.providers.__path__ = [os.environ["PYTHONPATH"] + "/airflow/providers", *airflow.providers.__path__]
+    airflow.providers.snowflake.hooks.__path__ = [os.environ["PYTHONPATH"] + "/airflow/providers/snowflake/hooks"]
+    sys.modules.pop("airflow.providers.snowflake.hooks.snowflake", None)
+    sys.modules["snowflake.sqlalchemy"] = MagicMock()
 
 # Google's hook imports API clients that play no part in loading a key.
 for name in (

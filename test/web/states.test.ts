@@ -206,7 +206,7 @@ it('does not hide a manual change from apply, or its own changes from sync', asy
     ['mail', 3, /^[\da-f]{40}$/],
     ['moved', 2, /^\w{32}$/],
   ] as const) {
-    await person.press('Entries', id, 'Generate Password', 'Review changes')
+    await person.press('Entries', id, 'Show settings', 'Generate Password', 'Review changes')
     await person.save(version)
     const { data, metadata } = JSON.parse(await call(dev, `${DATA}/${id}`)).data
     expect([data.password, metadata.custom_metadata['plenum-version']]).toEqual([expect.stringMatching(password), '1'])
