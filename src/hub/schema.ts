@@ -131,9 +131,7 @@ const text = z.union([
 ])
 const textOf = (description: string): typeof text => text.meta({ description })
 
-/**
- * Accepts any JSON value (`document.ts` has already rejected everything else). `readValue` interprets the value later.
- */
+/** Accepts any JSON value: `document.ts` has rejected everything else, and `readValue` interprets it later. */
 const anything = z.unknown() as z.ZodType<Json>
 const literal = z.strictObject({ literal: anything }).meta({
   description:
