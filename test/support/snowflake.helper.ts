@@ -67,7 +67,7 @@ export class SnowflakeStandIn {
       NODE_EXTRA_CA_CERTS: certificateFile,
       SNOWFLAKE_DISABLE_PLATFORM_DETECTION: 'true',
     }
-    this.#server = createServer({ cert: certificate, key }, async (request, response) => {
+    const serve = async (request, response) => {
       const bytes = await buffer(request)
       const body = JSON.parse(String(request.headers['content-encoding'] ? gunzipSync(bytes) : bytes) || '{}')
       const [path] = request.url.split('?')
@@ -75,7 +75,8 @@ export class SnowflakeStandIn {
         ? await this.#sqlApi(path, request.headers, body)
         : [200, this.#driver(path, request.headers, body)]
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(answer))
-    })
+    }
+    this.#server = createServer({ cert: certificate, key }, (request, response) => void serve(request, response))
   }
 
   async start(port = 0, address = '127.0.0.1'): Promise<this> {

@@ -41,7 +41,7 @@ export async function enterValues(subject: Subject, options: RotateOptions): Pro
     : splitInput(await ask(required.join(' and ')), { required, optional })
   if (asksEachField) for (const field of required) entered.set(field, await ask(field))
   if (key?.passphrase === undefined) return entered
-  const text = (values: Values, field = ''): string => String(values.get(field)?.reveal() ?? '')
+  const text = (values: Values, field = ''): string => values.get(field)?.map(String).reveal() ?? ''
   if (['password', key.passphrase].some((field) => text(entered, field).includes('PRIVATE KEY-----')))
     throw badValue(
       'this rule rotates a password or passphrase, but the new value is a private key',

@@ -66,7 +66,7 @@ export function noSchemeVerdict({ type, test }: Subject): Verdict {
   )
 }
 
-export function withheldVerdict(names: readonly string[], what: string, advice = DECLARE_CALL): Verdict {
+export function withheldVerdict(names: readonly string[], what: string, advice: string = DECLARE_CALL): Verdict {
   const list = names.map(visible).join(', ')
   return unverified(
     `${what}; the signing secret ${list} was not sent`,
