@@ -75,7 +75,7 @@ const aws = createServer((request, response) => {
     const answer = code
       ? Response.json({ __type: code, Message: 'canary-7' }, { status: 400 })
       : await callMoto('GetSecretValue', body)
-    response.writeHead(answer.status).end(await answer.text())
+    return response.writeHead(answer.status).end(await answer.text())
   })
 })
 
