@@ -74,7 +74,7 @@ function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, pass
   const loaded = loadKey(key, reader === 'snowflake' ? passphrase.trim() : passphrase)
   if (loaded === 'failed' && !key.isEncrypted) return error(PEM_TEXTS.content)
   const algorithms = reader === 'snowflake' ? ['rsa', 'ec'] : ['rsa']
-  if (typeof loaded === 'object' && !isSsh && !algorithms.includes(loaded.algorithm))
+  if (typeof loaded === 'object' && !isSsh && !algorithms.includes(loaded.asymmetricKeyType ?? ''))
     return error('is a kind of key that the hook cannot sign with', 'use an RSA key')
   if (field === undefined)
     return key.isEncrypted

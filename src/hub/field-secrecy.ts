@@ -3,7 +3,7 @@
  * secret. Pure, and also runs in the browser.
  */
 import { formOf, isSecretField } from '../airflow/connection-types.ts'
-import { classifyName, findSecrets, hasUuidInUrl, isSecretHost } from '../airflow/detect/index.ts'
+import { classifyName, findSecrets, hasUuidInUrl, isKeyAsLogin, isSecretHost } from '../airflow/detect/index.ts'
 import { canonicalJson, type Json, type Sensitive } from '../base/sensitive/index.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Reference } from './hub.ts'
@@ -25,6 +25,7 @@ export function isShowable(subject: FieldOfEntry, value: Sensitive<Json>): boole
   const { source, field } = subject
   if (source?.kind === 'literal' && canonicalJson(source.value) === canonicalJson(value.reveal())) return true
   if (source !== undefined && source.kind !== 'literal' && !['host', 'port', 'schema'].includes(field)) return false
+  if (field === 'login' && isKeyAsLogin(subject.type, textOf(value).reveal())) return false
   return isSetting(subject, value) && !isSecretValue(subject, value)
 }
 

@@ -50,6 +50,13 @@ it.each([
     'extra.keyfile_dict.private_key',
   ],
   ['secret', '', { url: 'SECRET', api_key: 'SECRET', api_secret: 'SECRET' }, 'hand', ['api_key', 'api_secret']],
+  [
+    'connection',
+    '',
+    { conn_type: 'http', login: 'SECRET7XCZLKJHGFDSQW', password: 'SECRET' },
+    'hand',
+    ['login', 'password'],
+  ],
   ['variable', ', shared: true', { value: 'SECRET' }, 'hand', 'value'],
   ['secret', '', { key: 'SECRET', 'key id': 'SECRET' }, 'hand', 'key'],
 ])(

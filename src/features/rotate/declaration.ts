@@ -7,6 +7,7 @@
  * Invariant: the lines contain no other field's value.
  */
 import { storedName } from '../../airflow/credential-fields.ts'
+import { isKeyAsLogin } from '../../airflow/detect/index.ts'
 import { credentialFields, formOf, isSecretField } from '../../airflow/index.ts'
 import { usesSnowflakePassword } from '../../airflow/snowflake.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -80,6 +81,8 @@ function connectionRule(type: string, fields: Values): SuggestedRule {
     return { by: type, field: main === SNOWFLAKE_KEY ? undefined : scalar(main), changing }
   if (usesSnowflakePassword(type, names, (name) => fields.get(name)?.map(String).reveal()))
     return { by: 'snowflake', changing }
+  if (changing.join() === 'password' && isKeyAsLogin(type, fields.get('login')?.map(String).reveal() ?? ''))
+    changing.unshift('login')
   if (changing.join() !== 'password') return { by: 'hand', field: listed(isKey ? [main] : changing), changing }
   return { by: type === 'postgres' || type === 'mysql' ? type : 'hand', changing }
 }

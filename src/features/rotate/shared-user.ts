@@ -16,7 +16,7 @@ import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
 import { compareLogins, type Login, loginsIn, defaultDatabasePort } from './model/same-user.ts'
 import type { Subject } from './subject.ts'
-import { loadKey } from './model/snowflake-key.ts'
+import { storedKey } from './model/snowflake-key.ts'
 
 interface Other {
   readonly title: string
@@ -68,11 +68,11 @@ function requireOwnKey(
   { others, unread }: { others: Other[]; unread: number },
 ): string[] {
   const [login, password] = ['login', 'password'].map((name) => content.fields.get(name)?.map(String))
-  const key = loadKey(current.value, password)
+  const key = storedKey(current.value, password)
   const sharing = others.filter(({ fields }) => {
     const values = [...fields.values()]
     if (key !== undefined)
-      return values.some((one) => [password, fields.get('password')].some((by) => loadKey(one, by)?.equals(key)))
+      return values.some((one) => [password, fields.get('password')].some((by) => storedKey(one, by)?.equals(key)))
     const isSameLogin = values.some((one) => one.reveal().toUpperCase() === login?.reveal().toUpperCase())
     const isSnowflake = (fields.get('conn_type')?.reveal() ?? 'snowflake') === 'snowflake'
     return isSnowflake && isSameLogin && values.some((one) => one.reveal() === password?.reveal())

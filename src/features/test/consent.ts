@@ -8,16 +8,13 @@ import { shownAddress } from './model/address.ts'
 import { localKeysOf } from './model/hooks.ts'
 import type { Subject } from './model/subject.ts'
 
-const NO_CONSENT =
-  "settings in the connection's `extra` could make the test run a program or use local credentials; pass --trust to allow that"
-
 type Runner = 'hook' | 'builtin' | 'workload'
 
 /** Asks for the consent that a test needs. Returns why the test may not run, if consent is refused. */
 export async function consentRefusal(open: OpenHub, subject: Subject, by: Runner): Promise<string | undefined> {
   if (!(await confirmDeclaredTest(open, subject, by)))
     return 'the declared test needs your consent; pass --trust to run it'
-  return (await confirmLocalAccess(open, subject, by)) ? undefined : NO_CONSENT
+  return localAccessRefusal(open, subject, by)
 }
 
 async function confirmDeclaredTest({ hub, consent }: OpenHub, subject: Subject, by: Runner): Promise<boolean> {
@@ -35,12 +32,16 @@ async function confirmDeclaredTest({ hub, consent }: OpenHub, subject: Subject, 
  * Asks for consent if the test could run a program or use local credentials. Anyone who can edit the connection
  * controls its `extra`, so the user must consent again when a value in `extra` changes.
  */
-async function confirmLocalAccess({ hub, consent }: OpenHub, subject: Subject, by: Runner): Promise<boolean> {
+async function localAccessRefusal(
+  { hub, consent }: OpenHub,
+  subject: Subject,
+  by: Runner,
+): Promise<string | undefined> {
   const keys = localKeysOf(subject, by === 'builtin' ? by : 'hook')
-  if (keys.length === 0 || consent === undefined) return true
+  if (keys.length === 0 || consent === undefined) return undefined
   const names = keys.map((key) => `extra.${key}`).join(', ')
   const owner = by === 'workload' ? "Airflow's workers" : 'this machine'
-  return consent.obtain({
+  const isAllowed = await consent.obtain({
     folder: hub.folder,
     kind: 'command',
     target: visible(`the test of ${subject.id}, whose ${names} may run a program or use credentials of ${owner}`),
@@ -51,6 +52,8 @@ async function confirmLocalAccess({ hub, consent }: OpenHub, subject: Subject, b
       keys.map((key) => subject.extra.reveal()[key]),
     ]),
   })
+  if (isAllowed) return undefined
+  return `${visible(names)} could make the test run a program or use local credentials; pass --trust to allow that`
 }
 
 /** Returns whether the user has agreed to run this interpreter as the environment's `airflow_location`. */

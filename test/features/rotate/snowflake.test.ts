@@ -154,7 +154,8 @@ it('moves a password to a key with an administrator, under one unchanged declara
 
   await hub.edit('first', 'second').apply()
   expect([await storedKey(hub), await hub.reveal('snow', 'description')]).toEqual([user.RSA_PUBLIC_KEY, 'second'])
-  await hub.target.request('DELETE', `${hub.name}/data/airflow/connections/trading/snow`)
+  await hub.remove('snow')
+  hub.declare()
   expect(await hub.pending()).toEqual(['create connection:snow'])
   await hub.apply()
   expect(await storedKey(hub)).toBe(user.RSA_PUBLIC_KEY)

@@ -1,5 +1,6 @@
 /** Snowflake's key pairs: creating and loading them, and the forms in which Snowflake names a public key. */
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
+import { createHash, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
+import { loadKey, privateKeyIn } from '../../../airflow/private-key.ts'
 import { decodeSnowflakeKey } from '../../../airflow/snowflake.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 
@@ -11,16 +12,10 @@ export function generateKey(passphrase: Sensitive<string> | undefined): Sensitiv
 }
 
 /** Returns undefined unless `stored` is an RSA key that the passphrase opens. Like the hook, trims the passphrase. */
-export function loadKey(stored: Sensitive<string>, passphrase: Sensitive<string> | undefined): KeyObject | undefined {
-  const { pem } = decodeSnowflakeKey(stored.reveal())
-  if (!pem.includes('PRIVATE KEY-----')) return undefined
-  try {
-    const key = createPrivateKey({ key: pem, passphrase: passphrase?.reveal().trim() ?? '' })
-    return key.asymmetricKeyType === 'rsa' ? key : undefined
-  } catch (error) {
-    if (error instanceof Error && 'code' in error) return undefined
-    throw error
-  }
+export function storedKey(stored: Sensitive<string>, passphrase: Sensitive<string> | undefined): KeyObject | undefined {
+  const found = privateKeyIn(decodeSnowflakeKey(stored.reveal()).pem)
+  const key = found && loadKey(found, passphrase?.reveal().trim() ?? '')
+  return typeof key === 'object' && key.asymmetricKeyType === 'rsa' ? key : undefined
 }
 
 /** The public key as ALTER USER takes it. */

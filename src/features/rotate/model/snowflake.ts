@@ -6,13 +6,13 @@
  */
 import type { KeyObject } from 'node:crypto'
 import { storedName } from '../../../airflow/credential-fields.ts'
-import { type Sensitive, visible } from '../../../base/sensitive/index.ts'
+import { visible } from '../../../base/sensitive/index.ts'
 import type { Change, Credential } from '../../../core/rotation/record.ts'
 import { SNOWFLAKE_KEY } from '../../../hub/rotation-methods.ts'
 import type { Connection } from './database.ts'
 import { ManualStepError, ProviderError, RejectedError, type Rotator } from './rotator.ts'
 import { PrivilegeError, resolvedName, runStatement, snowflakeLogin, type SnowflakeLogin } from './snowflake-api.ts'
-import { fingerprintOf, loadKey, publicKeyOf } from './snowflake-key.ts'
+import { fingerprintOf, storedKey, publicKeyOf } from './snowflake-key.ts'
 
 const SLOTS = ['RSA_PUBLIC_KEY', 'RSA_PUBLIC_KEY_2'] as const
 
@@ -151,7 +151,7 @@ function accepts(login: SnowflakeLogin, credential: Credential): Promise<boolean
 
 function adminOf(connection: Connection, own: SnowflakeLogin): { login: SnowflakeLogin; key: KeyObject } {
   const stored = connection.get(storedName(SNOWFLAKE_KEY, [...connection.keys()]) ?? '')
-  const key = stored && loadKey(stored, connection.get('password'))
+  const key = stored && storedKey(stored, connection.get('password'))
   if (key === undefined) throw new ProviderError(`the admin connection needs a usable key in ${SNOWFLAKE_KEY}`)
   const login = snowflakeLogin(connection)
   if (login.origin !== own.origin || login.account !== own.account)
@@ -161,9 +161,9 @@ function adminOf(connection: Connection, own: SnowflakeLogin): { login: Snowflak
 }
 
 function keyOf({ value, others }: Credential): KeyObject {
-  const passphrase: Sensitive<string> | undefined = others?.get('password')?.map(String)
-  const key = loadKey(value, passphrase)
-  if (key === undefined) throw new RejectedError('the stored key is not an RSA key that its passphrase opens')
+  const key = storedKey(value, others?.get('password')?.map(String))
+  if (key === undefined)
+    throw new ProviderError('cannot load the stored key: it must be RSA, with its passphrase and a current cipher')
   return key
 }
 

@@ -163,3 +163,14 @@ it.each([
   const hub = { teams, projects: [{ name: 'etl', file: 'etl.yaml' }] }
   expect(callRefusal(hub, { project: 'etl', test: { call: 'a:b' } }, place) === undefined).toBe(expected)
 })
+
+it.each([
+  ['vmPq7Lk2XbN9sR4tYw8ZcD3fGh6J', {}, 'unsafe'],
+  ['PKQWMNBV7XCZLKJHGFDS', {}, 'unsafe'],
+  ['PKQWMNBV7XCZLKJHGFDS', { path: '/me' }, 'request'],
+  ['PKQWMNBV7XCZLKJHGFDS', { send: ['password'] }, 'request'],
+  ['airflow_reporting_user2', {}, 'request'],
+])('sends a password beside an API key only if asked: %s, %j', (login, test, kind) => {
+  const one = { ...subject('http', { host: 'https://localhost', login, password: 'signs' }), test }
+  expect([planRequest(one).kind, isForHook(one)]).toEqual([kind, kind === 'request'])
+})

@@ -3,7 +3,7 @@
  * Pure.
  */
 import { isFalsy } from '../../../airflow/connection.ts'
-import { isSecretHost } from '../../../airflow/detect/index.ts'
+import { isKeyAsLogin, isSecretHost } from '../../../airflow/detect/index.ts'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { unquote } from '../../../airflow/python-url.ts'
 import { type Json, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
@@ -65,6 +65,11 @@ const MAX_REDIRECTS = 5
 /** The headers that carry no credential. */
 export const PLAIN_HEADER: RegExp = /^(?:accept(?:-\w+)?|content-type|user-agent|cache-control|host)$/i
 
+const MAY_SIGN = unverified(
+  'the password was not sent: the login looks like an API key, so the password may be its signing secret',
+  `${DECLARE_CALL}\nif the server expects basic authentication, pass --http-path or set test.path`,
+)
+
 /** Builds the test request for a connection. Its path is appended to the base URL, like HttpOperator's `endpoint`. */
 export function planRequest(subject: Subject): HttpPlan {
   const extra = subject.extra.reveal()
@@ -94,6 +99,9 @@ export function planHookRequest(subject: Subject): HttpPlan {
     headers.some(([name]) => !PLAIN_HEADER.test(name))
   if (hasSecret && url.protocol === 'http:' && !allowsPlainHttp(subject))
     return { kind: 'unsafe', verdict: noSchemeVerdict(subject) }
+  const isAsked = subject.test.path !== undefined || subject.test.send?.includes('password') === true
+  if (!isAsked && fieldOf(subject, 'password') !== '' && isKeyAsLogin(subject.type, login))
+    return { kind: 'unsafe', verdict: MAY_SIGN }
   const wrong = given.find((header) => !isHeader(header))
   if (wrong !== undefined)
     return invalid(`HttpHook sends extra as headers, and extra.${visible(wrong[0])} is not a valid one`, DECLARE_CALL)

@@ -121,7 +121,7 @@ export const FAILURES: Readonly<
 }
 
 export const NO_ADDRESS: Readonly<Record<'no-host' | 'no-port', Verdict>> = {
-  'no-host': untested('the connection has no host to connect to'),
+  'no-host': untested('no hook tested the connection, and it has no host to connect to'),
   'no-port': untested('the connection has no valid port, and its type has no default port'),
 }
 
