@@ -131,7 +131,7 @@ const TABLE = parseTable({
   'features/promote': 'features/publish',
   'features/publish': 'features/doctor features/monitor features/rotate features/uses',
   'features/revoke': 'features/people features/rotate',
-  'features/rotate': 'features/test',
+  'features/rotate': 'features/test features/uses',
   'features/rotate/model':
     'airflow airflow/db base/system core/audit-log core/rotation hub node:crypto node:timers/promises zod',
   'features/server/cli': 'features/cluster testing',

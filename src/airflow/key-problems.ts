@@ -61,7 +61,10 @@ function loadProblem({ reader, passphrase: field }: KeyLogin, text: string, pass
   if (key === undefined)
     return /PUBLIC KEY|^(?:ssh|ecdsa)-\S+ AAAA/.test(text)
       ? error('is a public key, not a private key', 'use the private key file')
-      : error('is not a private key in PEM format')
+      : error(
+          'is not a private key in PEM format',
+          'use the file with its BEGIN and END lines; `openssl pkey -inform DER` converts a binary key',
+        )
   if (key.format === 'openssh' && !isSsh)
     return error("is in OpenSSH's format, which the hook cannot read", converted('-m PKCS8 '))
   if (key.format === 'pkcs8' && reader === 'paramiko')

@@ -153,4 +153,8 @@ it('adds, tests and rotates each connection without failing the task', { timeout
   expect(snowflake.statements).toContain('select 1 as id')
   expect(snowflake.logins).not.toContain('rejected')
   expect(apis.requests.join()).not.toContain(secret('SECRET'))
+
+  put('plenum.yaml', read('plenum.yaml').replace('by: snowflake', 'by: hand'))
+  put('retired.json', JSON.stringify({ 'extra.private_key_content': first.pem, password: secret('phrase') }))
+  expect(await shell('plenum rotate snow --yes < retired.json', 1)).toContain('rejected the credentials')
 })

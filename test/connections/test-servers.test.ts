@@ -78,7 +78,7 @@ it("logs in to the connection's own server, and notices a secret that the login 
   Object.assign(hub.env, {
     OPEN: sshKey('open'),
     LOCKED: sshKey('locked', PASSWORD),
-    OWN: btoa(own.pem),
+    OWN: btoa(own.pem).replaceAll(/.{76}/g, '$&\n'),
     STRANGE: newKeyPair(PASSWORD).pem,
     UNKNOWN: sshKey('unknown'),
   })

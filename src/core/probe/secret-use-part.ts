@@ -50,8 +50,9 @@ def readings(data):
 def pattern_of(value):
     value = value.strip()
     forms = {value.encode(errors="replace"), json.dumps(value)[1:-1].encode(), value.encode("latin-1", "backslashreplace")}
-    if len(value) >= 16 and ENCODED.fullmatch(value.rstrip("=").encode(errors="replace")):
-        forms.update(one.strip() for one in decodings(value.encode()))
+    unwrapped = "".join(value.splitlines()).encode(errors="replace")
+    if len(unwrapped) >= 16 and ENCODED.fullmatch(unwrapped.rstrip(b"=")):
+        forms.update(one.strip() for one in decodings(unwrapped))
     # Google's key file.
     with contextlib.suppress(ValueError, LookupError, TypeError, AttributeError):
         forms.add(json.loads(value)["private_key"].strip().encode())

@@ -31,7 +31,10 @@ export function warnOfMalformedValues(
       ([name, field]) => [name, field.kind === 'value' ? field.value : sensitive('unknown')] as const,
     )
     const id = visible(one.entry.id)
-    if (hasSnowflakePassword(one.entry, assembleData(one.entry.kind, new Map(values))))
+    if (
+      one.entry.rotate?.by !== 'snowflake' &&
+      hasSnowflakePassword(one.entry, assembleData(one.entry.kind, new Map(values)))
+    )
       warn(observer, `connection ${id} ${SNOWFLAKE_PASSWORD}`, snowflakeKeyAdvice(id), 'snowflake-password-login')
   }
 }

@@ -20,6 +20,7 @@ import type { SecretData } from '../../vault/index.ts'
 import { differences, type Values } from '../../core/entries/content.ts'
 import type { Version } from './versions-to-copy.ts'
 import type { Side } from './side.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 interface Shaping {
   readonly to: Side
@@ -46,12 +47,21 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   const { declared, inSource, present } = shaping
   const { kind } = declared
   const flat = (data: SecretData | undefined): Values => (data === undefined ? new Map() : flattenData(kind, data))
+  // A Snowflake key and its passphrase must come from the same environment.
+  const withPassword = fieldsKeptByRule(declared)
   const isOverriddenField = (field: string): boolean =>
-    [declared, inSource].some((one) => one !== undefined && isOverridden(one, field))
+    [declared, inSource].some(
+      (one) => one !== undefined && isOverridden(one, withPassword.includes(field) ? 'password' : field),
+    )
   const newest = versions.at(-1)
   const given = newest === undefined ? [] : [...fieldsOf(declared, newest.data)]
+  const stays = (field: string): boolean =>
+    newest === undefined || !withPassword.includes(field) || isOverriddenField(field)
   const data = await declaredData(
-    new Map([...flat(present), ...given.filter(([field]) => !isOverriddenField(field))]),
+    new Map([
+      ...[...flat(present)].filter(([field]) => stays(field)),
+      ...given.filter(([field]) => !isOverriddenField(field)),
+    ]),
     shaping,
   )
   const wanted = flat(data)

@@ -8,7 +8,7 @@ import { type EntryOptions, findEntry, inChangeSession, nameOf, type Session } f
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import { type DeclaredEntry, readLoginMark, type RotationRule } from '../../hub/index.ts'
+import { type DeclaredEntry, problemsOfFields, readLoginMark, type RotationRule } from '../../hub/index.ts'
 import { Journal } from '../../core/rotation/journal.ts'
 import { rotationOf } from '../../core/rotation/list.ts'
 import { loginStateOf, mayLockAccount, recordLogin } from '../../core/rotation/login.ts'
@@ -115,7 +115,12 @@ async function checkOne(
   }
   let result: Result
   try {
-    if (isManual && !tested) await requirePassingTest(session, subject, subject.content.fields)
+    // Snowflake may accept a key that Airflow's hook cannot use.
+    const isDoubtful =
+      by === 'snowflake' &&
+      problemsOfFields(declared, subject.content.fields, undefined, session.hub.airflow).length > 0
+    if ((isManual || isDoubtful) && !tested && !isRoutine)
+      await requirePassingTest(session, subject, subject.content.fields)
     const expiry = await testAtProvider(session, subject, !isRoutine || before === 'stale' || before === 'untested')
     result = expiry === undefined ? WORKS : await checkExpiry(session, subject, expiry)
   } catch (error) {
@@ -155,14 +160,15 @@ async function checkExpiry(session: Session, { entry, rule }: Subject, { at, set
   }
 }
 
-function byHand({ stored }: Entry, name: string): Result {
+function byHand({ stored, declared }: Entry, name: string): Result {
+  const why = declared?.rotate?.by === 'snowflake' ? 'it still logs in with a password' : 'it is rotated manually'
   const mark = readLoginMark(stored?.customMetadata ?? {})
   return mark === undefined || (mark.state === 'works' && mark.version === stored?.currentVersion)
-    ? { status: 'untested', cause: 'by-hand', reason: 'it is rotated manually', fix: null }
+    ? { status: 'untested', cause: 'by-hand', reason: why, fix: null }
     : {
         status: 'untested',
         cause: 'unconfirmed',
-        reason: 'it is rotated manually, and was changed or restored after its last rotation or test',
+        reason: `${why}, and was changed or restored after its last rotation or test`,
         fix: untestedFix(name, { by: 'hand' }),
       }
 }

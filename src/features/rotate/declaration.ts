@@ -61,7 +61,7 @@ export function suggestDeclaration(entry: Named, fields: Values): Suggestion {
       : [
           ...(kind === 'connection' ? [`conn_type: ${scalar(type)}`] : []),
           ...(port ? [`port: ${port}`] : []),
-          ...prompts([...new Set([...names, ...changing])].map(splitFieldPath)),
+          ...prompts([...new Set([...names, ...changing])].map(splitFieldPath), ` of ${id}`),
         ]
   const test = declared?.test === undefined ? [] : [`test: ${JSON.stringify(declared.test)}`]
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
@@ -109,12 +109,12 @@ function listed(names: readonly string[]): string {
   return names.length === 1 ? text : `[${text}]`
 }
 
-function prompts(paths: readonly (readonly string[])[]): string[] {
+function prompts(paths: readonly (readonly string[])[], of = ''): string[] {
   return [...new Set(paths.map(([key = '']) => key))].flatMap((key) => {
     const below = paths.flatMap(([first, ...rest]) => (first === key && rest.length > 0 ? [rest] : []))
     return below.length === 0
-      ? `${scalar(key)}: { prompt: ${scalar(key)} }`
-      : [`${scalar(key)}:`, ...indented(prompts(below))]
+      ? `${scalar(key)}: { prompt: ${scalar(key + of)} }`
+      : [`${scalar(key)}:`, ...indented(prompts(below, of))]
   })
 }
 

@@ -38,7 +38,7 @@ export async function enterValues(subject: Subject, options: RotateOptions): Pro
   const ask = (field: string) => value(`new ${visible(field)} of ${titleOf(entry)}`)
   const entered = asksEachField
     ? new Map<string, Value>()
-    : splitInput(await ask(required.join(' and ')), { required, optional })
+    : splitInput(await ask(required.join(' and ')), { required, optional }, entry.kind !== 'variable')
   if (asksEachField) for (const field of required) entered.set(field, await ask(field))
   if (key?.passphrase === undefined) return entered
   const text = (values: Values, field = ''): string => values.get(field)?.map(String).reveal() ?? ''
@@ -55,11 +55,14 @@ export async function enterValues(subject: Subject, options: RotateOptions): Pro
 }
 
 /** Reads one value, or a JSON object that has a value for each field. */
-function splitInput(input: Sensitive<string>, { required, optional }: EnteredFields): Map<string, Value> {
+function splitInput(
+  input: Sensitive<string>,
+  { required, optional }: EnteredFields,
+  hasFields: boolean,
+): Map<string, Value> {
   const all = [...required, ...optional]
-  const parsed = all.length > 1 ? parseJsonText(input.reveal())?.value : undefined
+  const parsed = hasFields ? parseJsonText(input.reveal())?.value : undefined
   const [first = '', ...more] = required
-  if (!isJsonObject(parsed) && more.length === 0) return new Map([[first, input]])
   const given = new Map(
     Object.entries(isJsonObject(parsed) ? parsed : {}).flatMap(([name, value]) =>
       name === 'extra' && isJsonObject(value)
@@ -67,7 +70,14 @@ function splitInput(input: Sensitive<string>, { required, optional }: EnteredFie
         : [[name, sensitive(value)] as const],
     ),
   )
+  // The value itself may be JSON, such as a key file.
+  if (more.length === 0 && !all.some((name) => given.has(name))) return new Map([[first, input]])
   if (required.every((name) => given.has(name)) && [...given.keys()].every((name) => all.includes(name))) return given
+  if (all.length === 1)
+    throw badValue(
+      `the input has several fields, but the rule rotates only ${visible(first)}`,
+      'list them in rotate.field, as in  field: [login, password]',
+    )
   const example = JSON.stringify(Object.fromEntries(all.map((name) => [name, '…'])))
   throw badValue(
     visible(`${all.join(' and ')} change together, so the input must be a JSON object with these keys`),

@@ -39,7 +39,8 @@ export function requireRotatable({ hub }: Session, subject: Subject): void {
     subject,
     rotatedFields(subject).filter((name) => fields.has(name)),
   )
-  const copier = copiersOf(hub, subject.entry).find(({ from }) => rotatedFields(subject).includes(from))?.entry
+  const changing = [...rotatedFields(subject), ...(subject.current.others?.keys() ?? [])]
+  const copier = copiersOf(hub, subject.entry).find(({ from }) => changing.includes(from))?.entry
   if (copier !== undefined)
     throw new ProviderError(`${titleOf(copier)} copies this credential and would keep the old one`)
   if (!movesToKey(subject)) return

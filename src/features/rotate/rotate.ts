@@ -24,6 +24,7 @@ import { type RotationHalt, Stages } from './stages.ts'
 import { isTestedByHand, movesToKey, readSubject, type Subject, testAtProvider } from './subject.ts'
 import { BlockedError, ProviderError, RejectedError, UnchangedError } from './model/rotator.ts'
 import { rotatedFields } from './new-value.ts'
+import { warnOfPasswordReaders } from './password-readers.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
@@ -75,6 +76,7 @@ function rotateIn(session: Session, name: string, options: RotateOptions): Promi
         notes: [`move it from its password to a key with \`plenum rotate ${nameOf(session, rotation)}\``],
       }
     await requireChangeable(session, subject.entry)
+    if (movesToKey(subject)) await warnOfPasswordReaders(session, subject.entry)
     const stages = new Stages(session, subject, journal, options)
     const isDeadEnd = begin !== 'due' && (await needsFreshStart(session, subject, rotation))
     if (isDeadEnd)

@@ -26,7 +26,7 @@ import {
 import { requireOwnUser } from './shared-user.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
-import { testNewValue } from './connection-test.ts'
+import { requireRevoked, testNewValue } from './connection-test.ts'
 import { newChange, requireRotatable, rotatedFields } from './new-value.ts'
 
 export type RotationHalt = Pick<Rotated, 'status' | 'notes'>
@@ -267,7 +267,11 @@ export class Stages {
     const confirmed = versionOf(subject.entry)
     if (confirmed !== (open.confirmed ?? open.written[0]?.version) && this.#options.preview === undefined)
       await this.#journal.holding(() => this.#journal.save({ open: { ...open, confirmed } }))
-    if (by === 'hand' && this.#options.retired === true) return undefined
+    if (by === 'hand' && this.#options.retired === true) {
+      if (this.#options.preview === undefined && this.#options.tested !== true)
+        for (const note of await requireRevoked(this.#session, subject, change)) this.#caveats.add(note)
+      return undefined
+    }
     const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0
     const oldSince = this.#journal.record.rotatedAt ?? 0
     const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)

@@ -75,6 +75,9 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
     action,
     ...lines.map((line) => `  ${line}`),
     'then run `plenum apply` and repeat this command; `prompt` fields keep their current values in Vault',
+    ...(isWhole
+      ? ['a clone with an empty Vault asks for each `prompt` field, so write out those that are not secret']
+      : []),
     ...(session.hub.environments.size > 1
       ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
       : []),

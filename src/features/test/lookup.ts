@@ -18,6 +18,7 @@ import { failed, untested, type Verdict } from './model/result.ts'
 import { type Subject, subjectOf } from './model/subject.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { isSharedWith, projectReading } from '../../core/entries/team-copies.ts'
+import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 
 export interface Selection {
   /** The IDs of the connections to test. Default: every connection visible to the user. */
@@ -145,7 +146,7 @@ function differingFields(session: Session, { declared }: Entry, stored: Values):
   const uri = declared.fields.has(URI_FIELD) ? resolveOne(session, declared, URI_FIELD) : undefined
   const names = new Set([...declared.fields.keys(), ...(uri?.keys() ?? []), ...stored.keys()])
   return [...names].filter((name) => {
-    if (name === URI_FIELD || name === 'description') return false
+    if (name === URI_FIELD || name === 'description' || fieldsKeptByRule(declared).includes(name)) return false
     const resolved = resolveOne(session, declared, name)
     if (resolved === undefined) return false
     const wanted = resolved.get(name)

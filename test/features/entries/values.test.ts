@@ -211,6 +211,12 @@ it('masks a webhook URL whose token is a UUID', async () => {
   expect([status, stdout]).toEqual([0, expect.not.stringContaining(url.slice(-12))])
 })
 
+it('masks an API key in the login', async () => {
+  const login = 'PKQWMNBV7XCZLKJHGFDS'
+  await plenum('add connection keyed --project platform --yes', JSON.stringify({ conn_type: 'http', login }))
+  expect(await plenum('show keyed')).toMatchObject({ status: 0, stdout: expect.not.stringContaining(login) })
+})
+
 it('`up` and `import` warn about malformed values and write them, while `verify` and `why` fail', async () => {
   put('cut.pem', CUT)
   declare('app: { connections: { db: { conn_type: Postgres } }, secrets: { tls: { key: { file: ./cut.pem } } } }')

@@ -41,7 +41,9 @@ it('refuses half a pair or another field, unless the rule lists one field', asyn
   for (const input of [KEY, { password: KEY }, { ...PAIR, host: 'other' }, `{"password": "${KEY}",}`])
     await expect(hub.rotate('one', piped(input))).rejects.toMatchObject(invalid('change together'))
   expect(await versionIn(hub)).toBe(1)
-  await hub.edit('"hand"', '"hand","field":["password"]').rotate('one', piped(KEY))
+  await hub.edit('"hand"', '"hand","field":["password"]').apply()
+  await expect(hub.rotate('one', piped(PAIR))).rejects.toMatchObject(invalid('rotates only password'))
+  await hub.rotate('one', piped(KEY))
   expect(await hub.login('one')).toMatchObject({ password: KEY, extra: { api_secret: FIRST } })
 })
 
@@ -52,7 +54,12 @@ it('refuses before it asks if an apply would restore half of the pair', async ()
 
 it('replaces a key, and its passphrase only together with it', async () => {
   const [old, same, other] = [FIRST, FIRST, SECRET].map((passphrase) => newKeyPair(passphrase).pem)
-  const extra = { account: 'a', authenticator: 'SNOWFLAKE_JWT', private_key_content: { prompt: 'PEM' } }
+  const extra = {
+    account: 'a',
+    host: 'localhost',
+    authenticator: 'SNOWFLAKE_JWT',
+    private_key_content: { prompt: 'PEM' },
+  }
   const hub = await having({ conn_type: 'snowflake', login: 'u', password: ASKED, extra }, { PEM: btoa(old) })
   for (const input of [SECRET, other])
     await expect(hub.rotate('one', piped(input))).rejects.toMatchObject({ code: 'entry-value' })
@@ -76,7 +83,7 @@ it('keeps a key file that is stored as an object in that form', async () => {
   const file = (private_key, private_key_id) => ({
     type: 'service_account',
     client_email: 'a@example.com',
-    token_uri: 'https://example.com',
+    token_uri: 'https://localhost',
     private_key,
     private_key_id,
   })
@@ -105,6 +112,10 @@ it('writes a value only if it passes the declared test, which --check runs too',
   expect([await versionIn(hub), await hub.run(listRotations)]).toMatchObject([1, [{ stage: null }]])
   expect((await hub.rotate('one', piped(KEY))).notes.join()).toContain('passed the connection test')
   expect(await hub.run(checkRotations)).toMatchObject([{ status: 'works' }])
+  valid = FIRST
+  await expect(hub.rotate('one', { retired: true })).rejects.toMatchObject(refused('STILL WORKS'))
+  valid = KEY
+  expect(await hub.rotate('one', { retired: true })).toMatchObject({ status: 'rotated', notes: [] })
   valid = SECRET
   expect(await hub.run(checkRotations)).toMatchObject([{ status: 'stale' }])
 })

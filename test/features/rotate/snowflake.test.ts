@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Agent } from 'undici'
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
-import { abandonRotation, checkRotations } from '../../../src/index.ts'
+import { abandonRotation, checkRotations, testConnections } from '../../../src/index.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
 import { changesOf } from '../../support/preview.helper.ts'
@@ -114,6 +114,12 @@ it('retries and polls, and does not take another failure for a rejected key', as
     expect(await hub.run(checkRotations)).toMatchObject([{ status }])
 })
 
+it('does not say that a key works if the hook may refuse it', async () => {
+  const hub = await having()
+  await hub.set('snow', 'extra.authenticator', null)
+  expect(await hub.run(checkRotations)).toMatchObject([{ status: 'untested', cause: 'unreachable' }])
+})
+
 it('prints the statements that its role may not run', async () => {
   const hub = await having()
   user.modifies = []
@@ -141,7 +147,11 @@ it('moves a password to a key with an administrator, under one unchanged declara
   const declared = hub.text('plenum.yaml')
   expect(await hub.rotate('snow', { begin: 'due' })).toMatchObject({ status: 'needs-person', stage: null })
   expect(await changesOf(hub, 'rotate snow')).toContain('switch from the password')
-  await hub.rotate('snow')
+  const tell = vi.fn()
+  mkdirSync(join(hub.folder, 'dags'))
+  hub.put('dags/dbt.py', 'from airflow.sdk import BaseHook\nword = BaseHook.get_connection("snow").password\n')
+  await hub.rotate('snow', { observer: { tell } })
+  expect(JSON.stringify(tell.mock.calls)).toContain('check dags/dbt.py:2')
   expect(await hub.rotate('snow', {}, abandonRotation)).toMatchObject({ status: 'abandoned', login: null })
   const asked = await hub.rotate('snow')
   expect((await hub.rotate('snow')).notes).toEqual(asked.notes)
@@ -151,6 +161,10 @@ it('moves a password to a key with an administrator, under one unchanged declara
   administer(await hub.rotate('snow', { ...NOW, tested: true }))
   expect(await hub.rotate('snow')).toMatchObject(ROTATED)
   expect([user.PASSWORD, hub.text('plenum.yaml'), await hub.pending()]).toEqual([undefined, declared, []])
+  const tested = await hub.run((open, how) =>
+    testConnections(open, { ...how, ids: ['snow'], python: false, timeoutMs: 5000 }),
+  )
+  expect(tested.results).toMatchObject([{ differs: [] }])
 
   await hub.edit('first', 'second').apply()
   expect([await storedKey(hub), await hub.reveal('snow', 'description')]).toEqual([user.RSA_PUBLIC_KEY, 'second'])

@@ -73,9 +73,10 @@ async function retire(account: Account, { old, next }: Change): Promise<void> {
   const user = await describe(account, next)
   for (const slot of slotsOf(user, old)) await user.alter(`UNSET ${slot}`)
   if (lacksKey(old) && user.hasPassword)
-    throw new ManualStepError('the connection uses its key, but the password remains. Ask an administrator to run:', [
-      `ALTER USER ${user.name} UNSET PASSWORD;`,
-    ])
+    throw new ManualStepError(
+      'the connection uses its key, but the password remains. Once no other environment or program uses it, ask an administrator to run:',
+      [`ALTER USER ${user.name} UNSET PASSWORD;`],
+    )
 }
 
 function slotsOf({ slots }: User, credential: Credential): string[] {

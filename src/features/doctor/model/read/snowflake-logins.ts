@@ -15,6 +15,8 @@ export function isSnowflakePassword(connection: unknown): boolean {
   const whole = fields.get('uri') ?? fields.get('json')
   if (typeof whole === 'string') return isSnowflakePassword(whole)
   if (fields.get('type') !== 'snowflake') return false
+  // Under this rule, only Vault knows whether the connection has a key yet.
+  if (new Map(entriesOf(fields.get('rotate'))).get('by') === 'snowflake') return false
   const extra = entriesOf(fields.get('extra'))
   const isReference = extra.length === 1 && ['env', 'file', 'vault', 'prompt'].includes(extra[0]?.[0] ?? '')
   if (!isReference && (typeof fields.get('extra') !== 'string' || extra.length > 0)) fields.delete('extra')

@@ -399,6 +399,7 @@ examples(
 - plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {env: P}, extra: {private_key_content: {env: K}}}}}}
 - plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {env: P}, extra: {env: E}}}}}
 - plenum.yaml | projects: {sea: {connections: {lake: {conn_type: postgres, password: {env: P}}}}}
+- plenum.yaml | projects: {sea: {connections: {lake: {conn_type: snowflake, password: {prompt: p}, rotate: {by: snowflake}}}}}
 + plenum.yaml | projects: {sea: {file: sea.yaml}} ;; sea.yaml | connections:\n  lake: {external: true} # plenum: snowflake (login, password)
 + plenum.yaml | projects:\n sea:\n  connections:\n   lake: # plenum: snowflake (password)\n    external: true
 - plenum.yaml | projects:\n sea:\n  connections:\n   lake: {external: true} # plenum: snowflake (password, extra.private_key_file)
