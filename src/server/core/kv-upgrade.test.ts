@@ -162,8 +162,7 @@ describe('a KV mount that is upgraded to version 2', () => {
       expect(await again.ask('read', path)).toMatch(UPGRADING)
     }
     // A failed upgrade attempt is reported to the caller too.
-    await new Promise((resolve) => setTimeout(resolve, 5))
-    await expect(again.ask('read', 'data/a')).rejects.toThrow('power cut')
+    await expect.poll(() => again.ask('read', 'data/a').catch(String)).toContain('power cut')
     world.shelf.restorePower()
     await untilUpgraded(again)
     await expectVersion2(again)
