@@ -97,7 +97,7 @@ const TABLE = parseTable({
     'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
   'core/systemd': 'base/system hub node:crypto node:fs node:net node:path zod',
-  'core/verify': 'airflow core/access core/apply hub server/policy vault',
+  'core/verify': 'airflow core/access core/apply core/audit-log hub server/policy vault',
   'core/workloads':
     'airflow airflow/db base/system core/kubernetes core/runtime hub node:crypto node:fs node:os node:path node:stream zod',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',

@@ -92,6 +92,8 @@ export interface SecretVersions extends SecretMetadata {
 }
 
 export interface ReadSecretOptions {
+  /** The name of a parameter that Vault ignores, but writes to its audit log. */
+  readonly mark?: string | undefined
   /** The version to read. Default: the latest. */
   readonly version?: number | undefined
   /**
@@ -108,8 +110,8 @@ export async function readSecret(
   path: string,
   options: ReadSecretOptions = {},
 ): Promise<SecretRead> {
-  const { version, exactNumbers, signal } = options
-  const query = version === undefined ? {} : { version: String(version) }
+  const { version, exactNumbers, mark, signal } = options
+  const query = { ...(version !== undefined && { version: String(version) }), ...(mark && { [mark]: '' }) }
   const reply = await requestVault(client, 'GET', inMount(mount, 'data', path), { query, exactNumbers, signal })
   const data = reply.body.at('data')
   const read = data.optional()

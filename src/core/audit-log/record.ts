@@ -48,6 +48,8 @@ export interface AuditRecord {
    * hide who read a secret.
    */
   readonly isProbe?: true
+  /** Set if the reader claims that it only checks the value, and will not log in with it. */
+  readonly isCheck?: true
   /** Set if the request writes the password of a user in an auth method. */
   readonly setsPassword?: true
   /** The version of a KV v2 entry, if the response includes it. */
@@ -59,6 +61,8 @@ export interface AuditRecord {
  * log can distinguish the monitor from that client.
  */
 export const PROBE = 'plenum_monitor'
+/** Marks the reads of `verify` and `why`, so that a rotation does not wait for the machine that made them. */
+export const CHECK = 'plenum_check'
 
 /**
  * Checks whether the record belongs to `namespace` (default: the root namespace). One log contains the requests of all
@@ -103,6 +107,7 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
     ...(typeof port === 'number' ? { clientPort: port } : {}),
     ...(entry['error'] === 'invalid request' && LOGIN.test(text(path)) ? { mayBeForwarded: true } : {}),
     ...(PROBE in fields(fields(entry['request'])['data']) ? { isProbe: true } : {}),
+    ...(CHECK in fields(fields(entry['request'])['data']) ? { isCheck: true } : {}),
     ...(USER.test(text(path)) && 'password' in fields(fields(entry['request'])['data']) ? { setsPassword: true } : {}),
     version: typeof version === 'number' ? version : undefined,
   }

@@ -95,7 +95,7 @@ export async function changeFields(
     // Any older version can be restored.
     ...checkValues(entry, before, after, {
       hub: session.hub,
-      force: restored !== undefined || options.force,
+      allowInvalid: restored !== undefined || options.allowInvalid,
       mustBeComplete,
     }),
     ...fernetKeyWarnings(entry, before, after),

@@ -68,7 +68,7 @@ export interface ChangeOptions extends EntryOptions {
   /** Asks for confirmation. Called only if something would change. */
   readonly approve: (review: EntryReview) => Promise<boolean>
   /** Stores a value that fails a format check, with a warning. */
-  readonly force?: boolean | undefined
+  readonly allowInvalid?: boolean | undefined
 }
 
 export interface EntryChanged extends EntryReview {

@@ -11,8 +11,8 @@ import { typeOf } from './secrecy.ts'
 export interface ValueChecks {
   /** Tells which encodings the installed providers read. */
   readonly hub?: Hub
-  /** Turns every error into a warning. Undefined if the command has no --force. */
-  readonly force?: boolean | undefined
+  /** Turns every error into a warning. Undefined if the command has no --allow-invalid. */
+  readonly allowInvalid?: boolean | undefined
   /** Also refuses a change that leaves fields incomplete or mismatched. */
   readonly mustBeComplete?: boolean | undefined
 }
@@ -21,8 +21,8 @@ export interface ValueChecks {
 export function checkValues(entry: Entry, before: Values, after: Values, checks: ValueChecks = {}): string[] {
   const problems = problemsOfChange(entry, before, after, checks.hub)
   const error = problems.find((one) => (checks.mustBeComplete === true ? one.severity === 'error' : isRefused(one)))
-  if (error !== undefined && checks.force !== true) {
-    const insist = checks.force === false ? '\nto store the value anyway, pass --force' : ''
+  if (error !== undefined && checks.allowInvalid !== true) {
+    const insist = checks.allowInvalid === false ? '\nto store the value anyway, pass --allow-invalid' : ''
     throw new CommandError('entry-value', error.text, { hint: `${error.hint}${insist}` })
   }
   return problems.map(noteOf)

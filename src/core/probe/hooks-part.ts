@@ -266,7 +266,8 @@ def run_attempts(attempts, order):
     waiting, running, results = list(attempts.items()), {}, {}
     cleanups.append(lambda: [end_attempt(pid) for pid, *_ in list(running.values())])
     while waiting or running:
-        while waiting and len(running) < order["concurrency"]:
+        # Hooks that wait for a processor would run into the time limit.
+        while waiting and len(running) < min(order["concurrency"], 2 * (os.cpu_count() or 1)):
             name, attempt = waiting.pop(0)
             pipe, pid = start_attempt(attempt, order["timeout"])
             running[pipe] = pid, name, time.monotonic() + order["timeout"]

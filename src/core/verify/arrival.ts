@@ -14,6 +14,7 @@ import { differingFields, digestsOf } from './digest.ts'
 import type { LookupOutcome } from './findings.ts'
 import { makeLookup, outcomeOfError, readAs, readAsRole } from './lookup.ts'
 import type { VerifyOptions } from './verify.ts'
+import { CHECK } from '../audit-log/record.ts'
 
 /** An entry from the import source, converted to the format that is expected in Vault. */
 export interface ExpectedObject {
@@ -136,7 +137,7 @@ async function verifyImportedSecret(
   const digests = (one: Sensitive<JsonObject>): Readonly<Record<string, string>> =>
     Object.fromEntries([...flattenData('secret', one)].map(([name, value]) => [name, fingerprint(value, key)]))
   try {
-    const read = await readSecret(client, hub.vault.mount, path, { exactNumbers: true, signal })
+    const read = await readSecret(client, hub.vault.mount, path, { exactNumbers: true, mark: CHECK, signal })
     if (read.kind !== 'found') return { kind: 'missing', deleted: read.kind === 'deleted' }
     const expected = digests(data)
     // Compare only the fields from this source, because a secret may also have fields from other sources.

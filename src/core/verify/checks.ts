@@ -32,6 +32,7 @@ import type { OnRead } from './lookup.ts'
 import type { StandIn } from './stand-in.ts'
 import { entriesOfProject } from '../../hub/entry-groups.ts'
 import { addHint } from '../../hub/external.ts'
+import { CHECK } from '../audit-log/record.ts'
 
 /**
  * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
@@ -243,12 +244,12 @@ async function answerTo(
 ): Promise<Answer> {
   try {
     if (secret !== undefined) {
-      const read = await readSecret(client, secret.mount, secret.entry.path, { signal })
+      const read = await readSecret(client, secret.mount, secret.entry.path, { mark: CHECK, signal })
       onRead?.(secret.entry.path, read)
       return read.kind === 'found' ? { kind: 'found', data: read.data } : { kind: 'absent' }
     }
     if (own !== undefined) {
-      const read = await readSecret(client, own.mount, own.path, { signal })
+      const read = await readSecret(client, own.mount, own.path, { mark: CHECK, signal })
       return { kind: read.kind === 'found' && isPlacedByApply(read.customMetadata) ? 'found' : 'absent' }
     }
     const { status } = await client.request(method, encodePath(path), { signal })

@@ -29,6 +29,7 @@ import { envVarsOf } from '../../hub/env-vars.ts'
 import { splitFieldPath } from '../../hub/field-path.ts'
 import { pathForReader } from '../../hub/readers.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
+import { CHECK } from '../audit-log/record.ts'
 
 interface PlannedLookup extends Lookup {
   readonly path: string
@@ -78,12 +79,19 @@ export type OnRead = (path: string, read: SecretRead) => void
 export type ReadPath = (path: string) => Promise<SecretRead | 'denied' | 'hidden'>
 
 /** Reads with a client that logs in as the role. A rejected login throws. */
-export function readAsRole(client: VaultClient, mount: string, signal: AbortSignal | undefined): ReadPath {
+export function readAsRole(
+  client: VaultClient,
+  mount: string,
+  signal: AbortSignal | undefined,
+  purpose: 'check' | 'use' = 'check',
+): ReadPath {
   return (path) =>
-    readSecret(client, mount, path, { signal }).catch((error: unknown) => {
-      if (error instanceof VaultError && error.code === 'vault-denied' && !isLoginError(error)) return 'denied'
-      throw error
-    })
+    readSecret(client, mount, path, { mark: purpose === 'check' ? CHECK : undefined, signal }).catch(
+      (error: unknown) => {
+        if (error instanceof VaultError && error.code === 'vault-denied' && !isLoginError(error)) return 'denied'
+        throw error
+      },
+    )
 }
 
 export function isLoginError({ path }: VaultError): boolean {

@@ -101,7 +101,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
         edits,
         fields: [...fields.keys()].map((name) => ({ name, change: 'added', place: null })),
         notes: [
-          ...checkValues(entry, new Map(), fields, { hub: hub.hub, force: options.force }),
+          ...checkValues(entry, new Map(), fields, { hub: hub.hub, allowInvalid: options.allowInvalid }),
           ...(hasSnowflakePassword(entry, data)
             ? [`this connection ${SNOWFLAKE_PASSWORD}; ${snowflakeKeyAdvice(id)}`]
             : []),

@@ -28,7 +28,7 @@ export async function withEnvVars(
   const entries = await withClient(
     connect(hub, { as: own === undefined ? role : 'operator', endpoint }),
     async (client) => {
-      const read = readAsRole(client, hub.hub.vault.mount, signal)
+      const read = readAsRole(client, hub.hub.vault.mount, signal, 'use')
       const paths = [...new Set(listed.map(({ path }) => path))]
       return new Map(await mapBounded(paths, client.pace, async (path) => [path, await read(path)] as const))
     },

@@ -145,11 +145,11 @@ it('fills two prompt fields from pipes, and `verify` fails in between', async ()
   expect([(await plenum('verify')).status, (await plenum('plan --exit-code')).status]).toEqual([0, 0])
 })
 
-it('keeps a JSON variable JSON, unless --force is passed', async () => {
+it('keeps a JSON variable JSON, unless --allow-invalid is passed', async () => {
   await plenum('add variable crates --project platform --yes', '{"rows": 10}')
-  expectRefusal(await plenum('set crates --yes', '{"rows": 20,}'), { message: /not valid JSON[^]*--force/ })
+  expectRefusal(await plenum('set crates --yes', '{"rows": 20,}'), { message: /not valid JSON[^]*--allow-invalid/ })
   expect(await stored('crates', 'value')).toBe('{"rows": 10}')
-  await plenum('set crates --yes --force', 'none')
+  await plenum('set crates --yes --allow-invalid', 'none')
   expect(await stored('crates', 'value')).toBe('none')
 })
 

@@ -127,7 +127,14 @@ describe.each(KINDS)('by %s', (kind) => {
     const schema = kind === 'postgres' ? kind : undefined
     await own.add('added', JSON.stringify({ conn_type: kind, host, port, schema, login: 'added', password: FIRST }))
     const { hint } = await own.rotate('added').catch((error) => error)
-    await own.having({ connections: parse(hint.split('\n').slice(1, -1).join('\n')) })
+    await own.having({
+      connections: parse(
+        hint
+          .split('\n')
+          .filter((line) => line.startsWith(' '))
+          .join('\n'),
+      ),
+    })
     await own.rotate('added')
     const now = await own.login('added')
     expect([await accepts(provider, now), await accepts(provider, { ...now, password: FIRST })]).toEqual([true, false])

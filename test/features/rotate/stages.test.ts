@@ -74,6 +74,19 @@ it('also replaces the value of an unfinished rotation when it starts over', asyn
 })
 
 embeddedOnly(() => {
+  it('waits for a task that read the old value, but not for `verify`', async () => {
+    const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
+    const auditLog = [join(hub.folder, '../checks.log')]
+    await hub.target.request('PUT', 'sys/audit/checks', { body: { type: 'file', options: { file_path: auditLog[0] } } })
+    expect(await hub.problems()).toEqual([])
+    expect(await hub.rotate('key', { auditLog })).toMatchObject(ROTATED)
+    await hub.read('variables/trading/key', 'team-trading')
+    await hub.rotate('key', { auditLog })
+    await hub.problems()
+    expect((await hub.rotate('key', { auditLog })).notes.join()).toContain('has not read the new value')
+    await hub.target.request('DELETE', 'sys/audit/checks')
+  })
+
   it('keeps the old value while part of the audit log is damaged or missing', async () => {
     const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
     const auditLog = [join(hub.folder, 'audit.log')]

@@ -104,7 +104,7 @@ function change(
   screen: Screen,
   work: (hub: OpenHub, how: ChangeOptions, memory: RetryState) => Promise<EntryChanged>,
 ): Promise<number> {
-  const { yes = false, dryRun = false, force = false } = options
+  const { yes = false, dryRun = false, allowInvalid = false } = options
   const memory: RetryState = {
     processEnv: options.processEnv,
     async once(enter) {
@@ -126,7 +126,7 @@ function change(
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
         return report(
-          await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, force }, memory),
+          await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, allowInvalid }, memory),
           options,
           screen,
         )

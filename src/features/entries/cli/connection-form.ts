@@ -75,7 +75,7 @@ export async function enterConnection(
   }
   if (options.privateKeyFile !== undefined && form.key === undefined) throw notForType('--private-key-file', type)
   const problem = problemOf(type, new Map([...extra].map(([key, value]) => [joinFieldPath(['extra', key]), value])))
-  if (problem !== undefined && options.force !== true) throw badValue(problem.text, problem.hint)
+  if (problem !== undefined && options.allowInvalid !== true) throw badValue(problem.text, problem.hint)
 
   const password = options.passwordStdin === true ? await enterValue('password', true, screen, signal) : undefined
   if (password !== undefined) fields.set('password', password.reveal())
@@ -107,7 +107,7 @@ export async function enterConnection(
       const path = key === undefined ? name : joinFieldPath(['extra', key])
       const answer = await askField(
         question,
-        (value) => (options.force === true ? undefined : validateAnswer(type, path, value)),
+        (value) => (options.allowInvalid === true ? undefined : validateAnswer(type, path, value)),
         io,
       )
       if (path === 'extra' && isJsonObject(answer)) for (const pair of Object.entries(answer)) extra.set(...pair)

@@ -55,7 +55,7 @@ export const WHY_OPTIONS = {
 export type WhyFlags = Flags<typeof WHY_OPTIONS>
 
 export const VALUE_OPTIONS = {
-  '--force': 'store a value that fails a format check',
+  '--allow-invalid': 'store a value that fails a format check',
   ...CHANGE_OPTIONS,
 } as const
 export type ValueFlags = Flags<typeof VALUE_OPTIONS>

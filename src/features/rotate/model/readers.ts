@@ -23,9 +23,9 @@ export class Readers {
   }
 
   /** Processes one audit record. Records can arrive in any order. */
-  see({ path, operation, outcome, who, version, time, isProbe }: AuditRecord): void {
+  see({ path, operation, outcome, who, version, time, isProbe, isCheck }: AuditRecord): void {
     const written = this.#written.get(path)
-    if (written === undefined || outcome !== 'ok' || isProbe) return
+    if (written === undefined || outcome !== 'ok' || isProbe || isCheck) return
     const isNew = version === undefined ? time >= written.at : version >= written.version
     if (operation !== 'read') this.#sawWrite ||= isNew
     else if (who.policies.some((one) => this.#policies.includes(one))) {
