@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Agent } from 'undici'
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
-import { abandonRotation, checkRotations, testConnections } from '../../../src/index.ts'
+import { setUpRotationTimer } from '../../../src/features/rotate/timer.ts'
+import { abandonRotation, checkRotations, rotateDue, testConnections } from '../../../src/index.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
 import { changesOf } from '../../support/preview.helper.ts'
@@ -139,6 +140,17 @@ it("uses an admin only at its own address, and only for the rule's user", async 
   await hub.set('snow', 'extra.host', '127.0.0.1')
   await expect(hub.rotate('snow')).rejects.toMatchObject(refused('same account and address'))
   expect(slots()).toEqual([undefined, await storedKey(hub)])
+})
+
+it("rotates with the timer's role, which sees another connection with the same key", async () => {
+  const rotate = { by: 'snowflake', every: '0s' }
+  const twin = { ...keyed('loader', 'own key'), password: { prompt: 'phrase' } }
+  const hub = await having({ rotate }, { connections: { twin } })
+  await hub.run(setUpRotationTimer)
+  const due = () => hub.as('rotate', () => hub.run((open, how) => rotateDue(open, { ...how, ...NOW })))
+  expect((await due()).errors).toMatchObject([refused('connection twin')])
+  await hub.set('twin', 'extra.private_key_content', newKeyPair(FIRST).pem)
+  expect(await due()).toMatchObject({ rotations: [ROTATED], checks: [{ status: 'works' }], needsAttention: false })
 })
 
 it('moves a password to a key with an administrator, under one unchanged declaration', async () => {
