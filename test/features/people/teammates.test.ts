@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => api.close())
 
 function declared(teams: string): TeamsHub {
-  const one = { conn_type: 'http', host: '127.0.0.1', port: api.port, login: 'etl', password: { generate: {} } }
+  const one = { conn_type: 'http', host: 'http://127.0.0.1', port: api.port, login: 'etl', password: { generate: {} } }
   const projects = {
     sales: { connections: { warehouse: one }, secrets: { crm: { key: { generate: {} } } } },
     finance: { connections: { ledger: { ...one, share_with: ['sales'] }, logs: { ...one, shared: true }, bank: one } },
