@@ -20,9 +20,18 @@ export const SELF_CONTAINED = ['image', 'join', 'server-install', 'single-server
 
 /** The files that only the `long` part runs, by project. Each is slow, and `all` has a similar test. */
 export const LONG = {
-  integration: ['test/package/install.test.ts', 'test/features/lifecycle/{team-trust,teams-same-id}.test.ts'],
-  vault: ['test/vault/simulation.test.ts'],
-  'web-vault': ['test/web/{entry,list,parity,people,sharing}.test.ts'],
+  integration: [
+    'test/package/install.test.ts',
+    'test/features/lifecycle/{older-checkout,team-references,team-trust,teams,teams-moves,teams-same-id}.test.ts',
+    'test/features/{credentials/host-logins,promote/target-values,revoke/revoke-races}.test.ts',
+    'test/core/{history,recover}.test.ts',
+  ],
+  vault: [
+    'test/vault/simulation.test.ts',
+    'test/airflow/{added,credentials}.test.ts',
+    'test/features/{promote/promote,publish/publish}.test.ts',
+  ],
+  'web-vault': ['test/web/{entry,journeys,list,parity,people,sessions,sharing}.test.ts'],
   containers: ['test/containers/second-day.test.ts'],
 }
 
