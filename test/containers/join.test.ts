@@ -71,7 +71,8 @@ it('joins only if Airflow can read, and revokes an old secret ID only after a re
 
   const restarted =
     'systemctl daemon-reload; systemctl restart airflow; until grep -qa ^/.*python /proc/$(systemctl show -P MainPID airflow)/cmdline; do sleep 0.2; done'
-  await host.run(`printf '#!/bin/sh\\nexport AIRFLOW__SECRETS__BACKEND_KWARGS={}\\nexec /home/airflow/.local/bin/airflow scheduler\\n' >/opt/start
+  // With Vault's backend and no arguments, Airflow would exit before the check can see its process.
+  await host.run(`printf '#!/bin/sh\\nunset AIRFLOW__SECRETS__BACKEND PYTHONPATH\\nexport AIRFLOW__SECRETS__BACKEND_KWARGS={}\\nexec /home/airflow/.local/bin/airflow scheduler\\n' >/opt/start
 rm /etc/default/airflow; chmod +x /opt/start
 sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.service; ${restarted}`)
   expect(await join(await invite())).toMatchObject(failure('its start script sets AIRFLOW__SECRETS__BACKEND_KWARGS'))
