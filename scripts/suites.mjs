@@ -28,6 +28,7 @@ export const LONG = {
   ],
   vault: [
     'test/vault/simulation.test.ts',
+    'test/kubernetes/guide.test.ts',
     'test/airflow/{added,credentials}.test.ts',
     'test/features/{promote/promote,publish/publish}.test.ts',
   ],
