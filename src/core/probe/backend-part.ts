@@ -5,12 +5,14 @@
  * A backend returns None for more than a missing secret: Google's for PermissionDenied, and AWS's for DecryptionFailure
  * and InternalServiceError. So the exceptions that pass through the backend's code are traced, even those that it catches.
  */
+import { CONNECTION_FIELDS } from '../../airflow/connection.ts'
+
 export const BACKEND_PART: string = `
 # AWS Secrets Manager, AWS Parameter Store, Google and Azure.
 NOT_FOUND = {"ResourceNotFoundException", "ParameterNotFound", "NotFound", "ResourceNotFoundError"}
 # Every further lookup would wait for the same retries.
 UNAVAILABLE = {"EndpointConnectionError", "ConnectTimeoutError", "RetryError", "ServiceRequestError"}
-CONNECTION_FIELDS = ("conn_type", "description", "host", "login", "password", "schema", "port", "extra")
+CONNECTION_FIELDS = ${JSON.stringify(CONNECTION_FIELDS)}
 
 def error_name(error):
     """botocore has one class for many errors, such as AccessDeniedException."""
