@@ -15,7 +15,10 @@ function start() {
   return require(program).runProcess()
 }
 
-if (existsSync(program)) {
+if (Number.parseInt(process.versions.node) < 20) {
+  process.stderr.write(`plenum needs Node 20.19 or newer; ${process.execPath} is ${process.versions.node}\n`)
+  process.exitCode = 1
+} else if (existsSync(program)) {
   void start()
 } else if (existsSync(path.join(__dirname, '../scripts/build.mjs'))) {
   void import('../scripts/build.mjs').then(start)

@@ -20,6 +20,7 @@ import {
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { pause, withBuildLock } from './build-lock.mjs'
+import { recordCommit } from './commit.mjs'
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 export const cache = join(root, '.cache')
@@ -67,6 +68,7 @@ export function build() {
     if (!hasDependencies()) install()
     linkPostgresLibraries()
     compile()
+    recordCommit(root)
   })
 }
 
@@ -154,6 +156,8 @@ function compile() {
   const grammar = join(root, 'node_modules/tree-sitter-python')
   copyFileSync(join(grammar, 'tree-sitter-python.wasm'), join(fresh, 'sources/dags/tree-sitter-python.wasm'))
   copyFileSync(join(grammar, 'LICENSE'), join(fresh, 'sources/dags/tree-sitter-python.LICENSE'))
+  // `uv build` writes to dist/ too, and adds a .gitignore that would make npm pack none of it.
+  writeFileSync(join(fresh, '.npmignore'), '/.*\n/*.whl\n/*.tar.gz\n')
   // These go first, so that a `plenum` that starts now waits for the new build instead of running half of the old one.
   for (const file of [stampFile, join(root, 'dist/cli/launch.cjs')]) rmSync(file, { force: true })
   rmSync(join(root, 'dist'), { recursive: true, force: true })

@@ -33,7 +33,7 @@ export const LONG = {
     'test/features/{promote/promote,publish/publish}.test.ts',
   ],
   'web-vault': ['test/web/{entry,journeys,list,parity,people,sessions,sharing}.test.ts'],
-  containers: ['test/containers/second-day.test.ts'],
+  containers: ['test/containers/{second-day,wheel}.test.ts'],
 }
 
 /** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */

@@ -11,6 +11,7 @@ import { build, cache, checkNode, root } from './setup.mjs'
 import { check, CHECK_NAMES, execute, finish, skip, step, suites } from './stages.mjs'
 import { LONG, MAIN, NODE_SMOKE, SELF_CONTAINED } from './suites.mjs'
 import { installVault } from './vault.mjs'
+import { collectWheels } from './wheel.mjs'
 
 const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web', 'connections']
 const QUICK = [...CHECK_NAMES, 'unit', 'main']
@@ -119,6 +120,7 @@ async function longTests() {
     runnableProjects(({ name }) => name in LONG),
     { node, as: 'long' },
   )
+  if (noAirflow === undefined) await step('wheels', collectWheels)
   await suites(['containers'], { wrapper, as: 'long (containers)' })
 }
 

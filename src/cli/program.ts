@@ -15,7 +15,7 @@ import { formatMainHelp } from './help.ts'
 import { IoCommand } from './io-command.ts'
 import { argumentsOf, optionsOf, missingRequiredOption, unusedOptions } from './parameters.ts'
 import { throwUsageError, unknownCommand } from './usage-errors.ts'
-import { readVersion } from '../base/system/version.ts'
+import { describeInstallation, readVersion } from '../base/system/version.ts'
 
 /** Called with the exit status when a command completes. */
 type Finish = (status: number) => void
@@ -33,9 +33,10 @@ interface Invocation {
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
   const only = chosenCommand(argv)
+  const version = argv.includes('--json') ? JSON.stringify(describeInstallation(), undefined, 2) : readVersion()
   const program = new IoCommand('plenum', io)
     .description("Manage Airflow's connections, variables and secrets in Vault.")
-    .version(readVersion(), '-V, --version', "print Plenum's version")
+    .version(version, '-V, --version', "print Plenum's version")
     .helpOption('-h, --help', 'show help')
     .showSuggestionAfterError(true)
   program.exitOverride((error) => throwUsageError(error, program))

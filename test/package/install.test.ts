@@ -9,11 +9,13 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { runUv } from '../../scripts/python.mjs'
 import { readFields, VaultClient } from '../../src/vault/index.ts'
 
 const root = join(import.meta.dirname, '../..')
 const work = mkdtempSync(join(tmpdir(), 'plenum install '))
 const repository = join(work, 'plenum.git')
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const VALUE = 'planted-exchange-key'
 
 interface Machine {
@@ -25,6 +27,13 @@ interface Machine {
 
 /** The installation methods. Each `install` returns the path of the installed program. */
 const WAYS: readonly { readonly way: string; readonly install: (machine: Machine) => Promise<string> }[] = [
+  {
+    way: 'uv tool install in a clone',
+    install: async ({ folder, clone }) => {
+      await runUv(['tool', 'install', clone()], { UV_TOOL_DIR: join(folder, 'tools'), UV_TOOL_BIN_DIR: folder })
+      return join(folder, 'plenum')
+    },
+  },
   {
     way: 'npm install in a clone, while the command installs and builds itself',
     install: async ({ clone, npm }) => {
@@ -49,7 +58,7 @@ const WAYS: readonly { readonly way: string; readonly install: (machine: Machine
       // case already tests.
       symlinkSync(join(root, 'node_modules'), join(cloned, 'node_modules'))
       await npm(cloned, 'pack', '--pack-destination', folder)
-      await npm(folder, 'install', '--global', './plenum-0.1.0.tgz')
+      await npm(folder, 'install', '--global', `./plenum-${version}.tgz`)
       return join(folder, 'global/bin/plenum')
     },
   },
@@ -97,9 +106,11 @@ describe('a clean machine', () => {
     mkdirSync(hub)
     writeFileSync(join(hub, '.env'), `EXCHANGE_KEY=${VALUE}\n`)
     const env = { PATH: process.env['PATH'], HOME: join(machine.folder, 'home') }
-    const plenum = (...args: readonly string[]): Promise<{ stderr: string }> =>
+    const plenum = (...args: readonly string[]): Promise<{ stdout: string; stderr: string }> =>
       promisify(execFile)(program, args, { cwd: hub, env })
 
+    const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: repository, encoding: 'utf8' }).trim()
+    expect(JSON.parse((await plenum('--version', '--json')).stdout)).toMatchObject({ version, commit })
     await plenum('import', 'env-file', '.env', '--project', 'trading', '--port', '0', '--yes')
     await plenum('up', '--detach', '--port', '0')
     try {

@@ -3,6 +3,7 @@
 import json
 import shutil
 import subprocess
+import sysconfig
 import tempfile
 import threading
 from contextlib import suppress
@@ -20,7 +21,8 @@ class Server:
     """The test server process. It exits when its stdin closes, so it does not outlive a killed pytest."""
 
     def __init__(self) -> None:
-        program = shutil.which("plenum")
+        # The wheel's command matches this plugin, and is not on PATH unless the environment is activated.
+        program = shutil.which("plenum", path=sysconfig.get_path("scripts")) or shutil.which("plenum")
         if program is None:
             raise PlenumError(
                 "`plenum` is not on PATH. Install Plenum as its docs/start/install.md describes, or add its folder to PATH."

@@ -1,6 +1,6 @@
 /** Decides how a timer or service starts Plenum, so that it still starts after Node or Plenum moved to another folder. */
 import { realpathSync } from 'node:fs'
-import { delimiter, dirname } from 'node:path'
+import { basename, delimiter, dirname } from 'node:path'
 import { isExecutable, programsOnPath } from '../../base/system/programs.ts'
 import { SYSTEM_PATH, SYSTEM_PROGRAM } from '../systemd/host.ts'
 import type { Invocation } from './timer.ts'
@@ -13,6 +13,8 @@ export const ENV_PROGRAM = '/usr/bin/env'
  * manager's shims.
  */
 export function withStableProgram<T extends Pick<Invocation, 'program' | 'env'>>(job: T, shell: NodeJS.ProcessEnv): T {
+  // The wheel's script passes its own path as Node's name. It finds both programs itself.
+  if (basename(process.argv0) === 'plenum') return { ...job, program: [process.argv0] }
   const [node = '', script = ''] = job.program
   const nodes = programsOnPath('node', { PATH: [shell['PATH'], dirname(node)].join(delimiter) })
   const plenums = programsOnPath('plenum', shell)

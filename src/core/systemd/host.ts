@@ -26,16 +26,25 @@ export async function runSystem(program: string, ...args: readonly string[]): Pr
   throw new CommandError('install-failed', visible(`\`${[program, ...args].join(' ')}\` ${failure}: ${reason}`))
 }
 
-/** Checks that this process can install a unit that starts Plenum. @throws {CommandError} */
-export async function requireSystemdHost(): Promise<void> {
+/**
+ * Checks that this process can install a unit, and that a unit with these properties can start Plenum.
+ * @throws {CommandError}
+ */
+export async function requireSystemdHost(...properties: readonly string[]): Promise<void> {
   if (!existsSync('/run/systemd/system'))
     throw unfit('this machine does not run systemd', 'run this command on a Linux host that boots systemd')
   if (process.getuid?.() !== 0) throw unfit('this command must run as root', 'run it again with sudo')
-  const { failure } = await trySystem('plenum', '--version')
+  await requireStartInUnit(...properties)
+}
+
+/** @throws {CommandError} */
+export async function requireStartInUnit(...properties: readonly string[]): Promise<void> {
+  const unit = ['Type=oneshot', ...properties].map((property) => `--property=${property}`)
+  const { failure } = await trySystem('systemd-run', '--collect', ...unit, ...SYSTEM_PROGRAM, '--version')
   if (failure !== undefined)
     throw unfit(
-      `a service cannot start Plenum: \`plenum --version\` ${failure} with PATH=${SYSTEM_PATH}`,
-      'install Node and Plenum for all users, for example with `npm install --global --prefix /usr/local TARBALL`',
+      `a service cannot start Plenum: \`plenum --version\` fails with ${[...properties, `PATH=${SYSTEM_PATH}`].join(', ')}`,
+      'install Plenum and its Python or Node for all users, outside /home and /root (docs/start/install.md#install-on-a-server)',
     )
 }
 

@@ -2,7 +2,7 @@
  * Writes a pipeline file, and declares in plenum.yaml which repository and branch may log in to Vault. Does not connect
  * to Vault.
  */
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import {
   isPlainName,
@@ -13,7 +13,15 @@ import {
   readEnvLayers,
   setValue,
 } from '../../hub/index.ts'
-import { APPROLE_VARIABLES, gitlabRootText, pipelineText, secretName, variablesOf } from './model/files.ts'
+import {
+  APPROLE_VARIABLES,
+  gitlabRootText,
+  type PipelineDescription,
+  pipelineText,
+  secretName,
+  variablesOf,
+  WHEEL_PATTERN,
+} from './model/files.ts'
 import { collidingNames, limitationsOf } from './model/limits.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -69,13 +77,13 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
         'use only letters, digits and _ . / -',
       )
   const edits = new FileEdits(open)
-  requireTarball(edits.text(join(root, 'package-lock.json')))
+  const source = sourceOfPlenum(root, edits.text(join(root, 'package-lock.json')))
   if (!approle) declare(open, edits, project, { system, repository, branch })
   const name = pipelineName(hub, { environment, project })
   const variables = [...variablesOf(hub, project), ...(approle ? APPROLE_VARIABLES : [])]
   requireDistinctSecrets(system, variables)
   const file = pipelineFile(system, name)
-  const text = pipelineText({ system, name, environment, project, branch, folder, approle, variables })
+  const text = pipelineText({ system, name, environment, project, branch, folder, source, approle, variables })
   const files = await replacing(edits, join(root, file), text, options)
   const main = system === 'gitlab' ? edits.text(join(root, '.gitlab-ci.yml')) : undefined
   if (main === '') files.set(join(root, '.gitlab-ci.yml'), gitlabRootText(name))
@@ -143,11 +151,17 @@ function warnOfLimits(
     warn(observer, text, hint, 'pipeline-limit')
 }
 
-function requireTarball(lock: string): void {
-  if (/"node_modules\/plenum":\s*\{[^{}]*"resolved":\s*"file:(?!\.\.|\/)[^"]+\.tgz"/.test(lock)) return
+function sourceOfPlenum(root: string, lock: string): PipelineDescription['source'] {
+  if (/"node_modules\/plenum":\s*\{[^{}]*"resolved":\s*"file:(?!\.\.|\/)[^"]+\.tgz"/.test(lock)) return 'tarball'
+  const vendor = join(root, 'vendor')
+  const names = statSync(vendor, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(vendor) : []
+  const wheels = names.filter((name) => /^plenum_cli-.*\.whl$/.test(name))
+  if (wheels.length > 1)
+    throw pipelineSetupError(`${wheels.length} files match ${WHEEL_PATTERN}`, 'keep one of them, for any platform')
+  if (wheels.length === 1) return 'wheel'
   throw pipelineSetupError(
-    'package-lock.json does not install Plenum from a tarball in this repository',
-    'run `npm pack` in a clone of Plenum, put the tarball in vendor/, and run `npm install --prefix . ./vendor/plenum-*.tgz`\nin the root of this repository. The package named plenum on npm is unrelated',
+    `this repository has no ${WHEEL_PATTERN}, and its package-lock.json does not install Plenum from a tarball`,
+    "copy Plenum's wheel to vendor/ in the root of this repository, and commit it\n`uv build --wheel` in a clone of Plenum builds the wheel",
   )
 }
 

@@ -1,6 +1,6 @@
 /** Finds the hub's timers and services on this machine whose program no longer exists. Runs nothing. */
-import { readdirSync, statSync } from 'node:fs'
-import { dirname, isAbsolute, join } from 'node:path'
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join } from 'node:path'
 import { visible } from '../../base/sensitive/index.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
@@ -11,6 +11,7 @@ import { SYSTEM_PATH } from '../../core/systemd/host.ts'
 import { type Finding, notChecked, problem } from '../../core/health/outcome.ts'
 
 const INSTALLED_IN = ['/etc/systemd/system', '/etc/cron.d']
+const MAX_SCRIPT_SIZE = 8192
 
 export function findBrokenUnits(hub: OpenHub, installedIn: readonly string[] = INSTALLED_IN): Finding[] {
   return [...installedIn, join(dirname(hub.hub.file), 'schedule')].flatMap((folder) =>
@@ -50,14 +51,31 @@ function missingPrograms({
   path = SYSTEM_PATH,
 }: UnitCommand): string[] {
   const isSearched = program === ENV_PROGRAM
+  const find = (name: string): string | undefined =>
+    path
+      .split(':')
+      .map((folder) => join(folder, name))
+      .find((file) => !isMissing(file))
+  const python = pythonOfWheel(isSearched ? find(second) : program)
   const files = isSearched ? (second === 'node' ? [third] : []) : [program, second]
-  const names = isSearched && ['node', 'plenum'].includes(second) ? [second, 'node'] : []
+  const names = isSearched && python === undefined && ['node', 'plenum'].includes(second) ? [second, 'node'] : []
   return [
-    ...names
-      .filter((name) => path.split(':').every((folder) => isMissing(join(folder, name))))
-      .map((name) => `\`${name}\` is not on its PATH`),
-    ...files.filter((file) => isAbsolute(file) && isMissing(file)).map((file) => `${file} no longer exists`),
+    ...names.filter((name) => find(name) === undefined).map((name) => `\`${name}\` is not on its PATH`),
+    ...[...files, python ?? '']
+      .filter((file) => isAbsolute(file) && isMissing(file))
+      .map((file) => `${file} no longer exists`),
   ]
+}
+
+/** Returns the interpreter if `file` is the wheel's script, which needs no Node on the PATH. */
+function pythonOfWheel(file: string | undefined): string | undefined {
+  if (file === undefined || basename(file) !== 'plenum') return undefined
+  // A version manager's shim can be a large binary.
+  const isScript = (stats: Stats): boolean => stats.isFile() && stats.size <= MAX_SCRIPT_SIZE
+  const text = unlessClosed(() => (isScript(statSync(file)) ? readFileSync(file, 'utf8') : ''), '')
+  if (!text.includes('from plenum_cli import')) return undefined
+  // pip and uv start Python through sh if its path is long or has a space.
+  return (/^'''exec' ['"]?(.*?)['"]? "\$0"/m.exec(text) ?? /^#!(\S+)/.exec(text))?.[1]
 }
 
 /** False if this user may not look, because the job may run as another user. */

@@ -4,8 +4,7 @@
  * The pipeline has three jobs. `check` has no access to Vault. `plan` can log in to Vault but cannot read secret
  * values. Only `apply` gets the secret values.
  *
- * Plenum is installed from a tarball in the repository, because the name `plenum` on npm belongs to an unrelated
- * package.
+ * Plenum is installed from a wheel or tarball in the repository, because it is in no package registry.
  */
 import { stringify } from 'yaml'
 import { type Hub, type Pipeline, pipelineFile, type PipelineScope } from '../../../hub/index.ts'
@@ -15,17 +14,31 @@ export interface PipelineDescription extends PipelineScope, Pick<Pipeline, 'syst
   readonly name: string
   /** The hub's folder, relative to the repository root. Empty if the hub is at the root. */
   readonly folder: string
+  readonly source: 'wheel' | 'tarball'
   readonly approle: boolean
   readonly variables: readonly string[]
 }
 
 export const APPROLE_VARIABLES = ['PLENUM_ROLE_ID', 'PLENUM_SECRET_ID'] as const
 
-const PLENUM = 'node_modules/.bin/plenum'
-const INSTALL = [
-  `node -e "assert.match(require('./package-lock.json').packages['node_modules/plenum'].resolved, /^file:/, 'Plenum has to come from its tarball')"`,
-  'npm ci --ignore-scripts --no-audit --no-fund',
-]
+/** Any platform's wheel works, because the jobs load no native code. */
+export const WHEEL_PATTERN = 'vendor/plenum_cli-*.whl'
+const UNPACKED = 'node_modules/.plenum-cli'
+
+const PACKAGES = {
+  tarball: {
+    plenum: 'node_modules/.bin/plenum',
+    install: [
+      `node -e "assert.match(require('./package-lock.json').packages['node_modules/plenum'].resolved, /^file:/, 'Plenum has to come from its tarball')"`,
+      'npm ci --ignore-scripts --no-audit --no-fund',
+    ],
+  },
+  // The job's own Node runs the wheel's contents, so nothing from a package registry gets near the secret values.
+  wheel: {
+    plenum: `node ${UNPACKED}/plenum_cli/package/bin/plenum.js`,
+    install: ['rm -rf node_modules', 'mkdir node_modules', `unzip -q ${WHEEL_PATTERN} -d ${UNPACKED}`],
+  },
+}
 
 /** Returns the variable names in the `env` references of one project, or of all projects. */
 export function variablesOf({ entries }: Hub, project: string | undefined): string[] {
@@ -63,13 +76,14 @@ function scopeOf({ environment, project, folder }: PipelineDescription): string 
 }
 
 function commandsOf(one: PipelineDescription, base: string): { check: string[]; plan: string; apply: string } {
-  const plan = `${PLENUM} ci plan ${scopeOf(one)} --base ${base}`
+  const { plenum } = PACKAGES[one.source]
+  const plan = `${plenum} ci plan ${scopeOf(one)} --base ${base}`
   // A team's pipeline skips `doctor`, so that other teams' findings cannot block it.
-  const doctor = one.project === undefined ? [`${PLENUM} doctor ${one.folder}`.trimEnd()] : []
+  const doctor = one.project === undefined ? [`${plenum} doctor ${one.folder}`.trimEnd()] : []
   return {
     check: [`${plan} --offline`, ...doctor],
     plan: `${plan} --comment${one.approle ? ' --offline' : ''}`,
-    apply: `${PLENUM} ci apply ${scopeOf(one)}${one.approle ? ' --approle' : ''}`,
+    apply: `${plenum} ci apply ${scopeOf(one)}${one.approle ? ' --approle' : ''}`,
   }
 }
 
@@ -85,7 +99,7 @@ function github(one: PipelineDescription): object {
     steps: [
       { uses: 'actions/checkout@v5', with: { 'fetch-depth': 2 } },
       { uses: 'actions/setup-node@v5', with: { 'node-version': 24, 'package-manager-cache': false } },
-      { name: 'Install Plenum', run: INSTALL.join('\n') },
+      { name: 'Install Plenum', run: PACKAGES[one.source].install.join('\n') },
       ...steps,
     ],
   })
@@ -121,7 +135,12 @@ function gitlab(one: PipelineDescription): object {
   const request = `${MERGE_REQUEST} && $CI_MERGE_REQUEST_TARGET_BRANCH_NAME == "${branch}"`
   // Do not inherit any cache, artifact or script from the repository's other jobs. Otherwise those jobs could inject
   // code that reads the secret values.
-  const common = { image: 'node:24-bookworm', inherit: { default: ['tags'] }, dependencies: [], before_script: INSTALL }
+  const common = {
+    image: 'node:24-bookworm',
+    inherit: { default: ['tags'] },
+    dependencies: [],
+    before_script: PACKAGES[one.source].install,
+  }
   const review = { stage: 'test', ...common, variables: { GIT_DEPTH: '0' } }
   return {
     [`${name}:check`]: { ...review, rules: [{ if: request }], script: commands.check },

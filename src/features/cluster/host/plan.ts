@@ -11,6 +11,7 @@ import {
   isUnitActive,
   membersOfGroup,
   requireFreePort,
+  requireStartInUnit,
   requireSystemdHost,
   SYSTEM_PATH,
   unfit,
@@ -51,13 +52,15 @@ export async function planServer(options: InstallOptions): Promise<ServerPlan> {
     )
   if (options.bundle !== undefined && hasSettings) throw settingsError()
   const given = options.bundle && parseBundle(options.bundle)
-  await requireSystemdHost()
+  await requireSystemdHost('ProtectHome=yes')
   const installed = readInstalledServer()
   const hasSingle = existsSync(SINGLE_SERVER.config)
   const present = installed?.server ?? (hasSingle ? 'plenum' : undefined)
   const server = given?.cluster.server ?? present ?? 'plenum'
   if (present !== undefined && present !== server)
     throw unfit(`this host already has ${present}.service`, 'use one host for each server')
+  // On a cluster node, only root runs Plenum.
+  if (server === 'plenum') await requireStartInUnit('User=nobody')
   if (server !== 'plenum' && hasSettings) throw settingsError()
   await requireOwnUnit(server, installed !== undefined)
 

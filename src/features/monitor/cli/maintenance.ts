@@ -43,7 +43,7 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
 }
 
 export async function join(flags: JoinFlags, screen: Screen): Promise<number> {
-  await requireSystemdHost()
+  await requireSystemdHost('User=nobody')
   const invitation = await readInvitation('maintenance', screen)
   return interruptible(async (signal) => {
     const changes = await previewJoin(invitation, signal)
