@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { embeddedOnly, field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 /**
- * Whether the tests run against the embedded server. OpenBao behaves differently in some cases, which
- * docs/contributing/server-api.md lists with the reasons.
+ * Whether the tests run against the embedded server. OpenBao behaves differently in some cases.
+ * docs/contributing/server-api.md lists the main ones.
  */
 const EMBEDDED = process.env['PLENUM_TEST_VAULT_ADDR'] === undefined
 

@@ -1,6 +1,6 @@
 /**
  * Short versions of the parts of `npm run soak` that detect data loss, for everyday runs. `server-kill.test.ts` runs
- * another part, and docs/contributing/reliability.md has the report of the full run. These tests use the built package, so run `npm
+ * another part, and docs/contributing/reliability.md describes the full run. These tests use the built package, so run `npm
  * run build` first.
  */
 import { expect, it } from 'vitest'

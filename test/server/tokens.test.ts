@@ -1,6 +1,6 @@
 /**
  * Tests tokens and token roles over HTTP, against the embedded server, OpenBao or Vault (see target.helper.ts). Each
- * test notes where a real server differs, and docs/contributing/server-api.md explains why.
+ * test notes where a real server differs, and docs/contributing/server-api.md lists the main differences.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
