@@ -3,7 +3,7 @@ import { sensitive } from '../../base/sensitive/index.ts'
 import { classifyName } from './index.ts'
 import { ROWS } from './names-and-values.helper.ts'
 
-/** The rows that are misclassified. A longer list means a higher error rate (docs/reference/import-sources.md#env-file). */
+/** The rows that are misclassified. */
 const MISSED: readonly string[] = []
 const TAKEN_FOR_SECRETS = ['PASSWORD_HASHERS', 'TOKENIZER']
 

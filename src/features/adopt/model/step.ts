@@ -4,7 +4,7 @@ import { CommandError } from '../../../base/findings/failure.ts'
 import { abridged } from '../../../base/text/plural.ts'
 
 export interface Step {
-  /** The category of the step. See docs/start/migrate.md for each one. */
+  /** The category of the step. */
   readonly kind:
     | 'wiring'
     | 'database'
