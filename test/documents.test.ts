@@ -323,8 +323,8 @@ describe('paths', () => {
  * Also finds registry addresses, which belong in each user's own settings.
  */
 function foreignIn(text: string): string[] {
-  const tools = String.raw`\b(?:npx|bunx|(?:npm|pnpm|yarn|bun) (?:install|i|add|ci|exec|x|dlx|create))`
-  const calls = new RegExp(String.raw`${tools}(?: +[^\s\x60|;&#]+)*? +plenum(?:@[^\s\x60'"]*)?(?![\w/-]|\.\w)`, 'g')
+  const tools = String.raw`\b(?:npx|bunx|uvx|(?:npm|pnpm|yarn|bun|pip[3x]?|uv(?: tool)?) (?:install|i|add|ci|exec|x|dlx|create))`
+  const calls = new RegExp(String.raw`${tools}(?: +[^\s\x60|;&#]+)*? +(?:pytest-)?plenum(?:-cli|-airflow)?(?:@[^\s\x60'"]*)?(?![\w/-]|\.\w)`, 'g')
   return [...(text.match(calls) ?? []), ...(text.match(/\bregistry\.(?:npmjs|yarnpkg)\.\w+/g) ?? [])]
 }
 
@@ -351,6 +351,8 @@ describe('the unrelated `plenum` package in the public registry', () => {
     'npm install plenum',
     'npm i -g plenum@latest',
     '`npm install --save-dev plenum`',
+    'uv tool install plenum-cli',
+    'pip install -U pytest-plenum==0.2.0',
     'npx plenum plan',
     'npx --yes plenum',
     'yarn add plenum.',
