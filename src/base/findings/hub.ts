@@ -186,7 +186,7 @@ export const HUB = {
   },
   'hub-type': {
     happened: 'a value has the wrong type, such as a string instead of a mapping',
-    fix: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#top-level-keys) for an example of every key',
+    fix: 'use the type shown in the message. See [plenum-yaml.md](plenum-yaml.md#top-level-keys) for every key',
   },
   'hub-unknown-key': {
     happened: 'a key is not valid in this position. It may be misspelled or incorrectly indented',

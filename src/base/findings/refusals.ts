@@ -23,7 +23,7 @@ export const REFUSALS = {
   'unsupported-operation': {
     status: 405,
     happened: 'the path does not support this HTTP method',
-    fix: 'use a method that [server-api.md](../contributing/server-api.md) lists for the path',
+    fix: "use the method that Vault's API documentation gives for the path",
   },
   'too-large': {
     status: 413,
