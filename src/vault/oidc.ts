@@ -4,12 +4,14 @@ import { requestVault } from './typed-request.ts'
 import type { VaultClient } from './client.ts'
 import { type LoginResult, loginResultOf } from './login.ts'
 import { encodeFolder } from './path.ts'
+import { VaultError } from './errors.ts'
 
 /** The callback URL that `plenum login` and `vault login` listen on for the browser's redirect. */
 export const CLI_CALLBACK = 'http://localhost:8250/oidc/callback'
 
 export interface OidcRequest {
   readonly mount: string
+  /** An empty string selects the auth method's default role. */
   readonly role: string
   /** The client nonce. Vault completes the login only if the callback request includes the same value. */
   readonly nonce: Sensitive<string>
@@ -29,6 +31,23 @@ export async function startOidcLogin(
     signal,
   })
   return body.at('data').at('auth_url').string()
+}
+
+/**
+ * Gives Vault the ID token from a provider that sends no code. Vault keeps it for `finishOidcLogin`, which reports
+ * whether it was accepted.
+ */
+export async function postIdToken(
+  client: VaultClient,
+  { mount }: OidcRequest,
+  state: string,
+  idToken: Sensitive<string>,
+): Promise<void> {
+  const body = sensitive({ state, id_token: idToken.reveal() })
+  await client.request('POST', `auth/${encodeFolder(mount)}/oidc/callback`, { body }).catch((error: unknown) => {
+    // Vault responds with a web page, even on success.
+    if (!(error instanceof VaultError && error.code === 'vault-malformed-answer')) throw error
+  })
 }
 
 /** Completes an OIDC login. Throws 'vault-bad-request' if the role does not accept the user. */

@@ -50,7 +50,32 @@ it('logs a member in through the browser, and uses the same method next time', a
   expect(await plenum('logout')).toMatchObject({ status: 0, stderr: expect.stringContaining('Logged out') })
 })
 
+it.each(['code', 'id_token'])(
+  "accepts a posted %s, with the mount's default role if the hub has none",
+  async (type) => {
+    await configureOidc(hub.target, issuer, type, { oidc_response_mode: 'form_post', oidc_response_types: type })
+    issuer.signInAs('sam@example.com', [])
+    const login = startPlenum(['login', '--oidc', '--mount', type], { cwd: hub.folder, env: { HOME: home } })
+    onTestFinished(() => void login.child.kill('SIGKILL'))
+    await vi.waitFor(() => expect(login.stderr()).toContain('Waiting for the browser'), 60_000)
+    const page = await (await fetch(/^http\S+/m.exec(login.stderr())?.[0] ?? '')).text()
+    const form = Array.from(page.matchAll(/name="(.+?)" value="(.+?)"/g), ([, name, value]) => `${name}=${value}`).join(
+      '&',
+    )
+    const post = (body: string) => fetch('http://127.0.0.1:8250/oidc/callback', { method: 'POST', body })
+    expect((await post(form.replace('state=', 'state=other'))).status).toBe(404)
+    expect((await post(`${form}&more=${'x'.repeat(300_000)}`)).status).toBe(404)
+    expect((await post(form)).status).toBe(200)
+    expect(await login.ended).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/default role[^]*as sam@example.com/),
+    })
+  },
+)
+
 it('reports a missing role or auth method', async () => {
+  await configureOidc(hub.target, issuer, 'bare', { default_role: '' })
+  expect((await plenum('login --oidc --mount bare')).stderr).toContain(`OIDC role plenum-${hub.name} is missing`)
   expect((await plenum('login --oidc-role none')).stderr).toContain('OIDC role none is missing')
   expect((await plenum('login --oidc --mount none')).stderr).toContain('no OIDC auth method at auth/none')
 })

@@ -44,7 +44,7 @@ export async function startOidcIssuer(): Promise<OidcIssuer> {
     if (person === undefined) return `${back.href}&error=access_denied`
     const code = randomUUID()
     codes.set(code, signer.token({ ...person, iss: address, aud: CLIENT, nonce: query.get('nonce') }))
-    return `${back.href}&code=${code}`
+    return `${back.href}&${query.get('response_type') === 'id_token' ? `id_token=${codes.get(code)}` : `code=${code}`}`
   }
 
   function redeem(form: string): object | undefined {
@@ -56,6 +56,8 @@ export async function startOidcIssuer(): Promise<OidcIssuer> {
   server.on('request', (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', address)
     void text(request).then((form) => {
+      if (searchParams.get('response_mode') === 'form_post')
+        return response.writeHead(200, { 'Content-Type': 'text/html' }).end(formPage(new URL(authorize(searchParams))))
       if (pathname === '/authorize') return response.writeHead(302, { Location: authorize(searchParams) }).end()
       const body = pathname === '/token' ? redeem(form) : documents[pathname]
       response.writeHead(body === undefined ? 400 : 200, { 'Content-Type': 'application/json' })
@@ -74,20 +76,31 @@ export async function startOidcIssuer(): Promise<OidcIssuer> {
   }
 }
 
+function formPage({ origin, pathname, searchParams }: URL): string {
+  const fields = Array.from(searchParams, ([name, value]) => `<input name="${name}" value="${value}">`).join('')
+  return `<body onload="document.forms[0].submit()"><form method="post" action="${origin}${pathname}">${fields}</form>`
+}
+
 /**
  * Enables `auth/oidc` and connects it to the issuer, as a Vault administrator would before Plenum is set up.
  * `changeGroup` then creates the hub's role and grants a group access.
  */
-export async function configureOidc(target: Pick<Target, 'request'>, { address }: OidcIssuer): Promise<void> {
+export async function configureOidc(
+  target: Pick<Target, 'request'>,
+  { address }: OidcIssuer,
+  mount = 'oidc',
+  config: object = {},
+): Promise<void> {
   const writes = {
-    'sys/auth/oidc': { type: 'oidc', config: { listing_visibility: 'unauth' } },
-    'auth/oidc/config': {
+    [`sys/auth/${mount}`]: { type: 'oidc', config: { listing_visibility: 'unauth' } },
+    [`auth/${mount}/config`]: {
       oidc_discovery_url: address,
       oidc_client_id: CLIENT,
       oidc_client_secret: randomUUID(),
       default_role: 'company',
+      ...config,
     },
-    'auth/oidc/role/company': {
+    [`auth/${mount}/role/company`]: {
       user_claim: 'email',
       groups_claim: 'groups',
       allowed_redirect_uris: ['http://localhost:8250/oidc/callback'],

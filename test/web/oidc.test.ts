@@ -54,4 +54,15 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
     token: String(field(made, 'auth', 'client_token')),
   })
   await reviewer.sees(`groupeditplenum-${hub.name}-edit-trading`)
+
+  // This mount has no role for the hub, and its provider responds with a form.
+  await configureOidc(hub.target, issuer, 'posted', { oidc_response_mode: 'form_post' })
+  await hub.target.request('DELETE', 'sys/auth/oidc')
+  await hub.target.request('POST', 'auth/posted/role/company', {
+    body: { allowed_redirect_uris: [`${address}/ui/dev/oidc/callback`] },
+  })
+  const colleague = await visit(`${address}/ui/`, { issuer: issuer.address })
+  await colleague.page.waitForLoadState('networkidle')
+  await colleague.press('SSO', 'Sign in')
+  await colleague.sees('member@example.com')
 })

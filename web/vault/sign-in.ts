@@ -103,12 +103,25 @@ export async function startSsoSignIn(env: string, mount: string, role: string, t
   const back = location.origin + addressOf(`${env}/oidc/callback`)
   const body = { role, redirect_uri: back, client_nonce: nonce }
   const response = await send<{ auth_url: string }>(env, 'POST', `auth/${mount}/oidc/auth_url`, { body }).catch(
-    expecting('denied', 'absent'),
+    (error: unknown) =>
+      role === hubIn(env).oidcRole && /role .* could not be found/.test(String(error))
+        ? ('no-role' as const)
+        : expecting('denied', 'absent')(error),
   )
+  // An empty role selects the auth method's default role.
+  if (response === 'no-role')
+    return startSsoSignIn(env, mount, '', to).catch((cause: unknown) => {
+      if (!String(cause).endsWith('missing role')) throw cause
+      throw new Error(`auth/${mount} has neither the role ${role} nor a default role. Enter another role.`, { cause })
+    })
   if (response === undefined) throw new Error(`SSO is not set up at auth/${mount} in ${env}. Choose another method.`)
   if (!/^https?:\/\//.test(response.data.auth_url))
     throw new Error(
-      `Vault returned no sign-in URL. Ask an administrator to check that the OIDC role ${role} exists and allows the redirect URI ${back}.`,
+      `Vault returned no sign-in URL. Ask an administrator to check that the ${role === '' ? 'default OIDC role' : `OIDC role ${role}`} exists and allows the redirect URI ${back}.`,
+    )
+  if (new URL(response.data.auth_url).searchParams.get('response_type') === 'id_token')
+    throw new Error(
+      `The web UI does not support the id_token response type of auth/${mount}. Run plenum login --oidc --print-token, and sign in with that token.`,
     )
   if (!store(PENDING_SSO_KEY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(

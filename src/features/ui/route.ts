@@ -11,6 +11,7 @@ export type Route =
   | { readonly kind: 'home' | 'health' }
   | { readonly kind: 'file'; readonly name: string }
   | { readonly kind: 'challenge' | 'signed-out'; readonly text: string }
+  | { readonly kind: 'sso-form'; readonly path: string }
   | ToVault
   | ToLocal
   | Refusal
@@ -47,6 +48,8 @@ export function routeOf({ method, url = '', headers }: Head, origins: readonly s
   if (url === '/healthz' && (method === 'GET' || method === 'HEAD')) return { kind: 'health' }
   const origin = origins.find((one) => new URL(one).host === headers.host?.toLowerCase())
   if (origin === undefined) return refused(403, `the web UI is only served at ${origins.join(' and ')}`)
+  // With `form_post`, the identity provider's page posts here. The reply is a redirect that any site could link to.
+  if (method === 'POST' && /^\/ui\/\w[\w.-]*\/oidc\/callback$/.test(url)) return { kind: 'sso-form', path: url }
   const site = headers['sec-fetch-site']
   // With `Referrer-Policy: no-referrer`, a browser may send `Origin: null` on same-origin requests.
   const from = headers.origin === 'null' && site === 'same-origin' ? origin : (headers.origin ?? origin)

@@ -27,6 +27,7 @@ import { noteSignedOut, readSignedOut } from './records.ts'
 import { refreshIndexes } from './refresh.ts'
 import { refusal, type Reply, send } from './reply.ts'
 import { routeOf } from './route.ts'
+import { redirectSsoForm } from './sso-form.ts'
 
 export interface ServeUiOptions extends UiAddressOptions {
   /** The folder with the web UI's files. Default: the files in this package. */
@@ -170,6 +171,8 @@ async function answer(site: Site, response: ServerResponse): Promise<Reply> {
       return { status: 302, body: '', headers: { location: '/ui/' } }
     case 'file':
       return route.name === 'hub.json' ? { status: 200, body: JSON.stringify(describe(site)) } : site.page(route.name)
+    case 'sso-form':
+      return redirectSsoForm(route.path, response.req)
     case 'challenge':
       return { status: 204, body: '', headers: { [SIGNATURE_HEADER]: site.announcement?.sign(route.text) } }
     case 'signed-out':

@@ -95,6 +95,13 @@ it('serves the static files, hub.json, and the app at each of its routes', async
   })
   for (const path of ['/ui/', '/ui/dev/connections/page.js', '/ui/dev/oidc/callback?code=a/../b'])
     expect((await ask(path, { headers: { 'Sec-Fetch-Site': 'cross-site' } })).body).toBe('the page')
+  const posted = {
+    method: 'POST',
+    headers: { Origin: 'https://sso.example.com' },
+    body: 'state=a&code=b%0A&id_token=c',
+  }
+  expect((await ask('/ui/dev/oidc/callback', posted)).headers.location).toBe('/ui/dev/oidc/callback?state=a&code=b%0A')
+  expect((await ask('/v1/auth/oidc/oidc/callback', posted)).status).toBe(403)
   expect(JSON.parse((await ask('/ui/hub.json')).body)).toEqual({
     hub: 'demo',
     mount: 'secret',

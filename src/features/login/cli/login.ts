@@ -65,13 +65,18 @@ async function authenticate(
   switch (method.kind) {
     case 'token':
       return tokenSession(at, (await readSecret('token', `Token for ${address}`, at, screen)).map(trim))
-    case 'oidc':
-      return oidcSession(at, method, async (url) => {
+    case 'oidc': {
+      const open = async (url: string): Promise<void> => {
         const isOpen = flags.open && (await openBrowser(url, screen.io.env))
         screen.sayAlways(`${isOpen ? 'Finish the login in your browser, or open' : 'Open this address in a browser'}:`)
         screen.sayAlways(url)
         screen.say('Waiting for the browser (Ctrl-C to cancel)')
-      })
+      }
+      if (flags.oidcRole !== undefined || method.role !== oidcRole(at.hub.hub)) return oidcSession(at, method, open)
+      return oidcSession(at, method, open, () =>
+        screen.say(`Using the default role of auth/${method.mount}, which has no role ${method.role}`),
+      )
+    }
     case 'password': {
       const question = `Password for ${method.name} at ${address}`
       return passwordSession(at, method, await readSecret('password', question, at, screen, flags.passwordFile))

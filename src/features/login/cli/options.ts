@@ -18,7 +18,7 @@ export const LOGIN_OPTIONS = {
   },
   '--oidc': { help: 'log in through a browser', conflicts: ['token'] },
   '--oidc-role <name>': {
-    help: "Vault's OIDC role (default: plenum-HUB)",
+    help: "Vault's OIDC role (default: plenum-HUB if it exists, or the mount's default role)",
     implies: { oidc: true },
     conflicts: ['invite', 'user', 'admin', 'token', 'passwordFile'],
   },
