@@ -35,7 +35,8 @@ const TABLE = parseTable({
   'airflow/db':
     'airflow base/system node:crypto node:fs node:os node:path node:stream node:timers/promises node:tls mysql2 node-sqlite3-wasm pg',
   'airflow/detect': 'airflow',
-  vault: 'node:crypto node:events node:fs node:fs/promises node:os node:path node:timers/promises undici',
+  vault:
+    'node:crypto node:events node:fs node:fs/promises node:net node:os node:path node:timers/promises node:tls undici',
   server: 'server/*',
   'server/audit': 'base/system node:dgram node:fs node:fs/promises node:net node:path node:timers/promises quick-lru',
   'server/auth': 'server/token node:crypto lru-cache',
@@ -92,9 +93,9 @@ const TABLE = parseTable({
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
-    'base/system core/apply core/plan core/records core/store hub server server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'base/system core/apply core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
-    'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub node:buffer node:crypto node:fs node:os node:path yaml zod',
+    'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub vault node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
   'core/systemd': 'base/system hub node:crypto node:fs node:net node:path zod',
   'core/verify': 'airflow core/access core/apply core/audit-log hub server/policy vault',
@@ -340,6 +341,7 @@ const STARTS_PROCESSES = {
   'base/system/program.ts': "a user's program gets the terminal and signals",
   'base/system/run.ts': 'is `run`',
   'core/runtime/service/temporary.ts': 'the container runs until its input closes, and must not get Ctrl-C',
+  'core/runtime/token-helper.ts': 'is synchronous, like the choice of credentials',
   'features/backup/sandbox-bridge.ts': 'is the text of a script that runs in a sandbox, without these modules',
   'features/backup/scratch-container.ts': 'the container and its connections last as long as their standard input',
   'features/cluster/local-cluster.ts': 'calls `ps` synchronously, as it reads /proc where that exists',

@@ -18,6 +18,10 @@ export interface VaultClientOptions {
   readonly deniedHint?: string | undefined
   /** A custom hint for 'vault-tls' errors from this server. Default: the generic hint. */
   readonly tlsHint?: string | undefined
+  /** A custom hint for 'vault-unreachable' errors from this server. Default: the generic hint. */
+  readonly unreachableHint?: string | undefined
+  /** The URL of a proxy, as in VAULT_PROXY_ADDR: `http`, `https` or `socks5`, with optional credentials. Default: none. */
+  readonly proxy?: string | Sensitive<string> | undefined
   /**
    * The addresses of other nodes in the same cluster. The client sends requests to the active node, and fails over to
    * another node if the active node is sealed or does not respond. Default: none.

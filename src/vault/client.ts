@@ -10,8 +10,8 @@
  * Unless a request sets `exactNumbers`, numbers are JavaScript numbers: integers above 2^53 lose digits, and `1.0`
  * becomes `1`.
  *
- * The client does not renew tokens (token providers log in again instead), ignores proxy environment variables, and
- * does not support HTTP/2. It reads no environment variables or files; see `environment.ts` and `certificates.ts`.
+ * The client does not renew tokens (token providers log in again instead), and does not support HTTP/2.
+ * It reads no environment variables or files; see `environment.ts` and `certificates.ts`.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { AdaptiveLimit } from '../base/concurrency/index.ts'
@@ -41,6 +41,7 @@ import {
 import type { Throttle } from './throttle.ts'
 import { NO_TOKEN, type TokenProvider } from './token-providers.ts'
 import { type ExchangeResponse, type Exchanger, ExchangeError, Transport } from './transport.ts'
+import { ProxyError } from './proxy.ts'
 
 /** A prepared request and the address of the node to send it to. */
 type AddressedRequest = Prepared & VaultCall
@@ -72,7 +73,7 @@ export class VaultClient implements LoginTransport {
   beforeWrite: ((path: string) => Promise<void>) | undefined
   readonly #addressFrom: string | undefined
   readonly #deniedHint: string | undefined
-  readonly #tlsHint: string | undefined
+  readonly #failureHints: Readonly<Partial<Record<VaultError['code'], string | undefined>>>
   readonly #addresses: readonly string[]
   readonly #tokens: TokenProvider
   readonly #sender: Sender
@@ -100,7 +101,7 @@ export class VaultClient implements LoginTransport {
     this.address = parseAddress(options.address)
     this.#addressFrom = options.addressFrom
     this.#deniedHint = options.deniedHint
-    this.#tlsHint = options.tlsHint
+    this.#failureHints = { 'vault-tls': options.tlsHint, 'vault-unreachable': options.unreachableHint }
     this.#addresses = [...new Set([this.address, ...(options.otherAddresses ?? []).map(parseAddress)])]
     if ((options.clientCert === undefined) !== (options.clientKey === undefined)) {
       throw badSetting('clientCert', 'a client certificate and its key must be specified together')
@@ -136,6 +137,7 @@ export class VaultClient implements LoginTransport {
       tlsServerName: options.tlsServerName,
       skipVerify: options.skipVerify ?? false,
       socketPath: options.socketPath,
+      proxy: options.proxy,
     })
   }
 
@@ -403,9 +405,14 @@ export class VaultClient implements LoginTransport {
     const text = redact(`${where}: cannot reach ${node}: ${failure.text}`)
     const { code, retryable } = failure
     const vaultError = new VaultError(code, text, call, { effect, cause: error.cause })
-    if (code === 'vault-tls' && this.#tlsHint !== undefined) vaultError.hint = this.#tlsHint
-    // A certificate error affects only this node, so another node may still work.
-    return { error: vaultError, retryable, elsewhere: retryable || code === 'vault-tls' }
+    const hint = this.#failureHints[code]
+    if (hint !== undefined) vaultError.hint = hint
+    // A certificate error or a proxy's rule may affect only this node, so another node may still work.
+    return {
+      error: vaultError,
+      retryable,
+      elsewhere: retryable || code === 'vault-tls' || error.cause instanceof ProxyError,
+    }
   }
 
   /** Returns the error for an aborted call: the caller's abort reason, or a 'vault-timeout' error. */

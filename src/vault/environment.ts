@@ -2,13 +2,14 @@
  * Parses the VAULT_* environment variables used by the Vault CLI. Pure. Certificate files are read separately, by
  * `readCertificates`.
  *
- * As in the Vault CLI, an empty variable counts as unset. Not supported: VAULT_AGENT_ADDR, VAULT_PROXY_ADDR,
- * VAULT_SRV_LOOKUP, VAULT_RATE_LIMIT, VAULT_WRAP_TTL, and OpenBao's BAO_* equivalents.
+ * As in the Vault CLI, an empty variable counts as unset. Not supported: VAULT_AGENT_ADDR, VAULT_SRV_LOOKUP,
+ * VAULT_RATE_LIMIT, VAULT_WRAP_TTL, and OpenBao's BAO_* equivalents.
  */
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 import { VaultUsageError } from './errors.ts'
 import { sumUnits } from '../base/text/duration.ts'
 import { parseBoolean } from '../base/text/boolean.ts'
+import { proxyOf } from './proxy.ts'
 
 export interface VaultEnvironment {
   readonly address: string | undefined
@@ -24,6 +25,8 @@ export interface VaultEnvironment {
   readonly skipVerify: boolean | undefined
   readonly timeoutMs: number | undefined
   readonly maxRetries: number | undefined
+  /** From VAULT_PROXY_ADDR or VAULT_HTTP_PROXY. It is validated only when a client uses it. */
+  readonly proxy?: Sensitive<string> | undefined
 }
 
 /** Parses the VAULT_* variables. Throws a VaultUsageError that identifies any invalid variable. */
@@ -43,6 +46,7 @@ export function readVaultEnvironment(env: NodeJS.ProcessEnv): VaultEnvironment {
     skipVerify: parseBool('VAULT_SKIP_VERIFY', read('VAULT_SKIP_VERIFY')),
     timeoutMs: parseSeconds('VAULT_CLIENT_TIMEOUT', read('VAULT_CLIENT_TIMEOUT')),
     maxRetries: parseCount('VAULT_MAX_RETRIES', read('VAULT_MAX_RETRIES')),
+    proxy: proxyOf(env),
   }
 }
 

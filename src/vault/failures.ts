@@ -5,6 +5,7 @@
  * For codes that are not in the tables, the message contains the code and the original error message.
  */
 import type { VaultErrorCode } from './errors.ts'
+import { ProxyError } from './proxy.ts'
 
 export interface Failure {
   readonly code: VaultErrorCode
@@ -76,6 +77,8 @@ const CLOSED: ReadonlySet<string> = new Set(['UND_ERR_DESTROYED', 'UND_ERR_CLOSE
  * the setting to correct if the address is wrong, such as `VAULT_ADDR`.
  */
 export function explainFailure(cause: unknown, sent: boolean, addressFrom = 'the address'): Failure {
+  if (cause instanceof ProxyError)
+    return { code: 'vault-unreachable', text: cause.message, retryable: cause.retryable, beforeEffect: true }
   const code = codeOf(cause)
   const tls = messageForCode(TLS, code)
   if (tls !== undefined)

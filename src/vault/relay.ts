@@ -40,7 +40,7 @@ export class Relay {
     this.#options = options
     const tls = { caCert, clientCert, clientKey, tlsServerName, skipVerify }
     const limits = { connections: CONNECTIONS, connectTimeoutMs: 10_000, maxResponseBytes: MAX_RESPONSE_BYTES }
-    this.#transport = new Transport({ ...tls, ...limits, now: Date.now })
+    this.#transport = new Transport({ ...tls, ...limits, proxy: options.proxy, now: Date.now })
   }
 
   /**

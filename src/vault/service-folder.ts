@@ -16,6 +16,7 @@ import { refusalFolderOf } from './login-guard.ts'
 import { afterCheck, appRoleToken } from './token-providers.ts'
 import { clusterIdsAt, readClusterId } from './cluster-id.ts'
 import { isListedVariable, type ListedVariable } from './listed-variables.ts'
+import { mayBeOwnServer, proxySettings } from './proxy.ts'
 
 export const SERVICE_FILE = 'service.json'
 
@@ -103,6 +104,7 @@ export async function folderConnection(
     skipVerify,
     timeoutMs,
     maxRetries,
+    ...(!mayBeOwnServer(address) && proxySettings(address, env)),
   }
 }
 

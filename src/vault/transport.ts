@@ -7,11 +7,15 @@
  * Invariants: at most `maxResponseBytes` of a response is held in memory. The size is checked while the response
  * streams in. Every failure reports whether the request may have been sent.
  *
- * The transport knows nothing about Vault, tokens or retries. It ignores proxy environment variables and does not
+ * The transport knows nothing about Vault, tokens or retries. It reads no environment variables and does not
  * decompress responses.
  */
-import type { Agent, Dispatcher } from 'undici'
+import type { Socket } from 'node:net'
+import type { ConnectionOptions } from 'node:tls'
+import type { Agent, buildConnector, Dispatcher } from 'undici'
+import type { Sensitive } from '../base/sensitive/index.ts'
 import type { Abortable } from './deadline.ts'
+import { loginRefused, parseProxy, proxyHeaders, type ProxyServer } from './proxy.ts'
 
 /** The size limit for a snapshot, used instead of `maxResponseBytes`. */
 const MAX_ARCHIVE_SIZE = 1024 ** 3
@@ -28,6 +32,7 @@ export interface TransportOptions {
   readonly tlsServerName: string | undefined
   readonly skipVerify: boolean
   readonly socketPath?: string | undefined
+  readonly proxy?: string | Sensitive<string> | undefined
   /** Returns the time in ms. It is used only to measure durations, so the clock can start at any value. */
   readonly now: () => number
 }
@@ -78,14 +83,29 @@ export class ExchangeError extends Error {
 
 export class Transport implements Exchanger {
   readonly #options: TransportOptions
+  readonly #proxy: ProxyServer | undefined
   #agent: Promise<Agent> | undefined
 
   constructor(options: TransportOptions) {
     this.#options = options
+    this.#proxy = options.proxy && options.socketPath === undefined ? parseProxy(options.proxy) : undefined
   }
 
   async exchange(exchange: Exchange): Promise<ExchangeResponse> {
-    this.#agent ??= openAgent(this.#options)
+    const proxy = this.#proxy
+    const { origin, path, headers } = exchange
+    if (proxy === undefined || needsTunnel(proxy, origin)) return this.#send(exchange)
+    const response = await this.#send({
+      ...exchange,
+      path: origin + path,
+      headers: { ...headers, ...proxyHeaders(proxy) },
+    })
+    if (response.status === 407) throw new ExchangeError('failed', false, loginRefused(proxy))
+    return response
+  }
+
+  async #send(exchange: Exchange): Promise<ExchangeResponse> {
+    this.#agent ??= openAgent(this.#options, this.#proxy)
     const agent = await this.#agent
     return new Promise((resolve, reject) => {
       const handler = new ExchangeHandler(exchange, this.#options, resolve, reject)
@@ -105,26 +125,56 @@ export class Transport implements Exchanger {
   }
 }
 
-async function openAgent(options: TransportOptions): Promise<Agent> {
+async function openAgent(options: TransportOptions, proxy: ProxyServer | undefined): Promise<Agent> {
   const { default: Agent } = await import('undici/lib/dispatcher/agent.js')
   const { caCert, clientCert, clientKey, tlsServerName, socketPath } = options
+  const direct = {
+    timeout: options.connectTimeoutMs,
+    rejectUnauthorized: !options.skipVerify,
+    minVersion: 'TLSv1.2',
+    ...(caCert === undefined ? {} : { ca: caCert }),
+    ...(clientCert === undefined ? {} : { cert: clientCert }),
+    ...(clientKey === undefined ? {} : { key: clientKey }),
+    ...(tlsServerName === undefined ? {} : { servername: tlsServerName }),
+    ...(socketPath === undefined ? {} : { socketPath }),
+  } as const
   return new Agent({
     connections: options.connections,
     // Disable undici's timeouts. Each call has its own deadline, and undici's shorter default timeouts would cut off a
     // slow response before that deadline.
     headersTimeout: 0,
     bodyTimeout: 0,
-    connect: {
-      timeout: options.connectTimeoutMs,
-      rejectUnauthorized: !options.skipVerify,
-      minVersion: 'TLSv1.2',
-      ...(caCert === undefined ? {} : { ca: caCert }),
-      ...(clientCert === undefined ? {} : { cert: clientCert }),
-      ...(clientKey === undefined ? {} : { key: clientKey }),
-      ...(tlsServerName === undefined ? {} : { servername: tlsServerName }),
-      ...(socketPath === undefined ? {} : { socketPath }),
-    },
+    connect: proxy === undefined ? direct : await proxyConnector(proxy, direct),
   })
+}
+
+/** As in the Vault CLI, an HTTP proxy forwards plaintext requests itself. Many allow CONNECT only to TLS ports. */
+function needsTunnel({ kind }: ProxyServer, origin: string): boolean {
+  return kind === 'socks5' || origin.startsWith('https:')
+}
+
+async function proxyConnector(
+  proxy: ProxyServer,
+  { timeout, ...tls }: ConnectionOptions & { readonly timeout: number },
+): Promise<buildConnector.connector> {
+  const { openTunnel } = await import('./tunnel.ts')
+  const { default: build } = await import('undici/lib/core/connect.js')
+  const startTls = build({ ...tls, timeout } as buildConnector.BuildOptions)
+  return (target, done) => {
+    const isTls = target.protocol === 'https:'
+    const to = { host: target.hostname, port: Number(target.port || (isTls ? 443 : 80)) }
+    let tunnel: Socket | undefined
+    openTunnel(proxy, needsTunnel(proxy, target.protocol) ? to : undefined, tls, timeout)
+      .then((httpSocket) => {
+        tunnel = httpSocket
+        return isTls ? startTls({ ...target, httpSocket }, done) : done(null, httpSocket)
+      })
+      .catch((error: unknown) => {
+        // `startTls` throws if the client's key does not match its certificate.
+        tunnel?.destroy()
+        done(error as Error, null)
+      })
+  }
 }
 
 /** Collects one response. The promise is settled once, and later undici events are ignored. */

@@ -7,3 +7,9 @@ declare module 'undici/lib/dispatcher/agent.js' {
 
   export = Agent
 }
+
+declare module 'undici/lib/core/connect.js' {
+  import { buildConnector } from 'undici'
+
+  export = buildConnector
+}

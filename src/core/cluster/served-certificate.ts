@@ -4,6 +4,8 @@ import { isIP } from 'node:net'
 import { type ConnectionOptions, connect, type PeerCertificate } from 'node:tls'
 import { hostOf, portOf } from './description.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
+import { parseProxy, ProxyError } from '../../vault/proxy.ts'
+import { openTunnel } from '../../vault/tunnel.ts'
 
 const TIMEOUT_MS = 10_000
 
@@ -18,7 +20,22 @@ export function isSame(served: Served, pem: string): boolean {
  * Returns the certificate served at `address`. Returns `refused` if it fails verification with `trust` (for example, it
  * has expired), and `silent` if the connection fails.
  */
-export function servedCertificate(address: string, trust: ConnectionOptions): Promise<Served> {
+export async function servedCertificate(
+  address: string,
+  trust: ConnectionOptions,
+  proxy?: Endpoint['connection']['proxy'],
+): Promise<Served> {
+  if (proxy === undefined) return shakeHands(address, trust)
+  try {
+    const to = { host: hostOf(address), port: portOf(address) }
+    return await shakeHands(address, { ...trust, socket: await openTunnel(parseProxy(proxy), to, trust, TIMEOUT_MS) })
+  } catch (error) {
+    if (error instanceof ProxyError) return 'silent'
+    throw error
+  }
+}
+
+function shakeHands(address: string, trust: ConnectionOptions): Promise<Served> {
   const host = hostOf(address)
   // A proxy selects its certificate by the SNI name, which `connect` does not send by default.
   const servername = trust.servername ?? (isIP(host) === 0 ? host : undefined)
@@ -43,12 +60,7 @@ export async function acceptedCertificate(
 ): Promise<PeerCertificate | undefined> {
   if (!address.startsWith('https:')) return undefined
   const { caCert: ca, clientCert: cert, clientKey: key, tlsServerName: servername, skipVerify } = connection
-  const served = await servedCertificate(address, {
-    ca,
-    cert,
-    key,
-    servername,
-    rejectUnauthorized: skipVerify !== true,
-  })
+  const trust = { ca, cert, key, servername, rejectUnauthorized: skipVerify !== true }
+  const served = await servedCertificate(address, trust, connection.proxy)
   return typeof served === 'string' ? undefined : served
 }

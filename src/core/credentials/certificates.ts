@@ -6,6 +6,7 @@ import { type ClusterFolder, describesCluster, readClusterFolder, readIfExists }
 import { servedCertificate } from '../cluster/served-certificate.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
+import { proxyOf } from '../../vault/proxy.ts'
 
 export interface CertificateFile extends Validity {
   /** `authority`, `client`, or the name of a node. */
@@ -21,7 +22,7 @@ export interface CertificateFile extends Validity {
  * @throws {CommandError}
  */
 export async function certificateFiles(
-  { hub, target, environment }: OpenHub,
+  { hub, target, environment, env }: OpenHub,
   isEnough: (copy: Validity) => boolean = () => false,
 ): Promise<CertificateFile[]> {
   if (target.kind !== 'remote') return []
@@ -29,7 +30,7 @@ export async function certificateFiles(
   const ofNodes = cluster?.nodes.map(async (node) => {
     const copy = read(node.name, join(cluster.path, node.name, 'node.pem'), true).slice(0, 1)
     const isAsked = describesCluster(cluster, [target.address]) && !copy.some(isEnough)
-    return isAsked ? ((await servedBy(cluster, node)) ?? copy) : copy
+    return isAsked ? ((await servedBy(cluster, node, env.all())) ?? copy) : copy
   })
   return [
     ...[...new Set([target.caCert, cluster?.caFile])].flatMap((file) =>
@@ -44,9 +45,13 @@ export async function certificateFiles(
 }
 
 /** Returns nothing for a node that is down, and undefined if the copy is the best that is known. */
-async function servedBy(cluster: ClusterFolder, node: ClusterNode): Promise<CertificateFile[] | undefined> {
+async function servedBy(
+  cluster: ClusterFolder,
+  node: ClusterNode,
+  env: NodeJS.ProcessEnv,
+): Promise<CertificateFile[] | undefined> {
   if (cluster.platform === 'compose') return undefined
-  const served = await servedCertificate(node.address, { ca: readIfExists(cluster.caFile) })
+  const served = await servedCertificate(node.address, { ca: readIfExists(cluster.caFile) }, proxyOf(env))
   if (served === 'refused') return undefined
   if (served === 'silent') return isOnLoopback(node) ? undefined : []
   if (isOnLoopback(node) && !isSelfRenewed(served.raw)) return undefined

@@ -47,8 +47,8 @@ export async function checkAirflowAddress({ session, watched }: CheckContext, is
 }
 
 async function faultAt({ endpoint, signal }: Session, address: string, timeoutMs: number): Promise<string | undefined> {
-  const { caCert } = endpoint.connection
-  const client = new VaultClient({ address, caCert, tokens: noToken, timeoutMs, maxRetries: 0 })
+  const { caCert, proxy } = endpoint.connection
+  const client = new VaultClient({ address, caCert, proxy, tokens: noToken, timeoutMs, maxRetries: 0 })
   try {
     return (await withClient(client, () => sealStatus(client, signal))).sealed ? 'leads to a sealed node' : undefined
   } catch (error) {

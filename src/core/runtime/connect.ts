@@ -12,14 +12,15 @@
  * In Plenum's pods, `backup`, `rotate` and `monitor` use the service account token instead of their files.
  *
  * "Its own files" are the role's credential files. `auth` means the credentials declared in plenum.yaml, by default
- * `~/.vault-token`. On the embedded server it means the operator's AppRole, and on the compose service the machine login.
+ * the token of `vault login` (token helper or `~/.vault-token`). On the embedded server it means the operator's AppRole,
+ * and on the compose service the machine login.
  *
  * An expired session makes an interactive command fail. A job must keep working when a user's session on the same
  * machine expires, so jobs skip expired sessions. They also skip sessions for the embedded server.
  *
  * Invariant: role files, Kubernetes or JWT tokens and `auth` credentials are sent only to a server that passes
- * `requireOwnServer`. A session is used only for the addresses that it was created for. VAULT_TOKEN and
- * `~/.vault-token` are sent to any VAULT_ADDR, as with the `vault` command, unless that address is the Vault of another
+ * `requireOwnServer`. A session is used only for the addresses that it was created for. VAULT_TOKEN and the token of
+ * `vault login` are sent to any VAULT_ADDR, as with the `vault` command, unless that address is the Vault of another
  * environment.
  */
 import { existsSync } from 'node:fs'
@@ -56,7 +57,7 @@ import { type CredentialFiles, type Credentials, readCredentials } from './crede
 import { type Endpoint, openClient } from './endpoint.ts'
 import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
 import { refuseOtherEnvironment, requireOwnServer, type ServerCheck } from './own-server.ts'
-import { homeOf } from './process-env.ts'
+import { envSourceOf, homeOf, type ProcessEnvSource } from './process-env.ts'
 import { isReadable, requireCredentials, roleFiles, platformTokenHint } from './role-files.ts'
 import { readSession, type SavedSession } from './saved-session.ts'
 import { machineCredentials, readSealKey } from './service/login.ts'
@@ -64,6 +65,7 @@ import { MACHINE_LOGIN } from './service/names.ts'
 import { requirePublisher } from './service/running.ts'
 import { servicePaths } from './service/store.ts'
 import { sessionTokens } from './session-tokens.ts'
+import { helperTokens, lastHelperResult } from './token-helper.ts'
 
 /** A command that can run unattended and has its own role. */
 export type Job = 'sync' | keyof typeof TIMER
@@ -104,13 +106,15 @@ export function tokensFor(hub: OpenHub, options: ConnectOptions): TokenProvider 
 }
 
 /** Where the credentials for `as: 'operator'` come from. */
-export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'token-file'
+export type LoginSource = 'VAULT_TOKEN' | 'session' | 'embedded' | 'auth' | 'token-helper' | 'token-file'
 
+/** Runs no program, so it reports `token-helper` only after `connect` has got a token from the helper. */
 export function loginSource(hub: OpenHub, endpoint: Endpoint, env: NodeJS.ProcessEnv = hub.env.all()): LoginSource {
   if ((hub.onlyToken ?? readVaultEnvironment(env).token) !== undefined) return 'VAULT_TOKEN'
   if (readSession(hub, endpoint) !== undefined) return 'session'
   if (endpoint.storeId !== undefined) return 'embedded'
-  return hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient' ? 'auth' : 'token-file'
+  if (hub.target.kind === 'remote' && hub.target.auth.kind !== 'ambient') return 'auth'
+  return lastHelperResult(hub.env, endpoint).token === undefined ? 'token-file' : 'token-helper'
 }
 
 /**
@@ -138,13 +142,23 @@ export function usesOwnRole(hub: OpenHub, job: Job, endpoint: Endpoint): boolean
  * Uses VAULT_TOKEN or, if that is not set, the token saved by `vault login`.
  * @throws {CommandError} if neither exists.
  */
-export function ambientTokens(env: NodeJS.ProcessEnv, hub?: OpenHub): TokenProvider {
+export function ambientTokens(env: NodeJS.ProcessEnv, endpoint: Endpoint): TokenProvider {
   const { token } = readVaultEnvironment(env)
-  if (token !== undefined) return staticToken(token)
-  const file = join(homeOf(env), '.vault-token')
-  if (existsSync(file)) return fileToken(file)
-  if (hub === undefined) throw new CommandError('token-missing', 'no Vault token found', { hint: 'set VAULT_TOKEN' })
-  throw new CommandError('token-missing', `not logged in to ${hub.environment}`, {
+  return token === undefined ? vaultLoginTokens(envSourceOf({ processEnv: env }), endpoint) : staticToken(token)
+}
+
+/** Unlike the `vault` command, falls back to `~/.vault-token` if the token helper fails or has no token. */
+function vaultLoginTokens(env: ProcessEnvSource, endpoint: Endpoint, hub?: OpenHub): TokenProvider {
+  const fromHelper = helperTokens(env, endpoint)
+  if (fromHelper !== undefined) return fromHelper
+  const { problem } = lastHelperResult(env, endpoint)
+  const file = join(homeOf(env.all()), '.vault-token')
+  if (existsSync(file))
+    return { ...fileToken(file), deniedHint: problem && `~/.vault-token was used, because ${problem}` }
+  const why = problem === undefined ? '' : `: ${problem}`
+  if (hub === undefined)
+    throw new CommandError('token-missing', `no Vault token found${why}`, { hint: 'set VAULT_TOKEN' })
+  throw new CommandError('token-missing', `not logged in to ${hub.environment}${why}`, {
     hint: `run \`${commandLineFor('login', hub)}\`, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
   })
 }
@@ -241,8 +255,7 @@ function operatorTokens(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint, 
   if (storeId !== undefined)
     return kind === 'service' ? serviceTokens(hub, storeId, address) : embeddedTokens(hub, storeId)
   const { target } = hub
-  if (target.kind !== 'remote' || target.auth.kind === 'ambient')
-    return own(ambientTokens({ HOME: hub.env.get('HOME') }, hub))
+  if (target.kind !== 'remote' || target.auth.kind === 'ambient') return own(vaultLoginTokens(hub.env, endpoint, hub))
   const { auth } = target
   if (auth.kind === 'token') return guarded(hub, endpoint, staticToken(credential(hub, 'token', auth.token)))
   const roleId = credential(hub, 'approle.role_id', auth.roleId)

@@ -28,6 +28,7 @@ import type { RunningServer } from './server-file.ts'
 import { findRunningService, serviceNotRunning } from './service/running.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { requireVaultConsent, vaultRequest } from './vault-consent.ts'
+import { mayBeOwnServer, proxySettings } from '../../vault/proxy.ts'
 
 export type { Endpoint }
 
@@ -114,6 +115,7 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
       otherAddresses,
       namespace,
       ...(await readCertificates(files, names)),
+      ...((declared !== undefined || !mayBeOwnServer(address)) && proxySettings(address, env)),
       ...(env[CRON_JOB_VARIABLE] && { tlsHint: JOB_TLS }),
       ...(env[DEPLOYMENT_VARIABLE] && {
         tlsHint: `check \`ca_cert\` in plenum.yaml, ${REDEPLOY}`,
@@ -163,7 +165,13 @@ export async function endpointAt(address: string, source: string, env: NodeJS.Pr
   const vault = readVaultEnvironment(env)
   requireUrl(address, source)
   const { namespace, caCertFile } = vault
-  const connection = { address, namespace, ...(await readCertificates(vault)), ...sharedSettings(vault, source) }
+  const connection = {
+    address,
+    namespace,
+    ...(await readCertificates(vault)),
+    ...sharedSettings(vault, source),
+    ...(!mayBeOwnServer(address) && proxySettings(address, env)),
+  }
   return { kind: 'remote', address, source, storeId: undefined, namespace, caCertFile, connection }
 }
 

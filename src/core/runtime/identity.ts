@@ -82,6 +82,7 @@ export const SOURCES: Readonly<Record<LoginSource, string>> = {
   session: 'plenum login',
   embedded: "Plenum's credentials on this machine",
   auth: '`auth` in plenum.yaml',
+  'token-helper': 'the token helper',
   'token-file': '~/.vault-token',
 }
 

@@ -13,6 +13,7 @@ import type { Preview } from '../runtime/preview.ts'
 import { homeOf } from '../runtime/process-env.ts'
 import type { Scheduler } from './periods.ts'
 import { variablesFile } from './timer.ts'
+import { findHelper } from '../runtime/token-helper.ts'
 
 export interface TimerLogin {
   /**
@@ -51,6 +52,7 @@ export function requireTimerLogin(
   const file = variablesFile(name)
   if (mayExist(file)) return needs(`a valid VAULT_TOKEN in ${file}`)
   if (existsSync(join(homeOf(env.all()), '.vault-token'))) return needs('a valid token in ~/.vault-token')
+  if (findHelper(env.all()).program !== undefined) return needs('a valid token from the token helper, without a prompt')
   throw new CommandError(
     'token-missing',
     `the ${noun} was not written, because it has no Vault credentials for environment ${environment}`,

@@ -20,6 +20,7 @@ import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import { dockerOf } from '../runtime/service/docker.ts'
+import { proxyOf } from '../../vault/proxy.ts'
 
 export interface WrittenSchedule {
   readonly name: string
@@ -41,6 +42,7 @@ const INHERITED_VARIABLES = [
   'PLENUM_VAULT',
   'VAULT_ADDR',
   'VAULT_CACERT',
+  'VAULT_CONFIG_PATH',
   'VAULT_NAMESPACE',
   'AWS_REGION',
   'AWS_DEFAULT_REGION',
@@ -69,7 +71,7 @@ export async function scheduleJob(
   observer: Observer,
 ): Promise<WrittenSchedule & Pick<PlannedFiles, 'notes'>> {
   const name = jobName(hub, job.name)
-  const env = { ...pick(hub.env.all(), INHERITED_VARIABLES), ...dockerVariables(hub) }
+  const env = { ...pick(hub.env.all(), INHERITED_VARIABLES), ...dockerVariables(hub), ...proxyVariable(hub.env.all()) }
   const given = { ...job, name, env, folder: process.cwd(), user: userInfo().username }
   const timer = scheduler === 'kubernetes' ? given : withStableProgram(given, hub.env.all())
   requireSchedulable(timer)
@@ -84,7 +86,11 @@ async function planTimer(hub: OpenHub, scheduler: 'systemd' | 'cron', timer: Kub
   const wouldIssue = (await login?.setUp?.(undefined, timer.preview)) === true
   return {
     texts: timerFiles(scheduler, timer),
-    warning: wouldIssue ? undefined : requireTimerLogin(hub, scheduler, name, login),
+    warning: withProxyWarning(
+      wouldIssue ? undefined : requireTimerLogin(hub, scheduler, name, login),
+      name,
+      hub.env.all(),
+    ),
     notes:
       variables.length > 0
         ? []
@@ -127,13 +133,13 @@ export function scheduleService(
     user,
     isRoot: uid === 0,
     folder: process.cwd(),
-    env: { ...pick(processEnv, INHERITED_SERVICE_VARIABLES), ...dockerVariables(hub) },
+    env: { ...pick(processEnv, INHERITED_SERVICE_VARIABLES), ...dockerVariables(hub), ...proxyVariable(processEnv) },
     reads: [...job.reads, ...named, ...job.program],
     needsVariables: variables.length > 0,
   }
   const service = withStableProgram(given, processEnv)
   requireSchedulable({ ...service, args: [...job.args, job.summary, ...job.writable] })
-  const warning = hub && requireTimerLogin(hub, 'systemd', name, login, 'service')
+  const warning = withProxyWarning(hub && requireTimerLogin(hub, 'systemd', name, login, 'service'), name, processEnv)
   const parent = hub === undefined ? service.folder : dirname(hub.hub.file)
   for (const path of newFolders)
     if (preview === undefined) makePrivateFolder(path)
@@ -146,6 +152,18 @@ function dockerVariables(hub: OpenHub | undefined): Record<string, string> {
   if (hub?.target.kind !== 'service') return {}
   const folders = new Set([dirname(dockerOf(hub).program), '/usr/local/bin', '/usr/bin', '/bin'])
   return { ...pick(hub.env.all(), ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG']), PATH: [...folders].join(':') }
+}
+
+/** Anyone can read a unit, so it gets the proxy's URL only if that has no credentials. */
+function proxyVariable(env: NodeJS.ProcessEnv): Record<string, string> {
+  const url = proxyOf(env)?.reveal()
+  return url === undefined || url.includes('@') ? {} : { VAULT_PROXY_ADDR: url }
+}
+
+function withProxyWarning(warning: string | undefined, name: string, env: NodeJS.ProcessEnv): string | undefined {
+  if (proxyOf(env)?.reveal().includes('@') !== true) return warning
+  const text = `the proxy's URL has credentials, so it was not copied: put VAULT_PROXY_ADDR in ${variablesFile(name)}`
+  return warning === undefined ? text : `${warning}; ${text}`
 }
 
 function pick(env: NodeJS.ProcessEnv, names: readonly string[]): Record<string, string> {

@@ -27,6 +27,7 @@ import { run } from '../../base/system/run.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
+import { proxyOf } from '../../vault/proxy.ts'
 
 /** OpenBao checks for new certificate files every 30 s. */
 const TIMEOUT_MS = 60_000
@@ -72,7 +73,7 @@ async function renewNode(
   signal?.throwIfAborted()
   const { name, address } = node
   const home = join(folder.path, name)
-  const served = await servedBy(folder, node)
+  const served = await servedBy(folder, node, options)
   const file = join(home, 'node.pem')
   const own = force ? undefined : renewedByNode(served, file)
   if (own !== undefined) {
@@ -115,7 +116,7 @@ async function renewNode(
     }
     if (deploy !== undefined) await runDeploy(deploy, node, home, processEnvOf(options))
     else if (pid !== undefined) process.kill(pid, 'SIGHUP')
-    const isServed = async () => isSame(await servedBy(folder, node), certificate)
+    const isServed = async () => isSame(await servedBy(folder, node, options), certificate)
     if (!(await waitUntil({ waitMs: wait, intervalMs: 200, signal }, isServed)))
       throw new CommandError(code, message, { hint: "check the node's log; the remaining nodes were not changed" })
   }
@@ -174,8 +175,8 @@ export async function currentCertificate(
   return { stored: tls.certificate, certificate }
 }
 
-function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode): Promise<Served> {
-  return servedCertificate(address, { ca: readExistingKeyFile(caFile) })
+function servedBy({ caFile }: ClusterFolder, { address }: ClusterNode, options: CertificateOptions): Promise<Served> {
+  return servedCertificate(address, { ca: readExistingKeyFile(caFile) }, proxyOf(processEnvOf(options)))
 }
 
 async function runDeploy(

@@ -23,7 +23,8 @@ export async function withVaultFacts(facts: Facts, address: string, env: NodeJS.
     throw new CommandError('doctor-not-asked', 'no project file specifies which Vault folders Airflow reads', {
       hint: 'omit --address; if the project has a plenum.yaml, run `plenum verify` to check Vault',
     })
-  const client = openClient(await endpointAt(address, '--address', env), ambientTokens(env))
+  const endpoint = await endpointAt(address, '--address', env)
+  const client = openClient(endpoint, ambientTokens(env, endpoint))
   try {
     const secrets = (await Promise.all(folders.map((folder) => secretsIn(client, folder)))).flat()
     return {

@@ -7,6 +7,8 @@ import { fileToken, newPace, VaultClient } from '../../vault/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import type { ImportOptions } from './options.ts'
 import { reading } from './reading.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { mayBeOwnServer, proxySettings } from '../../vault/proxy.ts'
 
 /**
  * Returns a client for the source Vault. Returns undefined if no address was passed, in which case the import reads the
@@ -25,6 +27,7 @@ export async function otherVault(options: ImportOptions): Promise<VaultClient | 
     tokens: fileToken(fromTokenFile),
     namespace: fromNamespace,
     pace: newPace(),
+    ...(!mayBeOwnServer(fromAddress) && proxySettings(fromAddress, processEnvOf(options))),
     caCert:
       fromCaCert === undefined ? undefined : reading(fromCaCert, () => decodeLossy({ bytes: readBytes(fromCaCert) })),
   })

@@ -6,14 +6,21 @@ import { type Identity, identify, SOURCES } from '../../core/runtime/identity.ts
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { servingEndpoint } from '../../core/runtime/serving-endpoint.ts'
-import { silent } from '../../core/runtime/observer.ts'
+import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
+import { lastHelperResult } from '../../core/runtime/token-helper.ts'
 
 /** @throws {CommandError | VaultError} if there are no credentials, or Vault rejects them */
-export async function whoAmI(hub: OpenHub, signal: AbortSignal): Promise<Identity & { readonly address: string }> {
+export async function whoAmI(
+  hub: OpenHub,
+  signal: AbortSignal,
+  observer: Observer = silent,
+): Promise<Identity & { readonly address: string }> {
   const endpoint = await servingEndpoint(hub, { observer: silent, signal })
   const identity = await withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
     unlessDenied(() => identify(hub, endpoint, client, signal)),
   )
+  const { problem } = lastHelperResult(hub.env, endpoint)
+  if (problem !== undefined) warn(observer, problem)
   if (identity !== 'hidden') return { ...identity, address: endpoint.address }
   const source = loginSource(hub, endpoint)
   throw new CommandError(

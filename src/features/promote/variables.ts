@@ -10,6 +10,7 @@ import type { Sensitive } from '../../base/sensitive/index.ts'
 import { readVaultEnvironment } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { proxyOf } from '../../vault/proxy.ts'
 
 type Known = Pick<OpenHub, 'environment' | 'target'>
 type Remote = Extract<Known['target'], { kind: 'remote' }>
@@ -38,7 +39,11 @@ export function variablesFor(
     return meant.length === 1
       ? env
       : { ...env, VAULT_NAMESPACE: undefined, ...(takesAmbient ? {} : { VAULT_TOKEN: undefined }) }
-  const tuning = { VAULT_CLIENT_TIMEOUT: env['VAULT_CLIENT_TIMEOUT'], VAULT_MAX_RETRIES: env['VAULT_MAX_RETRIES'] }
+  const tuning = {
+    VAULT_CLIENT_TIMEOUT: env['VAULT_CLIENT_TIMEOUT'],
+    VAULT_MAX_RETRIES: env['VAULT_MAX_RETRIES'],
+    VAULT_PROXY_ADDR: proxyOf(env)?.reveal(),
+  }
   if (!takesAmbient) return tuning
   // Pass the token from `plenum login` explicitly. If the client looked it up and found it about to expire, the client
   // could use ~/.vault-token instead.

@@ -21,7 +21,6 @@ import { withVault } from '../../core/runtime/with-vault.ts'
 /** @throws {CommandError} if the user has no personal token */
 export async function withOwnLogin(hub: OpenHub, project: string, observer: Observer): Promise<FoundService> {
   const endpoint = await endpointOf(hub)
-  const source = loginSource(hub, endpoint)
   const missing = `project ${project} has no credentials on this machine`
   if (usesAppRole(hub, endpoint))
     throw new CommandError('credentials-missing', missing, {
@@ -30,6 +29,7 @@ export async function withOwnLogin(hub: OpenHub, project: string, observer: Obse
   // Refuses another environment's Vault. `followSecrets` needs a client that it can close.
   await withVault({ hub, endpoint, observer, readOnly: true, work: async () => undefined })
   const client = connect(hub, { as: 'operator', endpoint })
+  const source = loginSource(hub, endpoint)
   warn(observer, `${missing}; using your personal token instead (from ${SOURCES[source]})`, undefined, 'own-login')
   const declared = declaredService(hub.hub, project)
   return {

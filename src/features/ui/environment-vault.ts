@@ -30,6 +30,7 @@ import { usesEmbedded, usesService, usesLocalVault } from '../../core/runtime/wi
 import type { UiEnvironment } from '../../hub/ui-format.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { addressAt } from '../../core/runtime/ports.ts'
+import { proxyOf } from '../../vault/proxy.ts'
 
 export type Vaults = ReadonlyMap<string, EnvironmentVault>
 
@@ -55,7 +56,9 @@ export interface ConnectedVault extends Connection {
  */
 export function vaultsOf(chosen: OpenHub, isLocal: boolean, observer: Observer): Vaults {
   const variables = Object.entries(chosen.env.all()).filter(([name]) => !/^(?:VAULT|BAO|PLENUM_VAULT)_/.test(name))
-  const env = envSourceOf({ processEnv: Object.fromEntries(variables) })
+  // The proxy belongs to this machine's network, not to one Vault.
+  const proxy = proxyOf(chosen.env.all())?.reveal()
+  const env = envSourceOf({ processEnv: { ...Object.fromEntries(variables), VAULT_PROXY_ADDR: proxy } })
   // A pod has only its own environment's CA, and staging's ingress must not lead to production's Vault.
   const served = [...chosen.hub.environments].filter(
     ([name]) => name === chosen.environment || !chosen.env.get(DEPLOYMENT_VARIABLE),
@@ -104,7 +107,7 @@ export class EnvironmentVault {
     this.#isLocal = isLocal
     this.#store = isLocal && usesEmbedded(hub) ? new BorrowedStore(hub, observer) : undefined
     this.#env = { ...hub.env.all() }
-    const { token: _, ...given } = readVaultEnvironment(this.#env)
+    const { token: _, proxy, ...given } = readVaultEnvironment(this.#env)
     const declared = hub.target.kind === 'remote' ? hub.target : undefined
     const place = usesEmbedded(hub)
       ? hub.run.home
@@ -112,7 +115,9 @@ export class EnvironmentVault {
         ? ['service', hub.hub.folder]
         : [given.address ?? declared?.address, given.namespace ?? declared?.namespace]
     this.id = digest([hub.hub.name, hub.environment, place])
-    this.fingerprint = usesLocalVault(hub) ? this.id : digest([this.id, given])
+    // The fingerprint is stored, so it must not depend on the proxy's password.
+    const route = proxy?.reveal().split('@').at(-1)
+    this.fingerprint = usesLocalVault(hub) ? this.id : digest([this.id, { ...given, proxy: route }])
   }
 
   describe(): UiEnvironment {

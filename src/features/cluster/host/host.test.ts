@@ -155,7 +155,11 @@ it("ignores the operator's copy of a certificate that the host renews, unless th
   onTestFinished(() => void server.close())
   await once(server, 'listening')
 
-  const listed = await certificateFiles({ ...hub, target: { kind: 'remote', address: `https://${place}` } })
+  const listed = await certificateFiles({
+    ...hub,
+    env: { all: () => ({}) },
+    target: { kind: 'remote', address: `https://${place}` },
+  })
   expect(listed.filter(({ isOfNode }) => isOfNode)).toMatchObject([validityOf(cert)])
   const deploy = 'exit 7'
   expect(await renewCertificates(folder, { deploy })).toMatchObject({ nodes: [{ renewed: false }], problems: [] })

@@ -14,7 +14,7 @@ const METHODS = { password: 'password', oidc: 'OIDC', approle: 'AppRole', jwt: '
 
 export async function whoami(options: GlobalOptions, screen: Screen): Promise<number> {
   const hub = openHub(options, screen, 'unchecked')
-  const identity = await interruptible((signal) => whoAmI(hub, signal))
+  const identity = await interruptible((signal) => whoAmI(hub, signal, screen))
   const rows = [
     ['User', describeHolder(identity)],
     ['Vault', `${identity.address} (environment ${hub.environment})`],

@@ -40,10 +40,11 @@ async function targetOf(options: StatusFlags, screen: Screen): Promise<Target> {
   const named = address ?? env['VAULT_ADDR'] ?? ''
   if (named !== '') {
     const endpoint = await endpointAt(named, address === undefined ? 'VAULT_ADDR' : '--address', env)
-    return { endpoint, tokens: () => ambientTokens(env) }
+    return { endpoint, tokens: () => ambientTokens(env, endpoint) }
   }
   if (options.hub === undefined && nearestHub() === undefined) {
-    return { endpoint: await endpointAt(DEFAULT_ADDRESS, 'the default address', env), tokens: () => ambientTokens(env) }
+    const endpoint = await endpointAt(DEFAULT_ADDRESS, 'the default address', env)
+    return { endpoint, tokens: () => ambientTokens(env, endpoint) }
   }
   const hub = openHub(options, screen, 'unchecked')
   const endpoint = await endpointOf(hub)
