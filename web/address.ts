@@ -10,7 +10,7 @@ export const FOLDERS = { connection: 'connections', variable: 'variables', secre
 
 /** The single-use tokens from a link's fragment. They are removed from the URL before the first request. */
 const fragment = new URLSearchParams(location.hash.slice(1))
-if (location.hash.startsWith('#wrap')) history.replaceState(history.state, '', here())
+if (/^#(?:wrap|id_token)/.test(location.hash)) history.replaceState(history.state, '', here())
 
 /**
  * Returns the wrapping token for `env` from the link that opened this page. Each token is returned only once, and later
@@ -21,6 +21,11 @@ export function takeWrapped(env?: string): string | null {
   const taken = fragment.get(name)
   fragment.delete(name)
   return taken
+}
+
+/** The ID token from an identity provider that sends no code, or an empty string. */
+export function idToken(): string {
+  return fragment.get('id_token') ?? ''
 }
 
 export function here(): string {

@@ -55,7 +55,7 @@ async function requestConnect(socket: Socket, proxy: ProxyServer, { host, port }
     head += String.fromCodePoint(...(await read(socket, 1)))
   const status = Number(/^HTTP\/1\.\d (\d{3})/.exec(head)?.[1])
   if (Number.isNaN(status) || head.length === MAX_HEAD_BYTES) throw new ProxyError(proxy, 'is not an HTTP proxy', false)
-  if (status === 407) throw loginRefused(proxy)
+  if (status === 401 || status === 407) throw loginRefused(proxy)
   if (status !== 200) throw new ProxyError(proxy, `did not connect to Vault (status ${status})`, status >= 500)
 }
 

@@ -58,7 +58,8 @@ it.each(['code', 'id_token'])(
     const login = startPlenum(['login', '--oidc', '--mount', type], { cwd: hub.folder, env: { HOME: home } })
     onTestFinished(() => void login.child.kill('SIGKILL'))
     await vi.waitFor(() => expect(login.stderr()).toContain('Waiting for the browser'), 60_000)
-    const page = await (await fetch(/^http\S+/m.exec(login.stderr())?.[0] ?? '')).text()
+    // Vault itself asks for a form only with `id_token`.
+    const page = await (await fetch(`${/^http\S+/m.exec(login.stderr())?.[0]}&response_mode=form_post`)).text()
     const form = Array.from(page.matchAll(/name="(.+?)" value="(.+?)"/g), ([, name, value]) => `${name}=${value}`).join(
       '&',
     )

@@ -56,7 +56,10 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
   await reviewer.sees(`groupeditplenum-${hub.name}-edit-trading`)
 
   // This mount has no role for the hub, and its provider responds with a form.
-  await configureOidc(hub.target, issuer, 'posted', { oidc_response_mode: 'form_post' })
+  await configureOidc(hub.target, issuer, 'posted', {
+    oidc_response_mode: 'form_post',
+    oidc_response_types: 'id_token',
+  })
   await hub.target.request('DELETE', 'sys/auth/oidc')
   await hub.target.request('POST', 'auth/posted/role/company', {
     body: { allowed_redirect_uris: [`${address}/ui/dev/oidc/callback`] },
@@ -65,4 +68,6 @@ it('signs a group member in, only in the tab that started the sign-in, and conti
   await colleague.page.waitForLoadState('networkidle')
   await colleague.press('SSO', 'Sign in')
   await colleague.sees('member@example.com')
+  expect(colleague.requests).toContainEqual(expect.stringContaining('POST /ui/dev/oidc/callback'))
+  expect(colleague.page.url()).not.toContain('id_token')
 })

@@ -1,6 +1,6 @@
 /** The Sign in screen: shows the form, and handles links from `plenum ui` and redirects from an identity provider. */
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { addressOf, destination, parameter, replace, setParameter, takeWrapped } from '../address.ts'
+import { addressOf, destination, idToken, parameter, replace, setParameter, takeWrapped } from '../address.ts'
 import { Button, Choice, Field, Form, Select } from '../parts/controls.tsx'
 import { useAction, useLoad, useTitle } from '../parts/hooks.ts'
 import { Command, Pending, ErrorNotice } from '../parts/notices.tsx'
@@ -37,7 +37,7 @@ export function SignIn({ returnsTo }: { returnsTo?: string }) {
       prefer(env)
       arrival.run(() => signInWithLink(link).finally(() => setArriving(false)))
     } else if (returnsTo !== undefined) {
-      arrival.run(() => finishSsoSignIn(returnsTo, parameter('state'), parameter('code')).then(proceed))
+      arrival.run(() => finishSsoSignIn(returnsTo, parameter('state'), parameter('code'), idToken()).then(proceed))
       replace(location.pathname)
     }
   }, [])

@@ -119,10 +119,6 @@ export async function startSsoSignIn(env: string, mount: string, role: string, t
     throw new Error(
       `Vault returned no sign-in URL. Ask an administrator to check that the ${role === '' ? 'default OIDC role' : `OIDC role ${role}`} exists and allows the redirect URI ${back}.`,
     )
-  if (new URL(response.data.auth_url).searchParams.get('response_type') === 'id_token')
-    throw new Error(
-      `The web UI does not support the id_token response type of auth/${mount}. Run plenum login --oidc --print-token, and sign in with that token.`,
-    )
   if (!store(PENDING_SSO_KEY, { nonce, mount, to, vault: vaultIdOf(env) }))
     throw new Error(
       'SSO needs session storage, which your browser blocks for this site. Allow it, or use another method.',
@@ -131,13 +127,18 @@ export async function startSsoSignIn(env: string, mount: string, role: string, t
 }
 
 /** Completes an SSO sign-in, and returns the URL that the user originally requested. */
-export async function finishSsoSignIn(env: string, state: string, code: string): Promise<string> {
+export async function finishSsoSignIn(env: string, state: string, code: string, idToken: string): Promise<string> {
   const { nonce, mount, to, vault } = readStored(PENDING_SSO_KEY)
   store(PENDING_SSO_KEY)
   if (vault !== vaultIdOf(env) || typeof nonce !== 'string' || typeof mount !== 'string' || typeof to !== 'string')
     throw new Error('This sign-in was not started in this tab. Sign in again.')
-  if (code === '')
+  if (code === '' && idToken === '')
     throw new Error('Your identity provider did not approve the sign-in. Try again, or contact an administrator.')
+  // Vault keeps the ID token for the next request, which judges it. It responds with an error page even on success.
+  if (code === '')
+    await send(env, 'POST', `auth/${mount}/oidc/callback`, { body: { state, id_token: idToken } }).catch(
+      expecting('refused'),
+    )
   await beginSession(
     env,
     tokenOf(await send(env, 'GET', `auth/${mount}/oidc/callback`, { query: { state, code, client_nonce: nonce } })),

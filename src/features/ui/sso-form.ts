@@ -1,6 +1,6 @@
 /**
- * Turns an identity provider's form (`form_post`) into the redirect that the web UI can read. The code is useless without
- * the nonce in the tab that started the sign-in. An ID token is never put in a URL.
+ * Turns an identity provider's form (`form_post`) into the redirect that the web UI can read. Only the tab that
+ * started the sign-in has the nonce to finish it. An ID token goes in the fragment, which no server or proxy logs.
  */
 import type { IncomingMessage } from 'node:http'
 import { readBody } from './proxy.ts'
@@ -13,5 +13,7 @@ export async function redirectSsoForm(path: string, request: IncomingMessage): P
   if (!Buffer.isBuffer(body)) return body
   const form = new URLSearchParams(body.toString())
   const query = new URLSearchParams({ state: form.get('state') ?? '', code: form.get('code') ?? '' })
-  return { status: 303, body: '', headers: { location: `${path}?${query.toString()}` } }
+  const idToken = form.get('id_token')
+  const fragment = idToken ? `#id_token=${encodeURIComponent(idToken)}` : ''
+  return { status: 303, body: '', headers: { location: `${path}?${query.toString()}${fragment}` } }
 }

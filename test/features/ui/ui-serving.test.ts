@@ -100,7 +100,9 @@ it('serves the static files, hub.json, and the app at each of its routes', async
     headers: { Origin: 'https://sso.example.com' },
     body: 'state=a&code=b%0A&id_token=c',
   }
-  expect((await ask('/ui/dev/oidc/callback', posted)).headers.location).toBe('/ui/dev/oidc/callback?state=a&code=b%0A')
+  expect((await ask('/ui/dev/oidc/callback', posted)).headers.location).toBe(
+    '/ui/dev/oidc/callback?state=a&code=b%0A#id_token=c',
+  )
   expect((await ask('/v1/auth/oidc/oidc/callback', posted)).status).toBe(403)
   expect(JSON.parse((await ask('/ui/hub.json')).body)).toEqual({
     hub: 'demo',
