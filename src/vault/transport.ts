@@ -160,21 +160,21 @@ async function proxyConnector(
   const { openTunnel } = await import('./tunnel.ts')
   const { default: build } = await import('undici/lib/core/connect.js')
   const startTls = build({ ...tls, timeout } as buildConnector.BuildOptions)
-  return (target, done) => {
+  const connect = async (target: buildConnector.Options, done: buildConnector.Callback): Promise<void> => {
     const isTls = target.protocol === 'https:'
     const to = { host: target.hostname, port: Number(target.port || (isTls ? 443 : 80)) }
     let tunnel: Socket | undefined
-    openTunnel(proxy, needsTunnel(proxy, target.protocol) ? to : undefined, tls, timeout)
-      .then((httpSocket) => {
-        tunnel = httpSocket
-        return isTls ? startTls({ ...target, httpSocket }, done) : done(null, httpSocket)
-      })
-      .catch((error: unknown) => {
-        // `startTls` throws if the client's key does not match its certificate.
-        tunnel?.destroy()
-        done(error as Error, null)
-      })
+    try {
+      tunnel = await openTunnel(proxy, needsTunnel(proxy, target.protocol) ? to : undefined, tls, timeout)
+      if (isTls) startTls({ ...target, httpSocket: tunnel }, done)
+      else done(null, tunnel)
+    } catch (error) {
+      // `startTls` throws if the client's key does not match its certificate.
+      tunnel?.destroy()
+      done(error as Error, null)
+    }
   }
+  return (target, done) => void connect(target, done)
 }
 
 /** Collects one response. The promise is settled once, and later undici events are ignored. */
