@@ -157,3 +157,23 @@ it("stops a hanging hook on timeout and on Ctrl-C, using the role of the connect
   await expect.poll(() => silent.sockets.size, { timeout: 20_000 }).toBe(0)
   expect(readdirSync(join(home, 'config/plenum/runs'))).toEqual([])
 })
+
+it('calls, isolates and stops hooks without a fork, as on macOS', async () => {
+  const hub = new TestedHub()
+  await hub
+    .declare({ right: pg(), no_password: pg({ password: undefined }), hanging: pg({ port: silent.port }) })
+    .applied()
+  const python = join(hub.place.home, 'python')
+  const asMacos = `sed 's/^MAY_FORK = sys.platform/MAY_FORK = "darwin"/; s/os[.]fork()/os.abort()/'`
+  writeFileSync(python, `#!/bin/sh\n${asMacos} | '${pythonOf('3.3')}' "$@"\n`, { mode: 0o755 })
+  const results = await hub.results(['--all', '--airflow', python, '--timeout', '5s'], {
+    PATH: '/usr/bin:/bin',
+    PGPASSWORD: PASSWORD,
+  })
+  expect(outcomesOf(results)).toEqual({
+    right: 'ok airflow',
+    no_password: 'failed airflow login',
+    hanging: 'failed airflow login',
+  })
+  await expect.poll(() => silent.sockets.size, { timeout: 20_000 }).toBe(0)
+})

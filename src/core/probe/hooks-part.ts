@@ -2,17 +2,18 @@
  * The part of the probe that calls each connection's declared test or its hook's `test_connection`, or else checks that
  * its port is open.
  *
- * Each attempt runs in a forked process with its own process group, which is killed on timeout. A hook can access only
+ * Each attempt runs in a process of its own, which `attempts-part.ts` kills on timeout. A hook can access only
  * the connection under test. Its message may contain a secret, so only the number of a matching pattern is reported,
  * unless the user asked for the message.
  */
 export const HOOKS_PART: string = String.raw`
-import asyncio, functools, importlib, inspect, json, math, os, re, select, shutil, signal, socket, tempfile, time
+import asyncio, functools, importlib, inspect, json, os, re, shutil, socket, tempfile
 
 IDENTITY = re.compile(
     r"(?!PGSSLROOTCERT$|AWS_CA_BUNDLE$)(PG[A-Z]+|(MYSQL|AWS|AZURE|ARM|GOOGLE|CLOUDSDK|VAULT|BAO|PLENUM|XDG|AIRFLOW__SECRETS_)_.*"
     r"|.*_(TOKEN|API_KEY|PASSWORD|SECRET)|SSH_AUTH_SOCK|KUBECONFIG|NETRC)"
 )
+CONNECTION_MODULES = ("airflow.models.connection", "airflow.sdk.definitions.connection")
 
 def load_providers():
     try:
@@ -106,7 +107,7 @@ def list_buckets(hook, endpoint):
 def find_hook(connection, test, order):
     """Returns what call_hook needs, or the reason why no hook can test the connection."""
     kind = type_of(connection)
-    # Before the fork, so that the imports do not count against the time limit.
+    # Before the attempt, so that the imports do not count against the time limit.
     import_watched(kind)
     if "call" in test:
         with contextlib.suppress(ImportError):
@@ -154,7 +155,7 @@ def serve_only(connection, asked):
         return get(cls, conn_id)
 
     getters = {"get": get, "async_get": get_later, "get_connection_from_secrets": get}
-    for module in ("airflow.models.connection", "airflow.sdk.definitions.connection"):
+    for module in CONNECTION_MODULES:
         owner = getattr(sys.modules.get(module), "Connection", None)
         for name, getter in getters.items():
             if hasattr(owner, name):
@@ -236,55 +237,31 @@ def open_port(host, port):
         return {"kind": "timeout" if isinstance(error, (TimeoutError, socket.timeout)) else "refused"}
     return {"kind": "open"}
 
-def start_attempt(attempt, timeout):
-    reading, writing = os.pipe()
-    pid = os.fork()
-    if pid == 0:
-        try:
-            os.setpgid(0, 0)
-            os.dup2(1, answers.fileno())
-            for name in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGALRM):
-                signal.signal(name, signal.SIG_DFL)
-            # Ends the attempt even if the parent is killed.
-            signal.alarm(math.ceil(timeout) + 5)
-            os.write(writing, json.dumps(attempt()).encode())
-        finally:
-            os._exit(0)
-    os.close(writing)
-    return reading, pid
+def describe_attempt(attempt):
+    """Returns JSON from which a new interpreter can rebuild the attempt. It contains no other connection."""
+    if attempt.func is open_port:
+        return {"address": attempt.keywords}
+    connection, _, test, order, scratch = attempt.args
+    fields = ("conn_id", "conn_type", "description", "host", "login", "password", "schema", "port", "extra")
+    return dict(
+        module=type(connection).__module__, fields={name: getattr(connection, name) for name in fields},
+        # The guards patch only the modules that are loaded.
+        guarded=[name for name in (*CONNECTION_MODULES, "OpenSSL.SSL", "paramiko") if name in sys.modules],
+        test=test, order={name: one for name, one in order.items() if name not in ("tests", "source")}, scratch=scratch,
+    )
 
-def end_attempt(pid):
-    for kill in (os.kill, os.killpg):
-        try:
-            kill(pid, signal.SIGKILL)
-        except (ProcessLookupError, PermissionError):
-            pass
-    os.waitpid(pid, 0)
-
-def run_attempts(attempts, order):
-    """Calls each function of a dict in a process of its own, and returns the results under the same keys."""
-    waiting, running, results = list(attempts.items()), {}, {}
-    cleanups.append(lambda: [end_attempt(pid) for pid, *_ in list(running.values())])
-    while waiting or running:
-        # Hooks that wait for a processor would run into the time limit.
-        while waiting and len(running) < min(order["concurrency"], 2 * (os.cpu_count() or 1)):
-            name, attempt = waiting.pop(0)
-            pipe, pid = start_attempt(attempt, order["timeout"])
-            running[pipe] = pid, name, time.monotonic() + order["timeout"]
-        soonest = min(deadline for *_, deadline in running.values())
-        ready, _, _ = select.select(list(running), [], [], max(0, soonest - time.monotonic()))
-        now = time.monotonic()
-        for pipe, (pid, name, deadline) in list(running.items()):
-            if pipe in ready:
-                results[name] = json.loads(os.read(pipe, 65536) or '{"kind": "failed"}')
-            elif deadline <= now:
-                results[name] = {"kind": "timeout"}
-            else:
-                continue
-            del running[pipe]
-            end_attempt(pid)
-            os.close(pipe)
-    return results
+def rebuild_attempt(job):
+    if "address" in job:
+        return functools.partial(open_port, **job["address"])
+    VaultWatch().install()
+    import_airflow(Settings(), version_of("apache-airflow", "apache-airflow-core"), keeps_env_vars=True)
+    for name in job["guarded"]:
+        importlib.import_module(name)
+    connection = importlib.import_module(job["module"]).Connection(**job["fields"])
+    found = find_hook(connection, job["test"], job["order"])
+    if found["kind"] != "usable":
+        raise ImportError("the hook is not available")
+    return functools.partial(call_hook, connection, found, job["test"], job["order"], job["scratch"])
 
 def connection_to_test(test, connections, key):
     """Returns None for other values than Vault's: the user has not agreed to them, and old ones can lock an account."""

@@ -5,11 +5,15 @@ import { type FingerprintKey, type Json, Sensitive } from '../../base/sensitive/
 import { connectionFields } from '../verify/digest.ts'
 import type { Workload } from '../workloads/workload.ts'
 import type { ProbeAnswer } from './answer.ts'
+import { ATTEMPTS_PART } from './attempts-part.ts'
 import { HOOKS_PART } from './hooks-part.ts'
+import { probeSource } from './program.ts'
 import { runProbe } from './run.ts'
 import { SECRET_USE_PART } from './secret-use-part.ts'
 
 export const CONCURRENT_TESTS = 8
+/** On macOS, each test loads Airflow again. */
+const LOAD_MS = 3000
 
 export interface HookTest {
   readonly id: string
@@ -121,9 +125,12 @@ const RECORD = z.object({
 
 export async function probeHooks(workload: Workload, order: HooksOrder, signal: AbortSignal): Promise<HooksAnswer> {
   const { key, tests, skipped, patterns, plainHeader, showsError = false, codeFolders, timeoutMs, isolated } = order
+  const program = SECRET_USE_PART + ATTEMPTS_PART + HOOKS_PART
   const extension = {
-    program: SECRET_USE_PART + HOOKS_PART,
+    program,
     order: {
+      // A program that Python read from its standard input cannot read itself again.
+      source: probeSource(program),
       key: key.reveal().toString('hex'),
       tests: tests.map(({ served, ...test }) => ({ ...test, ...(served && { fields: fieldsOf(served) }) })),
       skipped,
@@ -137,7 +144,7 @@ export async function probeHooks(workload: Workload, order: HooksOrder, signal: 
       isScheduler: workload.component === 'scheduler',
     },
     // One attempt for the hook, and one for the port.
-    timeoutMs: 2 * Math.ceil(tests.length / CONCURRENT_TESTS) * timeoutMs,
+    timeoutMs: 2 * Math.ceil(tests.length / CONCURRENT_TESTS) * timeoutMs + tests.length * LOAD_MS,
   }
   const lookups = tests.flatMap(({ id, served }) => (served ? [] : [{ kind: 'connection', id } as const]))
   const answer = await runProbe(workload, { key, lookups, extension }, { signal })

@@ -27,7 +27,7 @@ def install_masker(version):
         package = "airflow.utils.log" if version.startswith("2.") else "airflow.sdk.execution_time"
         logging.getLogger("airflow.task").addFilter(import_module(package + ".secrets_masker").SecretsMasker())
 
-def import_airflow(settings, version):
+def import_airflow(settings, version, keeps_env_vars=False):
     # Before 2.7, the import creates Airflow's home and configuration file.
     if re.match("2[.][0-6][.]", version) and not os.path.isfile(settings.file):
         scratch = tempfile.mkdtemp(prefix="plenum-airflow-")
@@ -36,7 +36,8 @@ def import_airflow(settings, version):
     os.environ.update(_AIRFLOW_PROCESS_CONTEXT="server", _AIRFLOW__AS_LIBRARY="1")
     # The backend's own request names the cause if Vault is unavailable.
     os.environ["${NO_WAIT_VARIABLE}"] = "1"
-    os.environ.pop("${DELIVERED_VARIABLE}", None)
+    if not keeps_env_vars:
+        os.environ.pop("${DELIVERED_VARIABLE}", None)
     cleanups.append(remove_env_files)
     logging.disable(logging.CRITICAL)
     # Hide the _SECRET variables at first: Airflow resolves them at startup and would fail before the cause is known.

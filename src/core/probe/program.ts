@@ -63,9 +63,14 @@ def main(encoded):
 
 const PARTS = [FRAME, DIGEST_PART, SETTINGS_PART, VAULT_PART, CHAIN_PART, DATABASE_PART, ENV_VARS_PART, LOOKUPS_PART]
 
+/** Returns the program without the call that starts it. */
+export function probeSource(extension: string): string {
+  return [...PARTS, extension].join('\n')
+}
+
 /** Returns the program with its order. The order is encoded, so that no ID can be read as Python. */
 export function probeProgram(order: Sensitive<object>, extension = ''): Sensitive<string> {
   return order.map((clear) =>
-    [...PARTS, extension, `main("${Buffer.from(JSON.stringify(clear)).toString('base64')}")\n`].join('\n'),
+    [probeSource(extension), `main("${Buffer.from(JSON.stringify(clear)).toString('base64')}")\n`].join('\n'),
   )
 }

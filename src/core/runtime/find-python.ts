@@ -122,8 +122,6 @@ export function pythonEnv(env: NodeJS.ProcessEnv, hubFolder: string): NodeJS.Pro
     ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^_?AIRFLOW_(?!_PROVIDERS[._])/.test(name))),
     PYTHONPATH: paths.filter((path) => isAbsolute(path) && !isInRepository(hubFolder, path)).join(delimiter),
     PYTHONSAFEPATH: '1',
-    // Without this, macOS kills a forked process that uses the system's proxy settings.
-    OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES',
   }
 }
 
