@@ -1,6 +1,7 @@
 /** Validates an export's destination and writes the export to it. */
 import { existsSync, fchmodSync, fstatSync, lstatSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { descriptorPath } from '../../base/system/descriptor-path.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { writeAtomically } from '../../base/system/atomic-write.ts'
@@ -45,11 +46,11 @@ export function writeExport(path: string, text: Sensitive<string>, { overwrite =
  * its mode to 0600.
  * @throws {CommandError}
  */
-export function protectRedirection(descriptor: number, permissions: Permissions): void {
+export async function protectRedirection(descriptor: number, permissions: Permissions): Promise<void> {
   const stats = fstatSync(descriptor)
   if (!stats.isFile() || stats.nlink === 0) return
-  const link = `/proc/self/fd/${descriptor}`
-  if (existsSync(link)) checkGit(realpathSync(link), permissions)
+  const path = await descriptorPath(descriptor)
+  if (path !== undefined) checkGit(path, permissions)
   else if (permissions.allowTracked !== true)
     throw refused(
       'stdout is redirected to a file, and Plenum cannot check whether git would track that file',

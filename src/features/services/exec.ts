@@ -86,6 +86,12 @@ export async function execService(
       warn(observer, 'the project has no secrets', 'declare them under `secrets:` in plenum.yaml')
     next = prepareProgramEnv(secrets.fields(), inherited, options)
     for (;;) {
+      if (next.onDisk !== undefined)
+        warn(
+          observer,
+          `secret files are on disk until the program exits: ${next.onDisk}`,
+          'use --files-in to choose a folder, such as a RAM disk',
+        )
       const end = await run(next)
       if (next === undefined || isEnding) return end
     }

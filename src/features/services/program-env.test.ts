@@ -72,3 +72,13 @@ it('leaves no file behind after a full disk or invalid base64', () => {
   expect(() => prepareProgramEnv(fields, {}, { filesIn })).toThrow("cannot write the program's secret files: ENOSPC")
   expect(readdirSync(filesIn)).toEqual([])
 })
+
+it('uses a private folder in TMPDIR on macOS, and reports it', () => {
+  const fields = [one('a', 'b', 'x\0y')]
+  const given = prepareProgramEnv(fields, { TMPDIR: filesIn }, {}, 'darwin')
+  const folder = join(filesIn, readdirSync(filesIn).join())
+  expect([given.onDisk, given.env['A_B_FILE']]).toEqual([folder, join(folder, 'A_B_FILE')])
+  expect(statSync(folder).mode & 0o777).toBe(0o700)
+  given.removeFiles()
+  expect(readdirSync(filesIn)).toEqual([])
+})

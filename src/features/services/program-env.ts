@@ -2,6 +2,7 @@
  * Prepares the environment variables and secret files for one run of a program. On failure, no files are left behind.
  */
 import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
@@ -11,7 +12,7 @@ export interface ProgramEnvOptions {
   readonly prefix?: string | undefined
   /** The variables to always pass as files, regardless of their content. */
   readonly file?: readonly string[] | undefined
-  /** The folder for secret files. Default: a RAM disk. */
+  /** The folder for secret files. Default: a RAM disk, or on macOS the user's temporary folder. */
   readonly filesIn?: string | undefined
   /** What to do if a variable is already set to a different value. Default: fail. */
   readonly existing?: 'keep' | 'replace' | undefined
@@ -19,6 +20,8 @@ export interface ProgramEnvOptions {
 
 export interface PreparedProgramEnv {
   readonly env: NodeJS.ProcessEnv
+  /** The folder of the secret files, if they are on disk although the user did not choose that. */
+  readonly onDisk?: string | undefined
   removeFiles(): void
 }
 
@@ -31,9 +34,13 @@ export function prepareProgramEnv(
   fields: readonly ServiceField[],
   inherited: NodeJS.ProcessEnv,
   options: ProgramEnvOptions,
+  platform: NodeJS.Platform = process.platform,
 ): PreparedProgramEnv {
   const variables = selectVariables(fields, inherited, options)
   const env = { ...inherited }
+  // macOS has no RAM disk unless the user creates one.
+  const usesDisk = platform === 'darwin' && options.filesIn === undefined
+  const parent = usesDisk ? inherited['TMPDIR'] || tmpdir() : options.filesIn
   let folder: string | undefined
   const removeFiles = () => {
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true })
@@ -41,7 +48,7 @@ export function prepareProgramEnv(
   try {
     for (const one of variables) {
       if (one.isFile) {
-        folder ??= mkdtempSync(resolve(options.filesIn ?? memoryDisk(inherited), 'plenum-exec-'))
+        folder ??= mkdtempSync(resolve(parent ?? memoryDisk(inherited), 'plenum-exec-'))
         const isJson = one.listed?.isFile === true && one.value.reveal().trimStart().startsWith('{')
         const path = join(folder, isJson ? `${one.name}.json` : one.name)
         writeFileSync(path, bytesOf(one), { mode: 0o400 })
@@ -56,7 +63,7 @@ export function prepareProgramEnv(
       cause,
     })
   }
-  return { env, removeFiles }
+  return { env, onDisk: usesDisk ? folder : undefined, removeFiles }
 }
 
 function selectVariables(

@@ -79,8 +79,7 @@ it('rejects symlinks, folders and paths in a missing folder', async () => {
   expectRefusal(await exportTo('none/v.json'), { message: /the folder none does not exist/ })
 })
 
-it('applies the same protections to a file that the shell redirects to', async ({ skip }) => {
-  skip(process.platform !== 'linux', 'needs /proc')
+it('applies the same protections to a file that the shell redirects to', async () => {
   expectRefusal(await plenum(place, ['export', 'dotenv'], { redirect: '> open.env' }), { message: /git would track/ })
   expect(readFileSync(at('open.env'), 'utf8')).toBe('')
   writeFileSync(at('ignored.env'), '', { mode: 0o644 })

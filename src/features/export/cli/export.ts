@@ -25,7 +25,7 @@ export async function exportCommand(
     throw usageError('--quoting applies only to the dotenv format', 'omit --quoting')
   if (out === '') throw usageError('--out is empty', 'specify a file path')
   const hub = openHub(options, screen, 'unchecked')
-  if (out === undefined) checkStdout(options, screen)
+  if (out === undefined) await checkStdout(options, screen)
   else checkFile(out, options)
   const result = await interruptible((signal) =>
     exportEntries(hub, { format, quoting, project, ids, dryRun, observer: screen, signal }),
@@ -56,7 +56,7 @@ export async function exportCommand(
   return isOk ? 0 : 1
 }
 
-function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): void {
+async function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): Promise<void> {
   if (json)
     throw usageError(
       '--json requires --out, because the JSON report and the export cannot both go to stdout',
@@ -67,7 +67,7 @@ function checkStdout(options: ExportFlags, { io: { stdout }, json }: Screen): vo
       'refusing to print secrets to a terminal',
       'pass --out FILE, pipe the output, or pass --reveal to print the secrets anyway',
     )
-  if ('fd' in stdout && typeof stdout.fd === 'number') protectRedirection(stdout.fd, options)
+  if ('fd' in stdout && typeof stdout.fd === 'number') await protectRedirection(stdout.fd, options)
 }
 
 /** Reports omitted entries and folders that could not be listed. Returns whether the export succeeded. */

@@ -17,7 +17,7 @@ const CHOICE = {
 export const EXEC_OPTIONS = {
   ...CHOICE,
   '--file <variable>': { help: "write this variable's value to a file and pass the path instead", repeat: true },
-  '--files-in <folder>': 'folder for secret files (default: XDG_RUNTIME_DIR or /dev/shm)',
+  '--files-in <folder>': 'folder for secret files (default: XDG_RUNTIME_DIR or /dev/shm; TMPDIR on macOS)',
   '--existing <what>': {
     help: 'what to do if a variable is already set (default: fail)',
     choices: ['keep', 'replace'],
