@@ -13,6 +13,8 @@ import type { ConsentRequest } from './consent.ts'
 export interface ConsentRecord extends Pick<ConsentRequest, 'folder' | 'target' | 'sends'> {
   /** ISO 8601. */
   readonly acceptedAt: string
+  /** Recognises the folder after a move. Only the consent to use a store has it. */
+  readonly folderId?: string | undefined
 }
 
 const VERSION = 1
@@ -25,9 +27,9 @@ export function isRecorded(config: ConfigFolder, request: ConsentRequest): boole
   return readRecord(fileOf(config, request)) !== undefined
 }
 
-export function recordConsent(config: ConfigFolder, request: ConsentRequest, now: Date): void {
+export function recordConsent(config: ConfigFolder, request: ConsentRequest, now: Date, folderId?: string): void {
   const { folder, target, sends } = request
-  const record: ConsentRecord = { folder: realPath(folder), target, sends, acceptedAt: now.toISOString() }
+  const record: ConsentRecord = { folder: realPath(folder), target, sends, acceptedAt: now.toISOString(), folderId }
   makePrivateFolder(config.trusted)
   writePrivateFile(fileOf(config, request), `${JSON.stringify({ version: VERSION, ...record }, undefined, 2)}\n`)
 }
@@ -50,10 +52,10 @@ export function realPath(path: string): string {
 
 function readRecord(file: string): ConsentRecord | undefined {
   if (!existsSync(file)) return undefined
-  const { version, folder, target, sends, acceptedAt } = parseRecord(readFileSync(file, 'utf8')) ?? {}
+  const { version, folder, target, sends, acceptedAt, folderId } = parseRecord(readFileSync(file, 'utf8')) ?? {}
   if (version !== VERSION || typeof folder !== 'string' || typeof target !== 'string') return undefined
   if (!Array.isArray(sends) || typeof acceptedAt !== 'string') return undefined
-  return { folder, target, sends: sends.map(String), acceptedAt }
+  return { folder, target, sends: sends.map(String), acceptedAt, ...(typeof folderId === 'string' && { folderId }) }
 }
 
 function fileOf({ trusted }: ConfigFolder, { folder, kind, target, sends, detail = '' }: ConsentRequest): string {

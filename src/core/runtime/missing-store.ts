@@ -15,7 +15,7 @@ import { type Observer, warn } from './observer.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { runFolder, runPath } from './run-folder.ts'
 import { checkServiceStore, findServiceLoss } from './service/problems.ts'
-import { hasStore, locateStores, requireStoreConsent } from './store-location.ts'
+import { hasStore, locateStores, requireStoreConsent, updateStoreConsent } from './store-location.ts'
 import { findStores } from './stores.ts'
 
 export interface MissingStore {
@@ -130,6 +130,7 @@ export function checkStore(open: OpenHub, observer: Observer): void {
 export function rememberStore(open: StoreHub, storeId: string, observer: Observer): void {
   try {
     updateRecords(open, (stores) => ({ ...stores, [open.environment]: storeId }))
+    updateStoreConsent(open)
   } catch (error) {
     if (!(error instanceof CommandError || (error instanceof Error && 'syscall' in error))) throw error
     warn(

@@ -5,16 +5,18 @@
  * Invariant: a hub folder can use an existing named store only with the user's consent, because an untrusted
  * plenum.yaml could name any store. The folder that creates the store gets consent automatically. Consent is recorded
  * per hub folder, in the user's configuration folder. Without consent, the hub's paths point to its own `.plenum`, and
- * any attempt to use the named store fails.
+ * any attempt to use the named store fails. Consent follows a moved folder, which is recognised by its ID in the file
+ * system and never by its contents.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { folderIdOf } from '../../base/system/folder-id.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { isInside } from '../../base/system/programs.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { ConfigFolder } from './config-folder.ts'
-import { isRecorded, readConsents, realPath, recordConsent } from './consent-records.ts'
+import { type ConsentRecord, isRecorded, readConsents, realPath, recordConsent } from './consent-records.ts'
 import type { ConsentRequest } from './consent.ts'
 import { prepareRunFolder, type RunFolder, runPath } from './run-folder.ts'
 
@@ -50,7 +52,8 @@ export function locateStores({ hub: { folder, store: name }, config }: StoreOwne
   if (name === undefined) return { kind: 'local', folder: local }
   const named = join(config.namedStores, name)
   const exists = existsSync(named)
-  if (exists && isRecorded(config, requestOf(folder, name))) return { kind: 'named', folder: named, name, named }
+  if (exists && (isRecorded(config, requestOf(folder, name)) || ownConsents(config, folder, name).length > 0))
+    return { kind: 'named', folder: named, name, named }
   if (homesIn(local).some(hasStore)) return { kind: 'unmoved', folder: local, name, named }
   return exists ? { kind: 'untrusted', folder: local, name, named } : { kind: 'named', folder: named, name, named }
 }
@@ -88,19 +91,33 @@ export function requireStoreConsent(owner: StoreOwner): void {
   if (location.kind !== 'untrusted') return
   throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
     hint: [
-      'if this is the same hub (moved, a second clone or a worktree), run `plenum init` to share the store (pass --trust when not running in a terminal)',
+      'if this is the same hub (a copy, a second clone or a worktree), run `plenum init` to share the store (pass --trust when not running in a terminal)',
       'for a separate, empty store, change `store` in plenum.yaml',
     ].join('\n'),
   })
 }
 
 export function describeUntrusted(config: ConfigFolder, name: string): string {
-  const folders = [...consentsFor(config, name).values()].toSorted()
+  const folders = consentsFor(config, name)
+    .map(([, { folder }]) => folder)
+    .toSorted()
   return `plenum.yaml specifies the store ${name}, which belongs to ${folders.join(', ') || 'another folder'}`
 }
 
 export function allowStore({ hub, config }: StoreOwner, name: string): void {
-  recordConsent(config, requestOf(hub.folder, name), new Date())
+  recordConsent(config, requestOf(hub.folder, name), new Date(), folderIdOf(hub.folder))
+}
+
+/** Updates the path and ID in the folder's consent, so that a later folder at the old path does not get the store. */
+export function updateStoreConsent({ hub: { folder, store: name }, config }: StoreOwner): void {
+  if (name === undefined) return
+  const own = ownConsents(config, folder, name)
+  const [path, id] = [realPath(folder), folderIdOf(folder)]
+  const [, record] = own.find(([, one]) => one.folder === path) ?? own[0] ?? []
+  if (record === undefined) return
+  if (record.folder !== path || record.folderId !== id)
+    recordConsent(config, requestOf(folder, name), new Date(Date.parse(record.acceptedAt) || Date.now()), id)
+  for (const [file, old] of own) if (!existsSync(old.folder)) rmSync(file, { force: true })
 }
 
 /**
@@ -108,7 +125,7 @@ export function allowStore({ hub, config }: StoreOwner, name: string): void {
  * earlier store of the same name. Call this before creating the store's folder.
  */
 export function claimStore(owner: StoreOwner, name: string): void {
-  for (const [file, folder] of consentsFor(owner.config, name))
+  for (const [file, { folder }] of consentsFor(owner.config, name))
     if (folder !== realPath(owner.hub.folder)) rmSync(file, { force: true })
   allowStore(owner, name)
   makePrivateFolder(owner.config.namedStores)
@@ -129,10 +146,15 @@ export function prepareHome(owner: StoreOwner & { readonly run: RunFolder }): vo
   makePrivateFolder(owner.run.home)
 }
 
-/** Returns the folders that may use the store, keyed by the path of their consent file. */
-function consentsFor(config: ConfigFolder, name: string): Map<string, string> {
-  const all = [...readConsents(config)]
-  return new Map(all.flatMap(([file, { folder, target }]) => (target === targetOf(name) ? [[file, folder]] : [])))
+function consentsFor(config: ConfigFolder, name: string): [file: string, ConsentRecord][] {
+  return [...readConsents(config)].filter(([, { target }]) => target === targetOf(name))
+}
+
+/** Returns the consents that were given to this folder, at its present path or an earlier one. */
+function ownConsents(config: ConfigFolder, folder: string, name: string): [file: string, ConsentRecord][] {
+  const id = folderIdOf(folder)
+  const path = isRecorded(config, requestOf(folder, name)) ? realPath(folder) : undefined
+  return consentsFor(config, name).filter(([, one]) => one.folder === path || (id !== undefined && one.folderId === id))
 }
 
 function requestOf(folder: string, name: string): ConsentRequest {

@@ -2,7 +2,8 @@
  * Lists and removes trust approvals. An approval lets Plenum connect to a server, or run a command, that is named in a
  * folder's files.
  */
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
+import { folderIdOf } from '../../base/system/folder-id.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'
 import { type ConsentRecord, readConsents, realPath } from '../../core/runtime/consent-records.ts'
@@ -16,11 +17,16 @@ export function listConsents(env: NodeJS.ProcessEnv): ConsentRecord[] {
  */
 export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv, dryRun = false): ConsentRecord[] {
   const root = realPath(folder)
-  const found = [...readConsents(configFolder({ env }))].filter(([, record]) => isInside(root, record.folder))
+  const id = existsSync(root) ? folderIdOf(root) : undefined
+  const found = [...readConsents(configFolder({ env }))].filter(
+    ([, record]) => isInside(root, record.folder) || (id !== undefined && record.folderId === id),
+  )
   if (!dryRun) for (const [file] of found) rmSync(file, { force: true })
   return inOrder(found.map(([, record]) => record))
 }
 
 function inOrder(records: readonly ConsentRecord[]): ConsentRecord[] {
-  return records.toSorted((a, b) => a.folder.localeCompare(b.folder, 'en') || a.target.localeCompare(b.target, 'en'))
+  return records
+    .map(({ folderId: _, ...shown }) => shown)
+    .toSorted((a, b) => a.folder.localeCompare(b.folder, 'en') || a.target.localeCompare(b.target, 'en'))
 }

@@ -90,20 +90,20 @@ describe('a named store', () => {
     expect(fs.existsSync(join(storeOf(place), 'audit.log'))).toBe(true)
   })
 
-  it('is shared with a moved folder after consent, and starts empty on another machine', async () => {
+  it('follows a moved folder, and starts empty on another machine', async () => {
     const place = await namedHub()
     const start = ['run', '--', 'true']
     await plenum(place, start)
     const moved = { ...place, hub: `${place.hub}'s moved` }
     fs.renameSync(place.hub, moved.hub)
-    expectRefusal(await show(moved), { message: /store-untrusted/ })
-    expect((await plenum(moved, ['init', '--trust'])).status).toBe(0)
     await expectValue(moved)
     const verify = () => plenum(moved, ['verify'])
     const failed = (text: RegExp) => ({ status: 1, stdout: expect.stringMatching(text) })
     expect(await verify()).toMatchObject(failed(/airflow\.env does not point to [^]*`plenum up`/))
     await plenum(moved, start)
     expect((await verify()).status).toBe(0)
+    fs.renameSync(cloneOf(moved).hub, place.hub)
+    expectRefusal(await show(place), { message: /store-untrusted/ })
     fs.writeFileSync(join(storeOf(place), 'port'), '1\n')
     expect(await verify()).toMatchObject(failed(/does not point to http:\/\/127\.0\.0\.1:1\b/))
     const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
@@ -111,6 +111,32 @@ describe('a named store', () => {
       expect.stringContaining('not found in Vault'),
       expect.not.stringContaining('store-'),
     ])
+    await plenum(moved, ['trust', 'remove'])
+    expectRefusal(await show(moved), { message: /store-untrusted/ })
+  })
+
+  it('is shared with a complete copy only after consent, even if the original is gone', async () => {
+    const place = await namedHub()
+    const [archive, copy] = [join(place.home, 'hub.tar'), { ...place, hub: `${place.hub}-copy` }]
+    execFileSync('tar', ['-cf', archive, '-C', place.hub, '.'])
+    // The new folder often gets the inode of the deleted one.
+    fs.rmSync(place.hub, { recursive: true })
+    fs.mkdirSync(copy.hub)
+    execFileSync('tar', ['-xpf', archive, '-C', copy.hub])
+    expectRefusal(await show(copy), { message: /store-untrusted/ })
+    expect((await plenum(copy, ['init', '--trust'])).status).toBe(0)
+    await expectValue(copy)
+  })
+
+  it('follows a folder whose consent is from an earlier release, until `trust remove`', async () => {
+    const place = await namedHub()
+    const trusted = join(place.home, 'config/plenum/trusted')
+    const file = join(trusted, fs.readdirSync(trusted).join())
+    fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), folderId: undefined }))
+    await add(place, 'zone')
+    const moved = { ...place, hub: `${place.hub}-moved` }
+    fs.renameSync(place.hub, moved.hub)
+    await expectValue(moved)
     await plenum(moved, ['trust', 'remove'])
     expectRefusal(await show(moved), { message: /store-untrusted/ })
   })
