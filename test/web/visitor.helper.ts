@@ -61,7 +61,7 @@ export async function visit(
 const OWN_PATHS = /^(?:\/env\/\w+)?\/v1\/|^\/(?:ui|local)\//
 
 const SESSION_FIELD =
-  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|identity|person|role|since|endsAt|renewAt|replaced)$/
+  /^(?:preferred|[\da-f]{32}|id|token|isLent|name|identity|person|role|user|machine|since|endsAt|renewAt|replaced)$/
 
 export class Visitor {
   readonly page: Page

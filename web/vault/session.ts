@@ -2,6 +2,7 @@
  * Manages the user's token for each environment. Tokens are stored in the tab's `sessionStorage` and shared between
  * open tabs. Every change fires the `session` event.
  */
+import type { Author } from '../../src/hub/change-records.ts'
 import { pause } from './pause.ts'
 import {
   type VaultResponseBody,
@@ -77,8 +78,8 @@ export async function resumeSessions(): Promise<void> {
  * Asks Vault whether a stored token is still valid. If this tab was closed and reopened, another tab may have revoked
  * or renewed the token in between. Keeps the session if Vault is unavailable.
  */
-async function confirmSession(env: string, { token }: Session): Promise<void> {
-  const facts = await describeToken(env, token).catch((error: unknown) =>
+async function confirmSession(env: string, { token, identity }: Session): Promise<void> {
+  const facts = await describeToken(env, token, identity).catch((error: unknown) =>
     isRequestFailure(error, 'denied') ? 'invalid' : expecting('unavailable', 'refused', 'absent')(error),
   )
   const current = sessions.get(env)
@@ -113,19 +114,19 @@ export async function beginSession(env: string, token: string): Promise<void> {
  * fails, the other sessions still start.
  */
 export async function beginSessions(
-  logins: readonly Promise<{ readonly env: string } & Omit<Login, 'id'>>[],
+  logins: readonly Promise<{ readonly env: string; readonly local: Author | undefined } & Omit<Login, 'id'>>[],
 ): Promise<void> {
   const results = await Promise.allSettled(
     logins.map((login) =>
-      login.then(async ({ env, token, isLent }) => [env, await newSession(env, token, isLent)] as const),
+      login.then(async ({ env, token, isLent, local }) => [env, await newSession(env, token, isLent, local)] as const),
     ),
   )
   for (const result of results) if (result.status === 'fulfilled') share(...result.value)
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
-async function newSession(env: string, token: string, isLent: boolean): Promise<Session> {
-  const facts = await describeToken(env, token)
+async function newSession(env: string, token: string, isLent: boolean, local?: Author): Promise<Session> {
+  const facts = await describeToken(env, token, local)
   const earlier = loginsOf(sessions.get(env))
   const wasLent = earlier.some((one) => one.token === token && one.isLent)
   const login = { id: crypto.randomUUID(), token, isLent: isLent || wasLent }
@@ -139,11 +140,13 @@ function loginsOf(session: Session | undefined): Login[] {
   return [{ id, token, isLent }, ...replaced]
 }
 
-async function describeToken(env: string, token: string) {
+/** `user` and `machine` say who ran `plenum ui`. As on the command line, they are recorded unless the token names a person. */
+async function describeToken(env: string, token: string, { user, machine }: Author = {}) {
   const { data } = await send<TokenFacts>(env, 'GET', 'auth/token/lookup-self', { token })
   const name = data.meta?.username ?? data.meta?.role_name ?? data.display_name
   const { username: person, role_name: role } = data.meta ?? {}
-  const identity = (person ?? role) === undefined ? { token: name } : { person, role }
+  const holder = (person ?? role) === undefined ? { token: name } : { person, role }
+  const identity = person === undefined ? { ...holder, user, machine } : holder
   return { name, identity, ...lifeOf(data.expire_time ? data.ttl : Infinity, data.renewable === true) }
 }
 

@@ -1,4 +1,5 @@
 /** The sign-in methods: password, SSO, token, AppRole, and single-use links. */
+import type { Author } from '../../src/hub/change-records.ts'
 import { AUTH_MOUNT } from '../../src/hub/access-policies.ts'
 import { addressOf } from '../address.ts'
 import { type VaultResponseBody, expecting, isRequestFailure, send } from './request.ts'
@@ -86,8 +87,9 @@ export async function unwrap<Data>(env: string, token: string): Promise<VaultRes
 export function signInWithLink(link: readonly (readonly [env: string, wrapped: string])[]): Promise<void> {
   return beginSessions(
     link.map(async ([env, wrapped]) => {
-      const response = await unwrap<{ token?: string; isLent?: boolean } | null>(env, wrapped)
-      return { env, token: response.data?.token ?? tokenOf(response), isLent: response.data?.isLent === true }
+      const response = await unwrap<{ token?: string; isLent?: boolean; local?: Author } | null>(env, wrapped)
+      const { token, isLent, local } = response.data ?? {}
+      return { env, token: token ?? tokenOf(response), isLent: isLent === true, local }
     }),
   )
 }

@@ -78,7 +78,7 @@ function pipelineOf(env: EnvSource): Author | undefined {
   return { pipeline: 'GitLab CI', actor: env.get('GITLAB_USER_LOGIN'), run: env.get('CI_PIPELINE_ID') }
 }
 
-function localUser(): Author {
+export function localUser(): Author {
   const machine = hostname()
   try {
     return { user: userInfo().username, machine }
