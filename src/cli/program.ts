@@ -3,6 +3,7 @@
  * status handling.
  */
 import { Command, Help } from 'commander'
+import { requireUnix } from '../base/system/platform.ts'
 import * as COMMANDS from './commands.ts'
 import type { CommandSpec } from '../terminal/command.ts'
 import { describeFailure, usageError } from '../base/findings/failure.ts'
@@ -16,6 +17,14 @@ import { IoCommand } from './io-command.ts'
 import { argumentsOf, optionsOf, missingRequiredOption, unusedOptions } from './parameters.ts'
 import { throwUsageError, unknownCommand } from './usage-errors.ts'
 import { describeInstallation, readVersion } from '../base/system/version.ts'
+
+/** These install or start Unix services, whatever their options. */
+const UNIX_COMMANDS: ReadonlySet<string> = new Set([
+  'plenum server install',
+  'plenum credentials join',
+  'plenum monitor join',
+  'plenum cluster up',
+])
 
 /** Called with the exit status when a command completes. */
 type Finish = (status: number) => void
@@ -175,6 +184,7 @@ async function runReported(
   const consent = createConsent({ ...options, command }, screen)
   for (const flag of unused) screen.warn(`${flag} has no effect on \`${words}\``)
   try {
+    if (UNIX_COMMANDS.has(words)) requireUnix(`\`${words}\``)
     return await run({ ...options, consent }, screen, args)
   } catch (error) {
     const failure = describeFailure(error)

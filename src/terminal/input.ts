@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { addAbortSignal } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { requireUnix } from '../base/system/platform.ts'
 import { parseJsonText } from '../airflow/index.ts'
 import { describeDecodeFailure, readFileValue } from '../hub/index.ts'
 import { badValue } from '../core/entries/change-fields.ts'
@@ -81,7 +82,8 @@ export function editText(text: Sensitive<string>, { env }: Io): Sensitive<string
     writeFileSync(file, text.reveal(), { mode: 0o600 })
     // Use a shell, because the editor command may include options, as in `code --wait`. Send the editor's output to
     // stderr, because stdout is reserved for data.
-    const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
+    const { status, error } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', file], { env, stdio: [0, 2, 2] })
+    if (error !== undefined) requireUnix('starting an editor without `sh`')
     if (status === 0) return decoded(readFileSync(file), 'the edited text')
     throw new CommandError('entry-editor', `the editor ${editor} failed, so nothing was saved`, {
       hint: 'set VISUAL or EDITOR to choose an editor',

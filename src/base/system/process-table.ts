@@ -1,5 +1,6 @@
 /** Lists running processes using /proc, or `ps` on systems without /proc. */
 import { existsSync, readdirSync } from 'node:fs'
+import { requireUnix } from './platform.ts'
 import { CommandError } from '../findings/failure.ts'
 import { run } from './run.ts'
 import { readProcFile } from './proc.ts'
@@ -50,6 +51,7 @@ export function isChangingProgram(pid: number): boolean {
 
 /** @throws {CommandError} */
 export async function listWithPs(): Promise<RunningProcess[]> {
+  requireUnix("stopping a program's processes")
   const columns = ['pid=', 'ppid=', 'stat=', 'lstart='].flatMap((column) => ['-o', column])
   const { failure, stdout } = await run('ps', ['-A', ...columns], { env: { PATH: '/bin:/usr/bin' } })
   if (failure !== undefined)

@@ -4,6 +4,7 @@
  */
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { requireUnix } from '../../base/system/platform.ts'
 import { writeDurably } from '../../base/system/private-files.ts'
 import { FileLimitError, readStoredFile } from '../../base/text/index.ts'
 import { BackupError } from './errors.ts'
@@ -14,7 +15,10 @@ export function folderDestination(folder: string): Destination {
     throw new BackupError('backup-place', `${folder}: ${error.message}`, error)
   }
   const unlessAbsent = (error: NodeJS.ErrnoException): undefined => (error.code === 'ENOENT' ? undefined : fail(error))
-  const write: Destination['write'] = async (name, bytes) => writeDurably(join(folder, name), bytes)
+  const write: Destination['write'] = async (name, bytes) => {
+    requireUnix('writing to a backup folder')
+    writeDurably(join(folder, name), bytes)
+  }
   const read: Destination['read'] = async (name, maxBytes) => readStoredFile(join(folder, name), maxBytes)
   return {
     address: folder,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type * as z from 'zod'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
-import { writeDurably } from '../../base/system/private-files.ts'
+import { writeDurably, writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredFile } from '../../base/text/index.ts'
 import type { Session } from '../entries/find.ts'
 import { warn } from '../runtime/observer.ts'
@@ -28,7 +28,8 @@ export function writeLocalRecord(session: Session, kind: Kind, content: object):
   const path = pathOf(session, kind)
   try {
     if (!existsSync(session.run.path)) prepareRunFolder(session.run)
-    writeDurably(path, `${JSON.stringify({ version: 1, ...content })}\n`)
+    const write = process.platform === 'win32' ? writePrivateFile : writeDurably
+    write(path, `${JSON.stringify({ version: 1, ...content })}\n`)
   } catch (error) {
     warn(session.observer, `could not write ${shown(path)}: ${describeFailure(error).problems[0]?.message}`)
   }

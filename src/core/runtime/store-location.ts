@@ -10,6 +10,7 @@
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { requireUnix } from '../../base/system/platform.ts'
 import { folderIdOf } from '../../base/system/folder-id.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
@@ -133,6 +134,7 @@ export function claimStore(owner: StoreOwner, name: string): void {
 
 /** Creates `.plenum`, and the folder of the hub's stores. @throws {CommandError} */
 export function prepareStoreFolder(owner: StoreOwner & { readonly run: RunFolder }): void {
+  requireUnix('the embedded server')
   requireStoreConsent(owner)
   const { hub, run } = owner
   prepareRunFolder(run)

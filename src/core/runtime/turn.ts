@@ -5,6 +5,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { join } from 'node:path'
+import { requireUnix } from '../../base/system/platform.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { StoreError } from '../../server/storage/errors.ts'
@@ -49,6 +50,7 @@ export async function waitForOthersTurn(hub: OpenHub, waiting: Waiting): Promise
 export async function inTurn<T>(hub: OpenHub, waiting: Waiting, work: () => Promise<T>): Promise<T> {
   if (isOwnTurn(hub)) return work()
   waiting.signal?.throwIfAborted()
+  if (hub.target.kind === 'service') requireUnix('the Vault service')
   if (hub.target.kind === 'service') prepareRecordsFolder(hub)
   else prepareHome(hub)
   const lock = tryLock(lockOf(hub)) ?? (await waitMarked(hub, waiting))

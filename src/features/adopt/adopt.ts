@@ -8,6 +8,8 @@
  * The project's containers and code run only with the user's consent, and never in a dry run. With `--kubectl`, a dry
  * run reads from a release's pods.
  */
+import { usesLocalVault } from '../../core/runtime/with-vault.ts'
+import { requireUnix } from '../../base/system/platform.ts'
 import type { Remark } from './model/draft.ts'
 import type { FileEdit } from '../../sources/clean-up/index.ts'
 import { NotEditable } from '../../hub/index.ts'
@@ -168,6 +170,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   const compared = { lookups: planned.compared, services, asked, unasked: isIdle ? undefined : unasked?.why }
   const result = { ...proposal, ...verdict(), compared, secrets, proof: undefined, next: [] }
   if (options.dryRun === true) return { ...result, status: isIdle ? 'unchanged' : 'planned' }
+  if (!isIdle && usesLocalVault(planned.hub)) requireUnix('a Vault on this machine')
   if (!isIdle && !(await options.approve())) return { ...result, adopted: false, status: 'declined' }
   const pods = removeOld && !isIdle ? await requirePodsServed(planned, 'before', options) : undefined
   const before = isIdle ? undefined : await loadBefore(planned, { ...options, airflow })

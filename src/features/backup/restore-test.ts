@@ -2,6 +2,7 @@
  * Runs a restore test: restores a backup to a temporary server, compares that server with the running Vault, and
  * records the result.
  */
+import { requireUnix } from '../../base/system/platform.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { sealStatus, type VaultClient } from '../../vault/index.ts'
@@ -25,7 +26,8 @@ import { type Backup, writeDescription } from '../../core/backups/stored.ts'
 const FAULTS_SHOWN = 10
 
 /** Runs a restore test, and returns the backup with the result in `proof`. */
-export function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+export async function proveBackup(hub: OpenHub, options: StoredBackupOptions): Promise<Backup> {
+  if (!options.place.startsWith('s3://')) requireUnix('writing to a backup folder')
   return testStored(hub, { ...options, isDryRun: false })
 }
 

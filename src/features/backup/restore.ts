@@ -2,6 +2,7 @@
  * `plenum backup restore`: fetches a backup and restores a single entry, a local store or a whole cluster. Then
  * reapplies the revocations that the restore undid.
  */
+import { requireUnix } from '../../base/system/platform.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { readUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
@@ -19,6 +20,7 @@ const NEXT_WITH_HOSTS =
   "next, run `plenum login --admin`, and repeat `plenum monitor invite` for each new host. If the CA is new, repeat `plenum credentials invite` for Airflow's hosts too"
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
+  if (options.entry === undefined) requireUnix('restoring a backup')
   const backup = await backupToRestore(hub, options)
   const { digests, ...done } = await restoreData(hub, backup, { ...options, isDryRun: false })
   const restore = done.outcome === 'declined' ? undefined : readUnfinishedRestore(hub)

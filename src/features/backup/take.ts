@@ -7,6 +7,7 @@
  * - Nothing is removed while a restore is unfinished, because the restore still needs its backup.
  * - A backup whose file is missing or damaged does not count towards `keep`, and does not count as verified.
  */
+import { requireUnix } from '../../base/system/platform.ts'
 import { encryptFor, kindOf, readRecipients, type Recipient } from '../../base/encryption/index.ts'
 import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
@@ -120,6 +121,7 @@ async function withNewBackup<T>(
   options: BackupOptions & { readonly isDryRun: boolean },
   finish: (session: Session, taken: NewBackup) => Promise<T>,
 ): Promise<T> {
+  if (!options.isDryRun) requireUnix('taking a backup')
   const { keep = 30, proveEvery = 7 } = options
   const recipients = await recipientsOf(options)
   const place = placeOf(hub, options)

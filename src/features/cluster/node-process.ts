@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, createReadStream, fstatSync, openSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { requireUnix } from '../../base/system/platform.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
@@ -43,6 +44,7 @@ const TIED = 'exec 3<&0; (cat <&3; kill -9 0) & exec "$@"'
 /** Starts the node. @throws {CommandError} with the server's last error if it does not start */
 export async function startNode(options: NodeStart): Promise<NodeProcess> {
   const { program, folder, detached = false, env } = options
+  requireUnix('starting Vault or OpenBao')
   for (const name of ['data', 'logs']) makePrivateFolder(join(folder, name))
   const logFile = join(folder, 'logs', 'server.log')
   const log = openSync(logFile, 'a', 0o600)

@@ -6,6 +6,7 @@
  */
 import { cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { requireUnix } from '../../base/system/platform.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { flush } from '../../base/system/flush.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
@@ -25,6 +26,7 @@ const RECORD = /^(?:(?:destinations|revocations|unfinished-restore)\.(.+)\.json|
  * @throws {CommandError}
  */
 export async function moveStores(hub: OpenHub, name: string, to: string, dryRun = false): Promise<void> {
+  requireUnix('the embedded server')
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {

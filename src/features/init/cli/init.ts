@@ -3,6 +3,7 @@
  */
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { requireUnix } from '../../../base/system/platform.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { table } from '../../../base/text/table.ts'
 import { type FoundHub, HUB_FILE, shown } from '../../../core/runtime/open-hub.ts'
@@ -39,6 +40,7 @@ export async function init(options: Options, screen: Screen): Promise<number> {
     return 1
   }
   const hasService = await wantsService(drafted, options, screen)
+  if (hasService && options.dryRun !== true) requireUnix('the Vault service')
   const draft = hasService ? { ...drafted, store: undefined } : drafted
   const { files, earlierStore } = createHub(draft, options)
   const { name, project, versions, existing, outerHub } = draft

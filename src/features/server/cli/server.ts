@@ -4,6 +4,7 @@
  */
 import { mkdirSync } from 'node:fs'
 import { isIP } from 'node:net'
+import { requireUnix } from '../../../base/system/platform.ts'
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
 import { type EmbeddedServer, type LocalServer, startServer, VAULT_VERSION } from '../../../server/index.ts'
 import { enableSecretsEngine, revokeSelf, staticToken, VaultClient } from '../../../vault/index.ts'
@@ -51,6 +52,7 @@ async function serve(options: ServerFlags, devTls: DevTls | undefined, screen: S
   const { dev = false, auditPrefix = false } = options
   const serving = resolveServerSettings(options, devTls)
   const { storage, listeners, auditFolders, leaseTtl } = serving
+  if (storage.kind !== 'memory') requireUnix('a server with a store on disk')
   const logFormat = serving.logFormat ?? (screen.io.stderr.isTTY === true ? 'standard' : 'json')
   const log = openLog({
     level: screen.quiet ? 'error' : serving.logLevel,
