@@ -63,7 +63,10 @@ export async function encryptFor(
 }
 
 async function ageRecipient(id: string, where: string): Promise<Recipient> {
-  if (id.startsWith('AGE-')) throw unusable(`${where} is a private key; run \`age-keygen -y\` to get the public key`)
+  if (id.startsWith('AGE-'))
+    throw unusable(
+      `${where} is a private key; pass its public key (age1…), which is usually in a comment in the same file`,
+    )
   const { Encrypter } = await import('age-encryption')
   try {
     new Encrypter().addRecipient(id)

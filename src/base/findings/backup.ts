@@ -11,7 +11,7 @@ export const BACKUP = {
   'identity-unusable': {
     happened:
       'a private key file cannot be read or unlocked, or the encrypted file was not encrypted for any of the given keys',
-    hint: "pass --identity with a recipient's private key file, as written by `age-keygen` or `gpg --export-secret-keys`",
+    hint: "pass --identity with a recipient's private key file, as written by `plenum backup --new-key`, `age-keygen` or `gpg --export-secret-keys`",
   },
   'encrypted-damaged': {
     happened: 'an encrypted file failed its integrity check',

@@ -209,7 +209,7 @@ export async function recipientsOf({ recipient = [] }: Pick<BackupOptions, 'reci
   if (recipient.length === 0)
     throw usageError(
       'missing --recipient: backups are always encrypted, so a public key is required',
-      'run `age-keygen -o backup.key` to create a key and print its recipient; store the key file separately from the backups',
+      'if you have no key yet, take the first backup with `plenum backup --to LOCATION --new-key ~/backup.key`',
     )
   const recipients = (await Promise.all(recipient.map(readRecipients))).flat()
   kindOf(recipients)

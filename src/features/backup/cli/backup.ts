@@ -1,4 +1,5 @@
 /** `plenum backup` and its subcommands: runs the operations and prints their results. */
+import { createBackupKey } from '../new-key.ts'
 import { copyLog } from '../copy-log.ts'
 import { listChecked, type ListedBackup, placeOf } from '../find.ts'
 import { warnIfGone } from '../gone.ts'
@@ -29,6 +30,7 @@ import { isoMinute } from '../../../base/text/time.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 
 type Backup = BackupTaken['backup']
+type Operation<T> = (hub: OpenHub, options: BackupOptions) => Promise<T>
 
 export async function backup(flags: BackupFlags, screen: Screen): Promise<number> {
   if (flags.to === undefined)
@@ -69,8 +71,14 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
     screen.document({ place })
     return 0
   }
-  if (flags.dryRun === true) return concludeDryRun(screen, await run(flags, flags.to, screen, previewBackup))
-  const taken = await run(flags, flags.to, screen, takeBackup)
+  if (flags.dryRun === true) {
+    const changes = await run(flags, flags.to, screen, withNewKey(flags, screen, previewBackup))
+    if (flags.newKey === undefined) return concludeDryRun(screen, changes)
+    // A dry run discards its key, so nobody must encrypt for that recipient.
+    const rest = changes.map((one) => one.replace(/age1\w{58}$/, 'that key'))
+    return concludeDryRun(screen, [`create the private key ${flags.newKey}`, ...rest])
+  }
+  const taken = await run(flags, flags.to, screen, withNewKey(flags, screen, takeBackup))
   screen.print(taken.backup.name)
   screen.say(`stored ${sizeOf(taken.backup)} in ${taken.place}; ${describeRestoreTest(taken.backup)}`)
   for (const name of taken.removed)
@@ -95,6 +103,22 @@ export async function backup(flags: BackupFlags, screen: Screen): Promise<number
   }
   screen.document({ ...taken, backup: published(taken.backup) })
   return 0
+}
+
+function withNewKey<T>({ newKey, dryRun }: BackupFlags, screen: Screen, operation: Operation<T>): Operation<T> {
+  if (newKey === undefined) return operation
+  return async (hub, options) => {
+    const recipient = await createBackupKey(hub, newKey, { ...options, dryRun })
+    if (dryRun !== true)
+      screen.sayAlways(
+        [
+          `created the private key ${newKey}: no backup can be restored without it`,
+          '  move it off this machine, and keep it separate from the backups',
+          `  from now on, replace --new-key with --recipient ${recipient}`,
+        ].join('\n'),
+      )
+    return operation(hub, { ...options, recipient: [recipient] })
+  }
 }
 
 export async function setup(options: SetupFlags, screen: Screen): Promise<number> {
@@ -242,7 +266,7 @@ async function run<T>(
   flags: GlobalOptions & Partial<BackupFlags>,
   place: string,
   screen: Screen,
-  operation: (hub: OpenHub, options: BackupOptions) => Promise<T>,
+  operation: Operation<T>,
 ): Promise<T> {
   // Commander passes the parent command's options on to its subcommands.
   if (flags.schedule !== undefined)

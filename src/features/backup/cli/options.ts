@@ -36,6 +36,10 @@ const KEYS = {
 export const BACKUP_OPTIONS = {
   '--to <location>': LOCATION,
   '--recipient <key>': { help: 'public key to encrypt for: age1…, or a file of age or PGP keys', repeat: true },
+  '--new-key <file>': {
+    help: 'for the first backup: create a private age key in this file, and encrypt for it',
+    conflicts: ['recipient', 'schedule', 'logOnly'],
+  },
   ...ENDPOINT,
   ...ENCRYPTION,
   '--keep <number>': { help: 'number of backups to keep; 0 keeps all (default: 30)', parse: parseNumber },

@@ -14,6 +14,7 @@ export const BACKUP_COMMAND = defineCommand({
     "Takes a snapshot of the environment's Vault, encrypts it and stores it. Removes the oldest backups, but never the last verified one. A restore test verifies the first backup and every seventh backup after that. The test restores the backup to a temporary server on this machine, and compares every secret version with Vault.",
   options: BACKUP_OPTIONS,
   examples: [
+    'plenum backup --to /var/backups/plenum --new-key ~/backup.key',
     'plenum backup -e prod --to /var/backups/plenum --recipient backup.pub --prove',
     'plenum backup -e prod --to s3://backups/plenum --recipient backup.pub --schedule systemd',
   ],
