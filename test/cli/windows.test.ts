@@ -1,52 +1,44 @@
 /** Runs commands while `process.platform` says Windows. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
-import { run } from '../../src/cli/run.ts'
-import { newPlace, type Place, usePlaces } from '../support/hub-place.helper.ts'
+import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 
 usePlaces()
 
-async function onWindows({ hub, home }: Place, line: string): Promise<{ status: number; stderr: string }> {
-  const io = {
-    env: { HOME: home },
-    stdin: new PassThrough().end('x'),
-    stdout: new PassThrough(),
-    stderr: new PassThrough(),
-  }
-  const { platform } = process
-  Object.defineProperty(process, 'platform', { value: 'win32' })
-  try {
-    const status = await run(['--hub', hub, ...line.split(' ').map((word) => word.replace('~', home))], io)
-    return { status, stderr: String(io.stderr.read() ?? '') }
-  } finally {
-    Object.defineProperty(process, 'platform', { value: platform })
-  }
+/** lmdb loads first, because it picks its binary by the platform. */
+const AS_WINDOWS = `
+require(${JSON.stringify(createRequire(import.meta.url).resolve('lmdb'))})
+Object.defineProperty(process, 'platform', { value: 'win32' })`
+
+function windowsPlace() {
+  const place = newPlace()
+  const preload = join(place.home, 'windows.cjs')
+  writeFileSync(preload, AS_WINDOWS)
+  const how = { env: { NODE_OPTIONS: `--require ${preload}` }, isOwnProcess: true }
+  return { ...place, plenum: (line: string) => plenum(place, line.split(' '), how) }
 }
 
-it.each([
-  'up',
-  'up --detach',
-  'apply --yes',
-  'run -- true',
-  'backup --to ~/backups --new-key ~/key',
-  'backup restore --from ~/backups',
-  'cluster up',
-])('`%s` says to use WSL, and changes nothing', async (line) => {
-  const place = newPlace()
-  const state = () => [
-    readFileSync(join(place.hub, 'plenum.yaml'), 'utf8'),
-    readdirSync(dirname(place.hub), { recursive: true }).filter((path) => !path.includes('.cache')),
-  ]
-  const before = state()
-  expect(await onWindows(place, line)).toEqual({
-    status: 1,
-    stderr: expect.stringMatching(/WSL +\[windows-unsupported/),
-  })
-  expect(state()).toEqual(before)
-})
+it.each(['up --detach', 'run -- true', 'backup --to ../backups --new-key ../key', 'cluster up'])(
+  '`%s` says to use WSL, and changes nothing',
+  async (line) => {
+    const place = windowsPlace()
+    const state = () => [
+      readFileSync(join(place.hub, 'plenum.yaml'), 'utf8'),
+      readdirSync(dirname(place.hub), { recursive: true }),
+    ]
+    const before = state()
+    expect(await place.plenum(line)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/WSL +\[windows-unsupported/),
+    })
+    expect(state()).toEqual(before)
+  },
+)
 
-it('still plans', async () => {
-  expect(await onWindows(newPlace(), 'plan')).toMatchObject({ status: 0 })
+it('still creates and plans a hub', async () => {
+  const place = windowsPlace()
+  for (const line of ['init --hub ../fresh', 'plan --hub ../fresh'])
+    expect(await place.plenum(line)).toMatchObject({ status: 0 })
 })

@@ -1,6 +1,7 @@
 /**
  * The main user journeys in the web UI, using only the keyboard. Runs against the embedded server, Vault or OpenBao.
  */
+import { hostname, userInfo } from 'node:os'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -155,6 +156,16 @@ describe('with `teams: together`', () => {
     const late = await visit(link)
     await late.inspects('was already used')
     expect(late.page.url()).not.toContain('#')
+  })
+
+  it('records who ran `plenum ui` with an edit, also after a reload', async () => {
+    await hub.write('connections/pond', { conn_type: 'http', host: 'old' })
+    const person = await visit((await ui.handOver())?.link.reveal() ?? '')
+    await person.page.waitForURL((url) => !url.pathname.includes('sign-in'))
+    await person.page.goto(`${ui.address}/ui/dev/connections/pond`)
+    await person.enter('Host', 'new')
+    await person.save(2)
+    await person.sees(`${userInfo().username}@${hostname()}`)
   })
 })
 

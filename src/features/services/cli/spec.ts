@@ -6,7 +6,7 @@ export const EXEC_COMMAND = defineCommand({
   name: 'exec',
   summary: "Run a service with its project's secrets",
   description:
-    "Runs a program with its project's secrets. For Airflow, use `plenum run` instead. Uses the project's Vault credentials if this machine has them, and your own otherwise. Each field becomes an environment variable: the field `token` of the secret `api` is passed as API_TOKEN. A large or binary value is written to a file on a RAM disk, and the path is passed as API_TOKEN_FILE. Exits with the program's exit status, 127 if the program is not found, or 126 if it cannot be started.",
+    "Runs a program with its project's secrets. For Airflow, use `plenum run` instead. Uses the project's Vault credentials if this machine has them, and your own otherwise. Each field becomes an environment variable: the field `token` of the secret `api` is passed as API_TOKEN. A large or binary value is written to a file on a RAM disk (on macOS, in TMPDIR), and the path is passed as API_TOKEN_FILE. Exits with the program's exit status, 127 if the program is not found, or 126 if it cannot be started.",
   arguments: { '<command...>': 'the program and its arguments, after --' },
   options: EXEC_OPTIONS,
   examples: [
