@@ -31,7 +31,7 @@ it.each(['up --detach', 'run -- true', 'backup --to ../backups --new-key ../key'
     const before = state()
     expect(await place.plenum(line)).toMatchObject({
       status: 1,
-      stderr: expect.stringMatching(/WSL +\[windows-unsupported/),
+      stderr: expect.stringMatching(/WSL +\[wsl-required/),
     })
     expect(state()).toEqual(before)
   },

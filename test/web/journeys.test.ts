@@ -166,6 +166,7 @@ describe('with `teams: together`', () => {
     await person.enter('Host', 'new')
     await person.save(2)
     await person.sees(`${userInfo().username}@${hostname()}`)
+    expect(await hub.read('connections/pond')).toMatchObject({ host: 'new' })
   })
 })
 

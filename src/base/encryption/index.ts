@@ -7,3 +7,4 @@
  */
 export { decryptWith, type Identities } from './decrypt.ts'
 export { encryptFor, kindOf, readRecipients, type Recipient } from './encrypt.ts'
+export { newAgeKey } from './new-key.ts'

@@ -166,7 +166,7 @@ export const COMMAND = {
     happened: 'Plenum cannot write the `pid_file`, or a file in `.plenum` or the configuration folder',
     fix: 'free up disk space, or make sure that you have permission to write to the folder',
   },
-  'windows-unsupported': {
+  'wsl-required': {
     happened: 'the command needs file permissions, durable writes or programs that native Windows does not have',
     fix: 'install and run Plenum inside WSL 2, and keep the project outside `/mnt/c`',
   },

@@ -7,7 +7,7 @@ import { CommandError } from '../findings/failure.ts'
  */
 export function requireUnix(what: string, platform: NodeJS.Platform = process.platform): void {
   if (platform === 'win32')
-    throw new CommandError('windows-unsupported', `${what} is not supported on native Windows: use WSL`, {
+    throw new CommandError('wsl-required', `${what} is not supported on native Windows: use WSL`, {
       hint: 'run `wsl --install`, then install and run Plenum inside WSL, with the project outside /mnt/c',
     })
 }

@@ -13,7 +13,7 @@ import { SECRET_USE_PART } from './secret-use-part.ts'
 
 export const CONCURRENT_TESTS = 8
 /** On macOS, each test loads Airflow again. */
-const LOAD_MS = 3000
+const LOAD_MS = 10_000
 
 export interface HookTest {
   readonly id: string

@@ -1,6 +1,7 @@
 /** Creates the age key for a first backup. Never replaces a file, and keeps the key away from git and the backups. */
 import { existsSync, lstatSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { newAgeKey } from '../../base/encryption/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { requireWritable } from '../../base/system/atomic-write.ts'
 import { flush } from '../../base/system/flush.ts'
@@ -19,11 +20,9 @@ export async function createBackupKey(
 ): Promise<string> {
   requireUnix('creating a private key')
   const path = checkedPath(hub, resolve(file), placeOf(hub, options).address)
-  const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
-  const identity = await generateX25519Identity()
-  const recipient = await identityToRecipient(identity)
+  const { recipient, keyFile } = await newAgeKey()
   if (options.dryRun === true) return recipient
-  writeFileSync(path, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: 'wx', flush: true })
+  writeFileSync(path, keyFile.reveal(), { mode: 0o600, flag: 'wx', flush: true })
   flush(dirname(path), 'folder')
   return recipient
 }

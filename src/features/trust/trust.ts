@@ -27,6 +27,6 @@ export function withdrawConsents(folder: string, env: NodeJS.ProcessEnv, dryRun 
 
 function inOrder(records: readonly ConsentRecord[]): ConsentRecord[] {
   return records
-    .map(({ folderId: _, ...shown }) => shown)
+    .map(({ folder, target, sends, acceptedAt }) => ({ folder, target, sends, acceptedAt }))
     .toSorted((a, b) => a.folder.localeCompare(b.folder, 'en') || a.target.localeCompare(b.target, 'en'))
 }

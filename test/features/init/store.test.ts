@@ -133,7 +133,7 @@ describe('a named store', () => {
     const trusted = join(place.home, 'config/plenum/trusted')
     const file = join(trusted, fs.readdirSync(trusted).join())
     fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), folderId: undefined }))
-    await add(place, 'zone')
+    expect((await add(place, 'zone')).status).toBe(0)
     const moved = { ...place, hub: `${place.hub}-moved` }
     fs.renameSync(place.hub, moved.hub)
     await expectValue(moved)

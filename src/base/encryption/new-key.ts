@@ -1,0 +1,9 @@
+import { type Sensitive, sensitive } from '../sensitive/index.ts'
+
+/** Generates an age key pair. `keyFile` is the private key in the format that `age -i` reads. */
+export async function newAgeKey(): Promise<{ readonly recipient: string; readonly keyFile: Sensitive<string> }> {
+  const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
+  const identity = await generateX25519Identity()
+  const recipient = await identityToRecipient(identity)
+  return { recipient, keyFile: sensitive(`# public key: ${recipient}\n${identity}\n`) }
+}
