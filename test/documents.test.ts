@@ -324,7 +324,10 @@ describe('paths', () => {
  */
 function foreignIn(text: string): string[] {
   const tools = String.raw`\b(?:npx|bunx|uvx|(?:npm|pnpm|yarn|bun|pip[3x]?|uv(?: tool)?) (?:install|i|add|ci|exec|x|dlx|create))`
-  const calls = new RegExp(String.raw`${tools}(?: +[^\s\x60|;&#]+)*? +(?:pytest-)?plenum(?:-cli|-airflow)?(?:@[^\s\x60'"]*)?(?![\w/-]|\.\w)`, 'g')
+  const calls = new RegExp(
+    String.raw`${tools}(?: +[^\s\x60|;&#]+)*? +(?:pytest-)?plenum(?:-cli|-airflow)?(?:@[^\s\x60'"]*)?(?![\w/-]|\.\w)`,
+    'g',
+  )
   return [...(text.match(calls) ?? []), ...(text.match(/\bregistry\.(?:npmjs|yarnpkg)\.\w+/g) ?? [])]
 }
 

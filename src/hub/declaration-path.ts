@@ -29,6 +29,12 @@ export function overridePaths({ overrides }: Hub, entry: Named): Map<string, Yam
   return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
 }
 
+/** Returns where an environment's override of the entry belongs, even if it has no overrides yet. */
+export function overridePath(hub: Hub, entry: Named, environment: string): YamlLocation {
+  const keys = ['environments', environment, 'overrides', entry.project, ...keysInProject(entry)]
+  return overridePaths(hub, entry).get(environment) ?? { file: hub.file, keys }
+}
+
 /**
  * Returns the YAML location that determines a field's value. This is the environment's override if it sets the field,
  * and the entry's declaration otherwise.

@@ -72,7 +72,7 @@ export const DOCTOR = {
   },
   'vault-dev-server': {
     happened: 'Vault runs in dev mode, so it loses all secrets on restart and its root token is known',
-    hint: "use a server with persistent storage: run `plenum adopt` to replace the dev-mode Vault, then run `plenum up`",
+    hint: 'use a server with persistent storage: run `plenum adopt` to replace the dev-mode Vault, then run `plenum up`',
   },
   'database-open-with-default-password': {
     happened:

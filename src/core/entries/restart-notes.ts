@@ -2,8 +2,13 @@
 import type { DeclaredEntry } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 
+/** Returns the names under `env_vars` that carry one of the fields. */
+export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
+  return declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
+}
+
 export function restartNotes(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
-  const names = declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
+  const names = envVarsOf(declared, fields)
   const isUnlisted = (field: string): boolean =>
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
   const unlisted = fields.filter(isUnlisted)

@@ -121,13 +121,17 @@ export function warnOfFallbacks(
   const listed = hub.hub.entries
     .filter(({ kind, id }) => !missing.has(`${kind}:${id}`))
     .flatMap((entry) => variablesOf(hub.hub, entry).map(({ name }) => name))
+  const others = project.containers().filter(({ isAirflow }) => !isAirflow)
+  const needed = new Set(others.flatMap(({ takes }) => [...takes.values()].flat()))
   for (const { where, get } of envFilesOf(project)) {
-    const copies = listed.filter((name) => get(name) !== undefined)
+    const copies = listed.filter((name) => get(name) !== undefined && !needed.has(name))
+    const readers = others.filter(({ environment }) => copies.some((name) => environment.has(name)))
+    const unless = readers.length === 0 ? '' : `, unless ${readers.map(({ name }) => name).join(' or ')} reads them`
     if (copies.length > 0)
       warn(
         observer,
         `${where} still sets ${copies.join(', ')}, which Vault now provides`,
-        `delete the lines from ${where}`,
+        `delete the lines from ${where}${unless}`,
         'clone-stale-env',
       )
     const stale = [...names].filter((name) => get(name) !== undefined)

@@ -25,7 +25,7 @@ import {
 } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { withLease } from '../../core/lease/lease.ts'
-import { restartNotes } from '../../core/entries/restart-notes.ts'
+import { envVarsOf, restartNotes } from '../../core/entries/restart-notes.ts'
 import { requireRevoked, testNewValue } from './connection-test.ts'
 import { newChange, requireRotatable, rotatedFields } from './new-value.ts'
 
@@ -274,7 +274,11 @@ export class Stages {
     }
     const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0
     const oldSince = this.#journal.record.rotatedAt ?? 0
-    const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions }, this.#options)
+    const envVars = envVarsOf(subject.entry.declared, [
+      ...rotatedFields(subject),
+      ...(change.next.others?.keys() ?? []),
+    ])
+    const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions, envVars }, this.#options)
     if (notes.length > 0) return { status: 'waiting', notes }
     return by === 'hand'
       ? this.#needsManualStep('revoke the old value in the service that issued it, then run', ' --retired')

@@ -18,6 +18,8 @@ interface Waiting {
   /** When the old value was written to Vault, or 0 if unknown. */
   readonly oldSince: number
   readonly sessions: () => Promise<number>
+  /** The names under `env_vars` that carry the rotated value. */
+  readonly envVars: readonly string[]
 }
 
 /**
@@ -26,7 +28,7 @@ interface Waiting {
  */
 export async function reasonsToWait(
   session: Session,
-  { open, graceMs, oldSince, sessions }: Waiting,
+  { open, graceMs, oldSince, sessions, envVars }: Waiting,
   { afterMs = Infinity, auditLog }: RotateOptions,
 ): Promise<string[]> {
   const waited = Math.max(0, Date.now() - open.since)
@@ -35,6 +37,11 @@ export async function reasonsToWait(
     return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
   const count = await sessions()
   if (count > 0) return [`the previous database user has ${plural(count, 'open session')}`]
+  // In the audit log, a task's new lookup looks like a restart of the worker that still passes on the old value.
+  if (envVars.length > 0)
+    return [
+      `Airflow keeps the old ${envVars.join(', ')} until it restarts: restart it, check with \`plenum verify\`, then pass --after 0s`,
+    ]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
   const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>
     ['airflow', 'shared', 'team', 'project'].includes(role.purpose.kind) ? role.policies : [],

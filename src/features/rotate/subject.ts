@@ -2,7 +2,15 @@
 import { syncCopies } from '../../core/store/index.ts'
 import { authoredMount } from '../../core/runtime/author.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
-import { decidingPath, fieldsOf, mergeMarks, type RotationRule, textOf, writtenVersion } from '../../hub/index.ts'
+import {
+  decidingPath,
+  fieldsOf,
+  mergeMarks,
+  overridePath,
+  type RotationRule,
+  textOf,
+  writtenVersion,
+} from '../../hub/index.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
 import { readSecret, readSecretVersions } from '../../vault/index.ts'
 import { changeFields } from '../../core/entries/change-fields.ts'
@@ -63,13 +71,18 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
   const instead = whyNoRule(entry, fields)
   if (instead !== undefined) throw noRule(instead)
   const { isWhole, lines } = suggestDeclaration(entry, fields)
-  const place = declared && decidingPath(session.hub, declared, 'rotate')
+  const { hub, environment } = session
+  const hasOthers = hub.environments.size > 1
+  // The lines have this environment's port and fields, which would replace those of the other environments.
+  const needsOverride = hasOthers && isWhole && declared?.external === true
+  const place =
+    declared && (needsOverride ? overridePath(hub, declared, environment) : decidingPath(hub, declared, 'rotate'))
   const where = place && `${place.keys.join('.')} in ${shown(place.file)}`
   const action =
     where === undefined
       ? `declare the entry in a project, under ${entry.kind}s:`
       : isWhole
-        ? `replace ${where} with:`
+        ? `${needsOverride ? 'add or replace' : 'replace'} ${where} with:`
         : `set these keys of ${where}:`
   const hint = [
     action,
@@ -78,7 +91,7 @@ export async function ruleOf(session: Session, entry: Entry): Promise<RotationRu
     ...(isWhole
       ? ['a clone with an empty Vault asks for each `prompt` field, so write out those that are not secret']
       : []),
-    ...(session.hub.environments.size > 1
+    ...(hasOthers && !needsOverride
       ? ['other environments may have different fields or ports: check `plenum plan -e NAME` before you apply to them']
       : []),
   ]

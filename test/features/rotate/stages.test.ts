@@ -87,6 +87,23 @@ embeddedOnly(() => {
     await hub.target.request('DELETE', 'sys/audit/checks')
   })
 
+  it('keeps a value that Airflow has in its environment, although a task has looked up the new one', async () => {
+    const hub = await new RotatingHub().having({
+      connections: { api: { conn_type: 'http', password: { prompt: 'key' }, rotate: { ...COMMAND, grace: '0s' } } },
+      env_vars: { API_PASSWORD: { connection: 'api', field: 'password' } },
+    })
+    hub.put('provider.sh', 'cat >> "$1"').put('retire', '')
+    const auditLog = [join(hub.folder, '../env.log')]
+    await hub.target.request('PUT', 'sys/audit/env', { body: { type: 'file', options: { file_path: auditLog[0] } } })
+    await hub.read('connections/trading/api', 'team-trading')
+    await hub.rotate('api', { auditLog })
+    await hub.read('connections/trading/api', 'team-trading')
+    const waiting = { status: 'waiting', notes: [expect.stringContaining('API_PASSWORD')] }
+    expect([await hub.rotate('api', { auditLog }), hub.text('retire')]).toMatchObject([waiting, ''])
+    expect([await hub.rotate('api', NOW), hub.text('retire')]).toMatchObject([ROTATED, FIRST])
+    await hub.target.request('DELETE', 'sys/audit/env')
+  })
+
   it('keeps the old value while part of the audit log is damaged or missing', async () => {
     const hub = (await withKey({ ...COMMAND, grace: '0s' })).put('provider.sh', 'cat >> "$1"')
     const auditLog = [join(hub.folder, 'audit.log')]

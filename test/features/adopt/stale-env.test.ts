@@ -1,0 +1,38 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { silent } from '../../../src/core/runtime/observer.ts'
+import { openHub } from '../../../src/core/runtime/open-hub.ts'
+import { warnOfFallbacks } from '../../../src/features/adopt/clone-files.ts'
+import { projectOf } from '../../../src/features/adopt/old-store.ts'
+import { newPlace, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const HUB = `version: 1
+hub: quay
+airflow: { version: "3.3", provider: "4.8" }
+environments: { dev: { vault: embedded } }
+projects:
+  cranes:
+    secrets: { keys: { external: true } }
+    env_vars: { DB_PASSWORD: { secret: keys } }
+`
+
+it.each([
+  ['restart: always', [expect.stringMatching(/\.env$/)]],
+  ['environment: { POSTGRES_PASSWORD: $DB_PASSWORD }', []],
+  ['env_file: .env', [expect.stringContaining('unless db reads')]],
+])('advises deleting a line of .env only if no other service needs it (%s)', (setting, expected) => {
+  const { hub: folder } = newPlace()
+  const compose = `services:
+  scheduler: { image: "apache/airflow:3.3.2", command: scheduler }
+  db: { image: postgres, ${setting} }
+`
+  for (const [name, text] of Object.entries({ 'plenum.yaml': HUB, 'compose.yaml': compose, '.env': 'DB_PASSWORD=a\n' }))
+    writeFileSync(join(folder, name), text)
+  const hub = openHub({ hub: folder, environment: 'dev' }, silent, 'unchecked')
+  const hints = []
+  warnOfFallbacks(hub, projectOf(hub), new Set(), { tell: ({ hint }) => hints.push(hint) })
+  expect(hints).toEqual(expected)
+})
