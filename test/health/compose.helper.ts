@@ -52,7 +52,7 @@ export class ComposeSite extends Site {
     this.write('start.sh', `${line}\nexec "$@"`)
     this.write(
       'airflow',
-      'import setproctitle, time\nsetproctitle.setproctitle(setproctitle.getproctitle())\nopen("/tmp/up", "w")\ntime.sleep(900)',
+      'import os, time\nos.environ["CHANGED"] = "2"\nimport setproctitle\nsetproctitle.setproctitle(setproctitle.getproctitle())\nopen("/tmp/up", "w")\ntime.sleep(900)',
     )
     await this.up({
       entrypoint: this.#through,

@@ -169,6 +169,10 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
       }),
   },
   {
+    ...healthy('the process hides only the variables before one that it changed'),
+    arrange: (site) => site.upThroughScript('set -- env -u PATH CHANGED=1 PATH="$PATH" "$@"', WIRED),
+  },
+  {
     name: 'a start script removes the backend, and the process hides its variables',
     verdict: 'not-checked',
     cause: /SPT_NOENV/,

@@ -60,9 +60,10 @@ def start_times(names):
     """Yields the start time of each running Airflow component that has our values for these environment variables."""
     for process in component_processes():
         try:
-            theirs = dict(pair.partition("=")[::2] for pair in read_proc(process + "environ").split("\0"))
+            theirs = dict(pair.partition("=")[::2] for pair in read_proc(process + "environ").split("\0")[:-1])
+            is_whole = "PATH" in theirs and "" not in theirs
             # A container's main process is ours, even if setproctitle has overwritten its variables.
-            if all(theirs.get(name) == os.environ.get(name) for name in names) if "PATH" in theirs else process == "/proc/1/":
+            if all(theirs.get(name) == os.environ.get(name) for name in names) if is_whole else process == "/proc/1/":
                 ticks = int(read_proc(process + "stat").rpartition(")")[2].split()[19])
                 yield time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
         except OSError:

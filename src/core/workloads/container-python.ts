@@ -17,7 +17,8 @@ export const HIDDEN_SETTINGS: KnownError = [
 /**
  * `exec` skips the entry point, which may export settings or activate a virtualenv. This script therefore takes the
  * interpreter and the variables of the running component. Without SPT_NOENV, setproctitle overwrites the variables in
- * /proc. The container's own are used then, unless a start script may have changed them.
+ * /proc with zeros, up to the first one that the process has changed. The container's own are used then, unless a start
+ * script may have changed them.
  */
 const AS_AIRFLOW = String.raw`
 import sys
@@ -38,8 +39,9 @@ is_hidden = False
 for pid in sorted(int(name) for name in os.listdir("/proc") if name.isdigit()):
     found = re.match(rb"(\S*python[\d.]*) (%s|%s) |%s" % (COMPONENT, TASK_POD, RETITLED), command_of(pid), re.S)
     if found and pid != os.getpid() and read("/proc/%d/mountinfo" % pid) == read("/proc/self/mountinfo"):
-        own = dict(item.split(b"=", 1) for item in read("/proc/%d/environ" % pid).split(b"\0") if item.find(b"=") > 0)
-        if b"PATH" in own:
+        items = read("/proc/%d/environ" % pid).split(b"\0")[:-1]
+        own = dict(item.split(b"=", 1) for item in items if item.find(b"=") > 0)
+        if b"PATH" in own and all(items):
             python = found.group(1) or sys.executable
             os.execvpe(python, [python, "-"], own)
         is_hidden = True

@@ -13,7 +13,7 @@ export interface AirflowProcess {
   readonly pid: number
   readonly component: Component
   readonly command: string
-  /** Empty if setproctitle has overwritten the variables, as it does in Airflow 2 unless SPT_NOENV is set. */
+  /** Empty if setproctitle has overwritten any variable, as it does in Airflow 2 unless SPT_NOENV is set. */
   readonly env: NodeJS.ProcessEnv
   readonly cwd: string
   /** In ms since the epoch. */
@@ -32,13 +32,14 @@ export async function listAirflowProcesses(python: string): Promise<AirflowProce
     const [, program, words = ''] = /^(.*?python[\d.]*) (?:-m |(?!-).*?\/)(airflow .*)/s.exec(command) ?? []
     const component = componentOfProcess(words)
     if (program === undefined || component === undefined || !isPeer(pid)) return []
-    const variables = readProcFile(pid, 'environ').matchAll(/([^\0=]+)=([^\0]*)\0/g)
+    const environ = readProcFile(pid, 'environ')
+    const variables = environ.matchAll(/([^\0=]+)=([^\0]*)\0/g)
     const env = Object.fromEntries([...variables].map(([, name = '', value]) => [name, value]))
     const cwd = realpathSync(`/proc/${pid}/cwd`)
     const path = program.includes('/') ? resolve(cwd, program) : findProgram(program, env)
     if (path === undefined || realPath(dirname(path)) !== realPath(dirname(python))) return []
     const startedAt = Date.now() - uptime() * 1000 + Number(started) * TICK_MS
-    return { pid, parent, component, command: words, env, cwd, startedAt }
+    return { pid, parent, component, command: words, env: environ.includes('\0\0') ? {} : env, cwd, startedAt }
   })
   return found.filter(({ parent }) => !found.some(({ pid }) => pid === parent))
 }
