@@ -44,8 +44,8 @@ async function measure(fromWheel, { quick, objects = quick ? 1000 : 10_000, prin
     try {
       note(`commands on ${entries} entries in ${server.name} ...`)
       await hub.plenum('up', '--yes')
-      if (entries === SMALL) await compare('show p0_c0', 15, ...get, 'npm')
-      await compare('show p0_c0', entries === SMALL ? 15 : 7, ...get)
+      if (entries === SMALL) await compare('show p0_c0', 31, ...get, 'npm')
+      await compare('show p0_c0', entries === SMALL ? 31 : 15, ...get)
       if (entries === SMALL) await compare('exec -- true', 15, ...get)
       else
         await compare('plan --exit-code', 3, 'bare reads', () =>

@@ -29,11 +29,20 @@ const ownPlaces = (distUrl) => ({
   },
 })
 
+/** undici loads `node:http2` at once, which slows every command. Plenum's client speaks only HTTP/1.1. */
+const lateHttp2 = {
+  name: 'late-http2',
+  transform: (code, file) =>
+    file.endsWith('/undici/lib/dispatcher/client.js')
+      ? code.replace("require('./client-h2.js')", '(...args) => $&(...args)')
+      : undefined,
+}
+
 const { output } = await build({
   input: join(folder, 'process.js'),
   platform: 'node',
   external: isExternal,
-  plugins: [ownPlaces('$host.url')],
+  plugins: [ownPlaces('$host.url'), lateHttp2],
   // A bundled module runs only if one of its exports is used, so no module may rely on being imported for its effects.
   treeshake: { moduleSideEffects: (id) => id === 'reflect-metadata' },
   output: { format: 'cjs', exports: 'named', preserveModules: true, comments: false, keepNames: true },

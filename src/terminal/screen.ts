@@ -96,7 +96,7 @@ export function createScreen(options: ScreenOptions): Screen {
     return key === 'hint' && typeof value === 'string' ? calls(value) : value
   }
   let documented = false
-  const interactive = io.stdin.isTTY === true && io.stderr.isTTY === true && !json
+  const interactive = !json && io.stderr.isTTY === true && io.stdin.isTTY === true
   let tellEvent: Observer['tell'] | undefined
   let connection: ReturnType<Screen['connection']>
   const screen: Screen = {
