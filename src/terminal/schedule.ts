@@ -90,9 +90,8 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   const { schedule = 'systemd', every, image, namespace } = options
   const given = withoutSchedule(screen.argv)
   const args = [...given, ...(job.flags ?? []).filter((flag) => !given.includes(flag))]
-  const program = process.argv.slice(0, 2)
   const dryRun = startDryRun(options, screen)
-  const timer = { ...job, every, image, namespace, program, args, preview: dryRun?.preview }
+  const timer = { ...job, every, image, namespace, ...ownProgram(), args, preview: dryRun?.preview }
   const { notes, ...written } = await scheduleJob(openHub(options, screen, 'unchecked'), schedule, timer, screen)
   const { name } = written
   const paths = written.files.map((file) => shellQuote(shown(file)))
@@ -118,6 +117,11 @@ export async function writeSchedule(job: ScheduledJob, options: ScheduleOptions,
   return 0
 }
 
+/** The wheel's script passes its own path as Node's name. */
+function ownProgram(): { program: string[]; launcher: string | undefined } {
+  return { program: process.argv.slice(0, 2), launcher: process.argv0.endsWith('/plenum') ? process.argv0 : undefined }
+}
+
 /** Like `writeSchedule`, but writes a service. `hub` is undefined for a command that does not read plenum.yaml. */
 export async function writeService(
   hub: OpenHub | undefined,
@@ -133,7 +137,7 @@ export async function writeService(
   // sandbox makes that folder read-only.
   const args = withoutSchedule(screen.argv).filter((word) => word !== '--trust')
   const dryRun = startDryRun(options, screen)
-  const service = { ...job, program: process.argv.slice(0, 2), args, preview: dryRun?.preview }
+  const service = { ...job, ...ownProgram(), args, preview: dryRun?.preview }
   const written = scheduleService(hub, service, options.processEnv)
   const { name } = written
   const { variables = [] } = job

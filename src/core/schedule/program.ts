@@ -1,6 +1,6 @@
 /** Decides how a timer or service starts Plenum, so that it still starts after Node or Plenum moved to another folder. */
 import { realpathSync } from 'node:fs'
-import { basename, delimiter, dirname } from 'node:path'
+import { delimiter, dirname } from 'node:path'
 import { isExecutable, programsOnPath } from '../../base/system/programs.ts'
 import { SYSTEM_PATH, SYSTEM_PROGRAM } from '../systemd/host.ts'
 import type { Invocation } from './timer.ts'
@@ -12,9 +12,12 @@ export const ENV_PROGRAM = '/usr/bin/env'
  * folders that have either program: first those that lead to the running ones, then others, such as a version
  * manager's shims.
  */
-export function withStableProgram<T extends Pick<Invocation, 'program' | 'env'>>(job: T, shell: NodeJS.ProcessEnv): T {
-  // The wheel's script passes its own path as Node's name. It finds both programs itself.
-  if (basename(process.argv0) === 'plenum') return { ...job, program: [process.argv0] }
+export function withStableProgram<T extends Pick<Invocation, 'program' | 'launcher' | 'env'>>(
+  job: T,
+  shell: NodeJS.ProcessEnv,
+): T {
+  // The wheel's script finds both programs itself.
+  if (job.launcher !== undefined) return { ...job, program: [job.launcher] }
   const [node = '', script = ''] = job.program
   const nodes = programsOnPath('node', { PATH: [shell['PATH'], dirname(node)].join(delimiter) })
   const plenums = programsOnPath('plenum', shell)

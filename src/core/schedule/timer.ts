@@ -9,6 +9,8 @@ export interface Invocation {
   readonly summary: string
   /** The command that starts Plenum on this machine. Its first word is an absolute path. */
   readonly program: readonly string[]
+  /** The wheel's script, if that started `program`. */
+  readonly launcher?: string | undefined
   readonly args: readonly string[]
   readonly folder: string
   readonly user: string

@@ -120,7 +120,7 @@ export function scheduleService(
     newFolders = [],
     preview,
     ...job
-  }: ServiceJob & PreviewOptions & Pick<Service, 'program' | 'args'>,
+  }: ServiceJob & PreviewOptions & Pick<Service, 'program' | 'launcher' | 'args'>,
   processEnv: NodeJS.ProcessEnv,
 ): WrittenSchedule {
   const name = timerName(['plenum', job.name, ...(hub === undefined ? [] : [hub.hub.name, hub.environment])].join('-'))
