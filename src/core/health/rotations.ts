@@ -1,4 +1,5 @@
 /** Finds rotations that are overdue, and rotated values that are untested or rejected. Reads no secrets. */
+import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { capabilitiesOn } from '../apply/index.ts'
 import { nameOf, type Session } from '../entries/find.ts'
@@ -22,6 +23,11 @@ export async function checkRotations({ session, rotations }: CheckContext): Prom
   if (all.length === 0) return { findings: [note('none declared')], samples }
   const left = Math.min(...all.flatMap(({ dueAt }) => (dueAt === null ? [] : secondsUntil(Date.parse(dueAt)))))
   if (left <= 0) return { findings: [note('a rotation is due', 'run `plenum rotate --due`')], samples }
+  const waiting = all.filter(({ stage }) => stage === 'wait').map(({ id }) => visible(id))
+  if (waiting.length > 0) {
+    const text = `the old value of ${waiting.join(', ')} is not retired yet`
+    return { findings: [note(text, 'run `plenum rotate --due`')], samples }
+  }
   return { summary: left === Infinity ? 'none due' : `next due in ${spanText(left)}`, findings, samples }
 }
 

@@ -150,3 +150,11 @@ describe('a file reference in `ci plan`', () => {
     expect(await plan(place)).toMatchObject({ status: 0, stderr: '' })
   })
 })
+
+it('reports no drift offline for an entry that only Vault knows', async () => {
+  const place = repository([{ external: true }])
+  declare(place, named('GATE'))
+  const { stdout } = await plenum(place, ['ci', 'plan', '-e', 'prod', '--base', 'HEAD', '--offline'])
+  expect(stdout).toMatch(/1 not compared: .*v0/)
+  expect(stdout).not.toContain('drifted')
+})

@@ -35,7 +35,7 @@ import {
   renderPlan,
   renderRows,
 } from '../../../core/plan/index.ts'
-import { fingerprint, type FingerprintKey, sensitive } from '../../../base/sensitive/index.ts'
+import { fingerprint, type FingerprintKey, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { type Review, reviewText } from './review.ts'
 
@@ -97,7 +97,10 @@ export function previewPlan({ hub, before, after, stored, key }: Compared): Plan
   const plan = makePlan(after, [...settings, ...entries], { overwrite: false, shadowing: [] })
   // The version of an entry is unknown unless it was read from Vault.
   const changes = plan.changes.map((change) => (stored.has(change.address) ? change : { ...change, cas: 0 }))
-  return withDrift({ ...plan, changes }, stored)
+  // So is the value of an entry that was `external` until this branch.
+  const drifted = plan.drifted.filter(({ address }) => stored.has(address))
+  const unknown = plan.drifted.filter(({ address }) => !stored.has(address)).map(({ address }) => address)
+  return withDrift({ ...plan, changes, drifted, hidden: [...plan.hidden, ...unknown] }, stored)
 }
 
 function asApplied({ external, metadata }: DesiredEntry): Stored {
@@ -137,10 +140,10 @@ export function previewText(
   how: { readonly all: boolean; readonly offline: boolean; readonly now: number },
 ): string {
   const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
-  const unseen =
-    plan.hidden.length === 0
-      ? ''
-      : `\n${plan.hidden.length} not compared: access denied to the Vault role for pull requests`
+  const why = how.offline
+    ? `only Vault has the value of ${visible(plan.hidden.join(', '))}`
+    : 'access denied to the Vault role for pull requests'
+  const unseen = plan.hidden.length === 0 ? '' : `\n${plan.hidden.length} not compared: ${why}`
   const compared = how.offline ? 'the target branch; Vault was not queried' : "the target branch and Vault's metadata"
   const heading = `${plural(refused.length, 'reference')} would be rejected after the merge\n\n`
   const refusals =

@@ -6,19 +6,19 @@ import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
 
-it("suggests a rule that leaves every environment's port as it is", async () => {
-  const place = newPlace()
-  const hub = parseDocument(`version: 1
+const HEAD = `version: 1
 hub: quay
 airflow: { version: "3.3", provider: "4.8" }
 environments: { dev: { vault: embedded }, prod: { vault: embedded } }
-projects: { cranes: { connections: { db: { external: true } } } }
-`)
+`
+
+it("suggests a rule that leaves every environment's port as it is", async () => {
+  const place = newPlace()
+  const hub = parseDocument(`${HEAD}projects: { cranes: { connections: { db: { external: true } } } }`)
   const save = () => writeFileSync(join(place.hub, 'plenum.yaml'), String(hub))
-  const run = (line, env, stdin) => plenum(place, [...line.split(' '), '-e', env], { stdin })
+  const run = (line, env, input) => plenum(place, [...line.split(' '), '-e', env], { input })
   const ports = Object.entries({ dev: 5432, prod: 15_432 })
   save()
-  for (const [env] of ports) await run('apply --yes', env)
   for (const [env, port] of ports)
     expect(await run('add connection db --yes', env, `postgres://etl:made-up@db:${port}/x`)).toMatchObject({
       status: 0,
@@ -33,4 +33,15 @@ projects: { cranes: { connections: { db: { external: true } } } }
     expect((await run('show db --reveal port', env)).stdout.trim()).toBe(String(port))
   }
   expect((await run('rotate', 'prod')).stdout).toContain('db')
+})
+
+it('has `status` name a rotation whose old value still works', async () => {
+  const place = newPlace()
+  writeFileSync(
+    join(place.hub, 'plenum.yaml'),
+    `${HEAD}projects: { cranes: { variables: { gate: { generate: {}, rotate: { every: 90d, by: command, command: [sh, -c, cat] } } } } }\n`,
+  )
+  expect(await plenum(place, ['run', '--', 'true'])).toMatchObject({ status: 0 })
+  await plenum(place, ['rotate', 'gate', '--yes'])
+  expect((await plenum(place, ['status'])).stdout).toMatch(/^-- +Rotations .*gate is not retired/m)
 })
