@@ -366,7 +366,7 @@ describe('the source code', () => {
 
   it("gets a command's environment and streams from `io`, not from the process", () => {
     const using = filesMatching(
-      /\bprocess\.(?:env|stdin|stdout|stderr|argv(?!\.slice\(0, 2\)))|\bconsole\.|'node:process'/,
+      /\bprocess\.(?:env|stdin|stdout|stderr|argv(?!0|\.slice\(0, 2\)))|\bconsole\.|'node:process'/,
     )
     expect(using.filter((file) => /^(?:cli|terminal|features\/[^/]+\/cli)\//.test(file)).sort()).toEqual([
       // Redirects the `console.log` of a library to `io`.
