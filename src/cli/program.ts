@@ -42,7 +42,8 @@ interface Invocation {
  */
 export async function buildProgram(argv: readonly string[], io: Io, finish: Finish): Promise<Command> {
   const only = chosenCommand(argv)
-  const version = argv.includes('--json') ? JSON.stringify(describeInstallation(), undefined, 2) : readVersion()
+  const isDetailed = only === undefined && argv.includes('--json')
+  const version = isDetailed ? JSON.stringify(describeInstallation(), undefined, 2) : readVersion()
   const program = new IoCommand('plenum', io)
     .description("Manage Airflow's connections, variables and secrets in Vault.")
     .version(version, '-V, --version', "print Plenum's version")

@@ -4,6 +4,7 @@ import { SECTIONS } from './declare.ts'
 import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub, YamlLocation } from './hub.ts'
 import { isOverridden } from './override-merge.ts'
+import { overridesLocation } from './overrides.ts'
 import { isMapping, valueAt } from './value.ts'
 
 type Named = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
@@ -24,15 +25,14 @@ function pathInProject(hub: Hub, project: string, keys: readonly string[]): Yaml
 }
 
 /** Returns, for each environment, the location where the entry is, or would be, overridden. */
-export function overridePaths({ overrides }: Hub, entry: Named): Map<string, YamlLocation> {
-  const below = [entry.project, ...keysInProject(entry)]
-  return new Map([...(overrides ?? [])].map(([name, { file, keys }]) => [name, { file, keys: [...keys, ...below] }]))
+export function overridePaths(hub: Hub, entry: Named): Map<string, YamlLocation> {
+  return new Map([...(hub.overrides ?? [])].map(([name]) => [name, overridePath(hub, entry, name)]))
 }
 
 /** Returns where an environment's override of the entry belongs, even if it has no overrides yet. */
 export function overridePath(hub: Hub, entry: Named, environment: string): YamlLocation {
-  const keys = ['environments', environment, 'overrides', entry.project, ...keysInProject(entry)]
-  return overridePaths(hub, entry).get(environment) ?? { file: hub.file, keys }
+  const { file, keys } = hub.overrides?.get(environment) ?? overridesLocation(hub.file, environment, undefined)
+  return { file, keys: [...keys, entry.project, ...keysInProject(entry)] }
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Warns before a Snowflake connection moves to a key, because its `password` then stops being a password. */
+import { envVarsOf } from '../../core/entries/restart-notes.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { Entry } from '../../core/entries/entry.ts'
@@ -9,7 +10,7 @@ import { findDagCode, mayMatchId } from '../uses/index.ts'
 export async function warnOfPasswordReaders(session: Session, { id, declared }: Entry): Promise<void> {
   const uses = (await findDagCode(session))?.uses ?? []
   const readers = [
-    ...(declared?.envVars ?? []).flatMap(({ name, field }) => (field === 'password' ? `${name} in env_vars` : [])),
+    ...envVarsOf(declared, ['password']).map((name) => `${name} in env_vars`),
     ...uses
       .filter((use) => use.kind === 'connection' && (use.how !== 'named' || use.isWrapped))
       .filter((use) => use.id === id || mayMatchId(use.id, id))
