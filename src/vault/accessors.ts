@@ -37,7 +37,7 @@ export async function listTokens(
   signal?: AbortSignal,
   { onUnreadable, onProgress }: TokenScan = {},
 ): Promise<StoredToken[]> {
-  const accessors = await requestKeys(client, 'auth/token/accessors', signal)
+  const accessors = await listAccessors(client, signal)
   const unreadable: string[] = []
   let done = 0
   const found = await mapBounded(accessors, client.pace, async (accessor) => {
@@ -71,6 +71,21 @@ async function lookUp(client: VaultClient, accessor: string, signal?: AbortSigna
       createdAt: data.at('creation_time').count() * 1000,
     }
   )
+}
+
+/** Lists the accessors of all service tokens in Vault. Requires `sudo`. */
+export function listAccessors(client: VaultClient, signal?: AbortSignal): Promise<string[]> {
+  return requestKeys(client, 'auth/token/accessors', signal)
+}
+
+/** Returns a token's policies, or an empty list if the token has expired or been revoked. */
+export async function policiesOfAccessor(
+  client: VaultClient,
+  accessor: string,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  const reply = await requestByAccessor(client, 'lookup', accessor, { signal })
+  return reply?.body.at('data').at('policies').optional()?.strings() ?? []
 }
 
 /** Revokes a token and its children. Does nothing if the token has already expired or been revoked. */

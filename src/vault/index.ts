@@ -153,4 +153,4 @@ export {
 } from './userpass.ts'
 export type { VaultRequester } from './requester.ts'
 export { wrapData, type Wrapped } from './wrapping.ts'
-export { listTokens, type StoredToken, revokeAccessor } from './accessors.ts'
+export { listAccessors, listTokens, type StoredToken, policiesOfAccessor, revokeAccessor } from './accessors.ts'

@@ -6,7 +6,13 @@ import { hostname } from 'node:os'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
 import { changePerson, liftRevocation, listPeople, renewCredentials, revoke } from '../../../src/index.ts'
-import { generateSecretId, listTokens, revokeAccessor } from '../../../src/vault/index.ts'
+import {
+  generateSecretId,
+  listAccessors,
+  listTokens,
+  policiesOfAccessor,
+  revokeAccessor,
+} from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
@@ -162,4 +168,14 @@ it('lists the secret IDs that an administrator may have, even in a second run', 
     { why: 'unknown', issuer: undefined },
   ])
   expect(again?.reach).toHaveLength(1)
+})
+
+it("lets the client list accessors and read a token's policies, which are empty once it is revoked", async () => {
+  const { client } = hub.target
+  const accessor = String(field(await post('auth/token/create', { policies: ['planted'] }), 'auth', 'accessor'))
+  expect(await listAccessors(client)).toContain(accessor)
+  expect(await policiesOfAccessor(client, accessor)).toEqual(['default', 'planted'])
+  await revokeAccessor(client, accessor)
+  expect(await listAccessors(client)).not.toContain(accessor)
+  expect(await policiesOfAccessor(client, accessor)).toEqual([])
 })
