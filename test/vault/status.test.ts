@@ -83,11 +83,15 @@ it('shows a teammate which sections their role cannot check, and reports no prob
   expect((await run('status', reader)).stdout).toMatch(/\(read in analytics\), expires in [^]*7 of 10 in Vault/)
 })
 
-it("does not report a section as ok if a pipeline's login cannot see it", async () => {
-  expect(await status(await tokenWith('ci'))).toMatchObject({
+it('shows a pipeline that there is no drift, and which other sections its login cannot see', async () => {
+  const ci = await tokenWith('ci')
+  expect(await status(ci)).toEqual({
     exit: 0,
-    ...unchecked('credentials', 'rotations', 'backup'),
+    ...unchecked('credentials', 'rotations', 'airflow'),
+    backup: expect.stringMatching(/^not-checked: .*unfinished restores/),
   })
+  await hub.write('variables/trading/symbols', { value: 'by hand again' })
+  expect(await status(ci)).toMatchObject({ exit: 1, drift: expect.stringMatching(/^problem: 1 changed in Vault/) })
 })
 
 it('reports a login that is missing or has expired', async () => {

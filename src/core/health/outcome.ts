@@ -2,7 +2,7 @@
 import { describeFailure } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { type CheckResult, THIS_MACHINE } from '../../hub/check-result.ts'
-import type { StatusFinding } from '../../hub/status-format.ts'
+import type { SectionName, StatusFinding } from '../../hub/status-format.ts'
 import { type Address, idOf } from '../plan/index.ts'
 import type { Checked } from './metrics.ts'
 
@@ -10,6 +10,8 @@ import type { Checked } from './metrics.ts'
 export interface Finding extends StatusFinding, Partial<Omit<CheckResult, keyof StatusFinding>> {
   /** Routes the monitor's alert. */
   readonly project?: string | undefined
+  /** Where `status` shows the finding, if not in the section of its check. */
+  readonly section?: SectionName | undefined
 }
 
 export interface Outcome extends Checked {
@@ -50,7 +52,7 @@ export function findingsOf(results: readonly CheckResult[]): Finding[] {
 
 /** A note with advice becomes a warning. */
 export function resultOf(code: string, finding: Finding): CheckResult {
-  const { state, project: _project, ...rest } = finding
+  const { state, project: _project, section: _section, ...rest } = finding
   return {
     code,
     state: state !== 'note' ? state : rest.hint === null ? 'ok' : 'warning',

@@ -1,6 +1,7 @@
 /** Finds the operations that stopped halfway: restores, revocations, rotations, renames, copies and moves. */
 import { visible } from '../../base/sensitive/index.ts'
 import { interruptedHistory, isMarkedFor, isMarkedForOther, isRenameTarget, RENAMING_TO } from '../../hub/marks.ts'
+import type { SectionName } from '../../hub/status-format.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../backups/unfinished-restore.ts'
 import { pendingProblem, readPending } from '../credentials/pending-revocations.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../entries/entry.ts'
@@ -21,16 +22,21 @@ export async function checkUnfinished(context: CheckContext): Promise<Outcome> {
   const [restores, revocations, rotations, ofEntries] = await Promise.all(
     [findRestore, findRevocations, findRotations, findInEntries].map((find) => find(context).catch(ifDenied)),
   )
-  const unseen = Object.entries({ restores, revocations, rotations }).flatMap(([what, found]) => (found ? [] : what))
-  if (ofEntries === undefined || (await context.states()).hidden.length > 0) unseen.push('renames')
+  const hasHidden = ofEntries !== undefined && (await context.states()).hidden.length > 0
   return {
     findings: [
-      ...[restores, revocations, rotations, ofEntries].flatMap((found) => found ?? []),
-      ...(unseen.length === 0 ? [] : [notChecked(`unfinished ${unseen.join(', ')} (${DENIED})`)]),
+      ...shownIn('backup', restores ?? denied('restores')),
+      ...(revocations ?? denied('revocations')),
+      ...shownIn('rotations', rotations ?? denied('rotations')),
+      ...shownIn('entries', [...(ofEntries ?? denied('renames')), ...(hasHidden ? denied('renames') : [])]),
     ],
     gaps: revocations === undefined ? [accessDeniedGap('pending revocations')] : [],
   }
 }
+
+const denied = (what: string): Finding[] => [notChecked(`unfinished ${what} (${DENIED})`)]
+const shownIn = (section: SectionName, found: readonly Finding[]): Finding[] =>
+  found.map((one) => ({ ...one, section }))
 
 async function findRestore(context: CheckContext): Promise<Finding[]> {
   if (!hasUnfinishedRestore(context.session) && (await context.backup()).restoreUnfinished !== true) return []
