@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os'
 import { delimiter, dirname, join, relative, resolve } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
 import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node'
-import { AIRFLOW_ON_VAULT, INTEGRATION_FOLDERS, LONG } from './scripts/suites.mjs'
+import { AIRFLOW_ON_VAULT, INTEGRATION_FOLDERS, WORKERS } from './scripts/suites.mjs'
 import { NODE_FLAGS } from './test/support/plenum.helper.ts'
 
 const CPU_TIME = 'test/cpu-time.helper.ts'
@@ -15,9 +15,6 @@ const RESTORE = 'test/restore.helper.ts'
 
 /** Hides Docker, because commands such as `adopt` use an engine if they find one. */
 const NO_ENGINE = { PATH: [join(import.meta.dirname, 'test/support/no-engine'), process.env['PATH']].join(delimiter) }
-
-/** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
-const WORKERS = availableParallelism() + 2
 
 /** Slow suites start first and quick ones last, so that no core is idle at the end. */
 const START_ORDER = ['airflow', 'python', 'openbao', 'vault', 'web', 'web-vault', 'interop', 'integration']
@@ -108,13 +105,8 @@ const ALSO_ON_VAULT = [
 /** The runner gives `expect.poll` one second, which a busy machine can spend on other processes. */
 const PATIENT = { expect: { poll: { timeout: 15_000 } } } as const
 
-/** Only `npm test` sets the variable, so vitest alone runs any file. */
-function selected(project: string, include: string[]): string[] {
-  const long: string[] = LONG[project] ?? []
-  const mode = process.env['PLENUM_TEST_LONG']
-  if (mode === 'only') return long
-  return mode === 'omit' ? [...include, ...long.map((file) => `!${file}`)] : include
-}
+/** The files that `npm test` chose for each project. A file name on vitest's command line would apply to all projects. */
+const CHOSEN: Record<string, string[]> = JSON.parse(process.env['PLENUM_TEST_FILES'] ?? '{}')
 
 /**
  * A project that runs in the shared pool. Its imports from `src` load the built modules in `dist`, which Node runs as
@@ -132,7 +124,7 @@ function pooled(name: string, include: string[], more: InlineConfig = {}): ViteU
     plugins: [{ name: 'built-modules', enforce: 'pre', resolveId: built }],
     test: {
       name,
-      include: selected(name, include),
+      include: CHOSEN[name] ?? include,
       ...PATIENT,
       globalSetup: 'test/build.helper.ts',
       server: { deps: { external: [/\/dist\/.*\.js$/] } },

@@ -14,11 +14,13 @@ const CHECKS = {
 }
 export const CHECK_NAMES = Object.keys(CHECKS)
 
+export const VITEST = join(root, 'node_modules/vitest/vitest.mjs')
+
 const MAX_FAILURES_SHOWN = 20
 const COSTLIEST_FILES_SHOWN = 10
 
 const busyAtStart = busyMs()
-/** One row for each stage: `{ name, passed, failed, skipped, ms }`. */
+/** One row for each run of a stage: `{ name, passed, failed, skipped, ms }`. */
 const stages = []
 const files = []
 const failures = []
@@ -43,25 +45,31 @@ export async function check(name) {
 
 /**
  * Runs vitest projects in one pool of workers, so that no core is idle between two projects. Each project becomes a
- * stage, unless `as` names one stage for all. `args` selects or excludes files. `wrapper` is a program that gets
- * vitest's command line as its arguments.
+ * stage, unless `as` names one stage for all. `args` selects files in all projects, and `only` lists each project's.
+ * `wrapper` is a program that gets vitest's command line as its arguments. The run is cancelled at `stopAt`, in Unix ms.
+ * Returns the result of each file.
  */
-export async function suites(projects, { args = [], node = process.execPath, as, wrapper } = {}) {
-  if (projects.length === 0) return
-  const report = join(cache, 'reports', `${as ?? projects.join('+')}.json`)
+export async function suites(projects, { args = [], only, node = process.execPath, as, wrapper, stopAt } = {}) {
+  if (projects.length === 0) return []
+  const report = join(cache, 'reports', `${stages.length}-${as ?? projects.join('+')}.json`)
   mkdirSync(join(cache, 'reports'), { recursive: true })
   rmSync(report, { force: true })
   const vitest = [
-    join(root, 'node_modules/vitest/vitest.mjs'),
+    VITEST,
     'run',
     ...projects.map((name) => `--project=${name}`),
     '--reporter=default',
     `--reporter=${join(root, 'scripts/test-reporter.mjs')}`,
   ]
-  const env = { ...process.env, PLENUM_TEST_REPORT: report }
+  const env = {
+    ...process.env,
+    PLENUM_TEST_REPORT: report,
+    PLENUM_TEST_FILES: JSON.stringify(only),
+    PLENUM_TEST_STOP_AT: stopAt,
+  }
   const [program, ...words] = [...(wrapper ? [wrapper] : []), node, ...vitest, ...args]
   const { status } = await execute(program, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
-  const ran = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : []
+  const { ran = [], isStopped } = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {}
   const named = ran.map((file) => ({ ...file, stage: as ?? file.project }))
   files.push(...named)
   for (const name of new Set(named.map(({ stage }) => stage))) {
@@ -73,10 +81,13 @@ export async function suites(projects, { args = [], node = process.execPath, as,
     for (const reason of new Set(reasons)) process.stdout.write(`skip  ${file}: ${reason}\n`)
   const failed = named.filter(({ failure }) => failure !== undefined)
   failures.push(...failed.map(({ stage, file, failure }) => `${stage}: ${file} > ${failure}`))
-  if (failed.length === 0 && (status !== 0 || ran.length === 0)) {
+  if (failed.length === 0 && !isStopped && (status !== 0 || ran.length === 0)) {
     stages.push({ name: 'vitest', passed: 0, failed: 1, skipped: 0, ms: 0 })
     failures.push(`vitest exited with ${status} in ${projects.join(', ')}, although no test failed: see its output`)
+    // An unhandled error may come from any of the files.
+    return named.map((file) => ({ ...file, failed: 1 }))
   }
+  return named
 }
 
 export function skip(name, reason) {
@@ -97,9 +108,11 @@ export function finish(notes) {
     ...costliest.map(({ stage, file, cpuMs }) => `${seconds(cpuMs)}  ${file} (${stage})`),
     '',
     'Stages (they overlap):',
-    ...stages.map((stage) => {
+    ...[...new Set(stages.map(({ name }) => name))].map((name) => {
+      const rows = stages.filter((row) => row.name === name)
+      const stage = countsOf(rows)
       const counts = stage.passed + stage.failed + stage.skipped === 0 ? '' : `: ${summary(stage)}`
-      return `${seconds(stage.ms)}  ${stage.name}${counts}`
+      return `${seconds(rows.reduce((sum, { ms }) => sum + ms, 0))}  ${name}${counts}`
     }),
     `${seconds(process.uptime() * 1000)}  in all, with ${seconds(busyMs() - busyAtStart).trim()} of CPU time on this machine`,
     '',

@@ -1,4 +1,10 @@
 /** Which test files belong to which part of `npm test`. CONTRIBUTING.md describes the parts. */
+import { availableParallelism } from 'node:os'
+
+export const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web', 'connections']
+
+/** These tests often wait for elections, retries and servers that start, so more run at once than there are cores. */
+export const WORKERS = availableParallelism() + 2
 
 export const INTEGRATION_FOLDERS = ['cli', 'core', 'features', 'package', 'server', 'simulation']
 
@@ -18,23 +24,24 @@ export const SELF_CONTAINED = ['image', 'join', 'server-install', 'single-server
   (name) => `test/containers/${name}.test.ts`,
 )
 
-/** The files that only the `long` part runs, by project. Each is slow, and `all` has a similar test. */
-export const LONG = {
-  integration: [
-    'test/package/install.test.ts',
-    'test/features/lifecycle/{older-checkout,team-references,team-trust,teams,teams-moves,teams-same-id}.test.ts',
-    'test/features/{credentials/host-logins,promote/target-values,revoke/revoke-races}.test.ts',
-    'test/core/{history,recover}.test.ts',
-  ],
-  vault: [
-    'test/vault/simulation.test.ts',
-    'test/kubernetes/guide.test.ts',
-    'test/airflow/{added,credentials}.test.ts',
-    'test/features/{promote/promote,publish/publish}.test.ts',
-  ],
-  'web-vault': ['test/web/{entry,journeys,list,parity,people,sessions,sharing}.test.ts'],
-  containers: ['test/containers/{second-day,wheel}.test.ts'],
+export const partOf = ({ suite }) => (suite === 'web-vault' ? 'web' : suite)
+
+/** The suites of one lane can run at the same time. */
+export const laneOf = ({ suite }) => (['connections', 'node-smoke', 'containers'].includes(suite) ? suite : 'pool')
+
+/** The file of each suite that CI always runs, after `npm test`. */
+export const CORE = {
+  airflow: 'test/airflow/health.test.ts',
+  containers: 'test/containers/scheduled-task.test.ts',
+  vault: 'test/core/store.test.ts',
+  web: 'test/web/journeys.test.ts',
 }
+
+export const isCore = ({ suite, file }) => CORE[suite] === file
+
+/** The queue has every job that CI does not always run. */
+export const isQueued = (job) =>
+  !isCore(job) && !(['integration', 'node-smoke'].includes(job.suite) && MAIN.includes(job.file))
 
 /** The files in `test/features` that test the main path of each feature. They must pass with only Node and git. */
 export const MAIN_PATHS = {
@@ -75,6 +82,7 @@ export const MAIN = [
   'test/core/store.test.ts',
   'test/core/environment.test.ts',
   'test/core/lease.test.ts',
+  'test/package/released.test.ts',
   'test/server/vault-api.test.ts',
   ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),
 ]

@@ -7,7 +7,8 @@ import { agree, blocksIn, follow, pagePart } from './guide.helper.ts'
 import { newSite, NO_HOSTS, POSTGRES_PASSWORD } from './hosts.helper.ts'
 import { FIRST_LOGIN, firstLogin, lookUpLogin, prepareHub, RENEWAL, statusOn } from './production.helper.ts'
 
-const UNABLE = NO_HOSTS ?? (existsSync(OFFLINE_WHEELS) ? undefined : 'needs the wheels that `npm test -- long` builds')
+const UNABLE =
+  NO_HOSTS ?? (existsSync(OFFLINE_WHEELS) ? undefined : 'needs the wheels that `npm test -- containers` builds')
 const ROOT = { user: 'root' }
 const PATIENT = { timeout: 180_000, interval: 2000 }
 const WITHOUT_NODE = `rm -r /opt/node /usr/local/bin/{node,npm,plenum}

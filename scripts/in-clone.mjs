@@ -1,0 +1,27 @@
+/** Runs a script in a temporary clone of the last commit, so that the checkout can be edited and built meanwhile. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { root, run } from './setup.mjs'
+
+/** Returns the script's exit status. */
+export async function runInClone(args, env) {
+  const clone = mkdtempSync(join(tmpdir(), 'plenum-due-'))
+  process.on('exit', () => rmSync(clone, { recursive: true, force: true, maxRetries: 10 }))
+  // Some tests run the program as another user.
+  chmodSync(clone, 0o755)
+  run('git', ['clone', '--quiet', root, clone])
+  process.stdout.write(`Testing the last commit in ${clone}. Uncommitted changes are not tested.\n`)
+  // The script gets its own process group, so that a signal also reaches the workers and their servers.
+  const child = spawn(process.execPath, args, {
+    cwd: clone,
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'inherit', 'inherit'],
+    detached: true,
+  })
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.kill(-child.pid, 'SIGTERM'))
+  const [status] = await once(child, 'exit')
+  return status ?? 1
+}
