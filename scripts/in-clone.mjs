@@ -21,7 +21,8 @@ export async function runInClone(args, env) {
     stdio: ['ignore', 'inherit', 'inherit'],
     detached: true,
   })
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.kill(-child.pid, 'SIGTERM'))
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.on(signal, () => process.kill(-Number(child.pid), 'SIGTERM'))
   const [status] = await once(child, 'exit')
   return status ?? 1
 }

@@ -69,7 +69,7 @@ export async function suites(projects, { args = [], only, node = process.execPat
   }
   const [program, ...words] = [...(wrapper ? [wrapper] : []), node, ...vitest, ...args]
   const { status } = await execute(program, words, { env, stdio: ['ignore', 'inherit', 'inherit'] })
-  const { ran = [], isStopped } = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {}
+  const { ran = [], isCleanStop } = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {}
   const named = ran.map((file) => ({ ...file, stage: as ?? file.project }))
   files.push(...named)
   for (const name of new Set(named.map(({ stage }) => stage))) {
@@ -81,7 +81,7 @@ export async function suites(projects, { args = [], only, node = process.execPat
     for (const reason of new Set(reasons)) process.stdout.write(`skip  ${file}: ${reason}\n`)
   const failed = named.filter(({ failure }) => failure !== undefined)
   failures.push(...failed.map(({ stage, file, failure }) => `${stage}: ${file} > ${failure}`))
-  if (failed.length === 0 && !isStopped && (status !== 0 || ran.length === 0)) {
+  if (failed.length === 0 && !isCleanStop && (status !== 0 || ran.length === 0)) {
     stages.push({ name: 'vitest', passed: 0, failed: 1, skipped: 0, ms: 0 })
     failures.push(`vitest exited with ${status} in ${projects.join(', ')}, although no test failed: see its output`)
     // An unhandled error may come from any of the files.

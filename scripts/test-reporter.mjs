@@ -15,6 +15,7 @@ export default class FileReporter {
   #running = new Set()
   #files = []
   #isStopped = false
+  #isCleanStop = false
 
   onInit(vitest) {
     const stopAt = process.env.PLENUM_TEST_STOP_AT
@@ -24,6 +25,7 @@ export default class FileReporter {
   #stop(vitest) {
     for (const module of this.#running) if ([...module.children.allTests('failed')].length > 0) this.#add(module)
     this.#isStopped = true
+    this.#isCleanStop = vitest.state.getUnhandledErrors().length === 0
     // A second cancellation kills the workers.
     const cancel = () => void vitest.cancelCurrentRun('deadline')
     cancel()
@@ -62,7 +64,7 @@ export default class FileReporter {
   }
 
   onTestRunEnd() {
-    writeFileSync(process.env.PLENUM_TEST_REPORT, JSON.stringify({ ran: this.#files, isStopped: this.#isStopped }))
+    writeFileSync(process.env.PLENUM_TEST_REPORT, JSON.stringify({ ran: this.#files, isCleanStop: this.#isCleanStop }))
   }
 }
 

@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { listJobs } from '../scripts/jobs.mjs'
 import { root } from '../scripts/setup.mjs'
 import { isAllowedSkip } from '../scripts/skips.mjs'
-import { MAIN, MAIN_PATHS, NODE_SMOKE, suiteOf } from '../scripts/suites.mjs'
+import { CORE, isCore, MAIN, MAIN_PATHS, NODE_SMOKE, suiteOf } from '../scripts/suites.mjs'
 
 it('gives every feature a main path in `npm test`', () => {
   const features = readdirSync(join(root, 'src/features')).filter((name) => !name.includes('.'))
@@ -14,6 +15,15 @@ it('gives every feature a main path in `npm test`', () => {
 it('names only integration tests that exist', () => {
   const runs = (file: string) => existsSync(join(root, file)) && suiteOf(file) === 'integration'
   expect([...MAIN, ...NODE_SMOKE].filter((file) => !runs(file))).toEqual([])
+})
+
+it('has a suite for every test file, and for each file of the core', { timeout: 120_000 }, () => {
+  const jobs = listJobs()
+  const slow = readdirSync(join(root, 'test'), { recursive: true })
+    .map((name) => `test/${name}`)
+    .filter((file) => file.endsWith('.test.ts') && suiteOf(file) !== 'unit')
+  expect(new Set(jobs.map(({ file }) => file))).toEqual(new Set(slow))
+  expect(Object.fromEntries(jobs.filter(isCore).map(({ suite, file }) => [suite, file]))).toEqual(CORE)
 })
 
 it.each([
