@@ -117,6 +117,9 @@ export function StatusCard({ env, status, sections, now }: CardProps) {
 function Section(props: ShownSection & { env: string; now: number; showsAge: boolean }) {
   const { name, state, summary, findings, at, isOutdated, env, now, showsAge } = props
   const problems = findings.filter((one) => one.state === 'problem').length
+  // Problems come first, and notes must not hide them.
+  const shown = [findings.length, problems].find((count) => count <= MAX_FINDINGS) ?? 0
+  const rest = findings.slice(shown)
   const hasNoResult = isOutdated || at === undefined
   return (
     <Line name={name} state={state}>
@@ -125,12 +128,11 @@ function Section(props: ShownSection & { env: string; now: number; showsAge: boo
         findings.every((one) => one.state !== state) &&
         findingOf({ state, message: 'not checked in Airflow', hint: `run \`plenum verify -e ${env}\`` })}
       {summary && state !== 'problem' && <p class={hasNoResult ? 'quiet' : undefined}>{summary}</p>}
-      {findings.length <= MAX_FINDINGS ? (
-        findings.map(findingOf)
-      ) : (
+      {findings.slice(0, shown).map(findingOf)}
+      {rest.length > 0 && (
         <details>
-          <summary>{problems > 0 ? plural(problems, 'problem') : plural(findings.length, 'note')}</summary>
-          {findings.map(findingOf)}
+          <summary>{problems > shown ? plural(problems, 'problem') : plural(rest.length, 'note')}</summary>
+          {rest.map(findingOf)}
         </details>
       )}
       {at !== undefined && (showsAge || isOutdated) && (

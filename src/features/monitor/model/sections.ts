@@ -22,21 +22,20 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   airflow: ['airflow', 'airflow-address', 'masking'],
 }
 
-function placeOf(finding: Finding, check: CheckName, name: SectionName): SectionName {
+const isUnchecked = ({ state }: Finding): boolean => state === 'not-checked'
+
+function placeOf(finding: Finding, name: SectionName, outcomes: Outcomes): SectionName {
   if (finding.section !== undefined) return finding.section
-  // Pipelines wait for drift to be `ok`, and may not read everything about revocations.
-  return name === 'drift' && check !== 'drift' && finding.state === 'not-checked' ? 'credentials' : name
+  if (name !== 'drift' || !isUnchecked(finding)) return name
+  // Pipelines wait for drift to be `ok`. They compare everything, but may not read everything about revocations.
+  return outcomes.get('drift')?.findings.some(isUnchecked) === false ? 'credentials' : name
 }
 
 export function sectionsOf(outcomes: Outcomes, now: number): StatusSection[] {
   const placed = SECTIONS.flatMap((name) =>
-    CHECKS_OF[name].flatMap((check) =>
-      (outcomes.get(check)?.findings ?? []).map((one) => ({
-        ...one,
-        message: datedMessage(one, now),
-        place: placeOf(one, check, name),
-      })),
-    ),
+    CHECKS_OF[name]
+      .flatMap((check) => outcomes.get(check)?.findings ?? [])
+      .map((one) => ({ ...one, message: datedMessage(one, now), place: placeOf(one, name, outcomes) })),
   )
   return SECTIONS.filter((name) => name !== 'maintenance' || outcomes.has(name)).map((name) => {
     const own = placed.filter(({ place }) => place === name)
