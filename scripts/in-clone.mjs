@@ -13,7 +13,9 @@ export async function runInClone(args, env) {
   // Some tests run the program as another user.
   chmodSync(clone, 0o755)
   run('git', ['clone', '--quiet', root, clone])
-  process.stdout.write(`Testing the last commit in ${clone}. Uncommitted changes are not tested.\n`)
+  process.stdout.write(
+    `Testing the last commit in ${clone}, without uncommitted changes.\nRemoving that clone at the end can take a minute.\n`,
+  )
   // The script gets its own process group, so that a signal also reaches the workers and their servers.
   const child = spawn(process.execPath, args, {
     cwd: clone,

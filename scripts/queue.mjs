@@ -39,13 +39,13 @@ function secondsFor(batch, workers) {
 }
 
 /**
- * Returns the record after a batch. A failure removes the digest, which makes the job urgent. A file that skipped tests
+ * Returns the record after a batch. A failure replaces the digest, which makes the job urgent. A file that skipped tests
  * for lack of a program has not passed, and keeps its place.
  */
 export function withResults(record, results, { commit, allowedSkips }) {
   const next = { ...record }
   for (const { job, start, end, failed, reasons } of results) {
-    if (failed > 0) next[keyOf(job)] = { ...record[keyOf(job)], digest: undefined }
+    if (failed > 0) next[keyOf(job)] = { ...record[keyOf(job)], digest: 'failed' }
     else if (reasons.every((reason) => isAllowedSkip(reason, allowedSkips))) {
       const passed = new Date(end).toISOString().replace(/\.\d+/, '')
       next[keyOf(job)] = { seconds: Math.ceil((end - start) / 1000), passed, commit, digest: job.digest }

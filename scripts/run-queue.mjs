@@ -40,6 +40,7 @@ export async function runQueue(jobs, { deadline, stopAt }) {
     ...warning('were stopped at the deadline, or could not start', unfinished),
     ...warning('are new, changed or failing, and have not passed since', urgent),
     ...warning(`have not passed in the last ${OVERDUE_COMMITS} commits`, overdue),
+    ...(deferred === jobs.length ? [] : ['Updated test/last-run.json. Commit it, so that the queue advances.']),
     `Deferred: ${deferred} of the ${jobs.length} files in the queue.`,
     ...(deferred === 0 ? [] : ['They are not counted below. `.ci/run due` or `npm test -- due` runs them.']),
   ]
@@ -54,11 +55,13 @@ function warning(text, jobs) {
   ]
 }
 
-function readRecord() {
+/** Exits if the record is unreadable. */
+export function readRecord() {
   try {
     return existsSync(RECORD) ? JSON.parse(readFileSync(RECORD, 'utf8')) : {}
-  } catch (cause) {
-    throw new Error(`Cannot read ${RECORD}. After a merge conflict, keep either version.`, { cause })
+  } catch (error) {
+    process.stderr.write(`Cannot read ${RECORD}: ${error.message}\nAfter a merge conflict, keep either version.\n`)
+    process.exit(1)
   }
 }
 

@@ -104,7 +104,7 @@ export function finish(notes) {
   const costliest = files.toSorted((a, b) => b.cpuMs - a.cpuMs).slice(0, COSTLIEST_FILES_SHOWN)
   const total = countsOf(stages)
   const lines = [
-    ...(costliest.length === 0 ? [] : ['', 'Most CPU time (all files are in .cache/reports):']),
+    ...(costliest.length === 0 ? [] : ['', 'Most CPU time:']),
     ...costliest.map(({ stage, file, cpuMs }) => `${seconds(cpuMs)}  ${file} (${stage})`),
     '',
     'Stages (they overlap):',

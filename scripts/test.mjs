@@ -5,7 +5,7 @@
  */
 import { runInClone } from './in-clone.mjs'
 import { airflow, listJobs, runJobs, suiteNode } from './jobs.mjs'
-import { RECORD, runQueue } from './run-queue.mjs'
+import { readRecord, RECORD, runQueue } from './run-queue.mjs'
 import { build, checkNode } from './setup.mjs'
 import { check, CHECK_NAMES, finish, step, suites } from './stages.mjs'
 import { isCore, isQueued, MAIN, partOf, SUITES } from './suites.mjs'
@@ -31,6 +31,8 @@ const deadline = Date.now() - Number(process.env.PLENUM_TEST_SECONDS_USED ?? 0) 
 const wanted = new Set(asked.length > 0 ? asked.flatMap((part) => GROUPS[part] ?? part) : QUICK)
 
 checkNode()
+// A damaged record should not cost minutes of set-up first.
+if (timed) readRecord()
 if (timed === 'due' && process.env.PLENUM_TEST_RECORD === undefined)
   process.exit(await runInClone(['scripts/test.mjs', 'due'], { PLENUM_TEST_RECORD: RECORD }))
 

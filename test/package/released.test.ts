@@ -10,11 +10,18 @@ it('keeps every released command, flag and export', async () => {
   const missing = RELEASES.flatMap(([commit, names]) =>
     names.filter((name) => !current.has(name)).map((name) => `${name} (released in ${commit})`),
   )
-  expect(missing, `Restore ${missing.slice(0, 5).join(', ')}`).toEqual([])
+  expect(
+    missing,
+    `Keep these working: ${missing
+      .toSorted((a, b) => a.length - b.length)
+      .slice(0, 5)
+      .join(', ')}`,
+  ).toEqual([])
 })
 
 it('loses no line of test/released', () => {
-  expect(Object.fromEntries(RELEASES.map(([commit, names]) => [commit, new Set(names).size]))).toEqual({
+  const counts = Object.fromEntries(RELEASES.map(([commit, names]) => [commit, new Set(names).size]))
+  expect(counts, 'The list of a release never changes. Restore its file from git').toEqual({
     '7fd7c9c': 566,
     '8d26a88': 783,
     '21710c75': 747,
