@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 const read = (name: string): string => readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')
 
 it('uses the same Node version as the tests, and runs Plenum directly as a numeric non-root user', () => {
-  const [, version] = /SUITE_NODE = '(.*)'/.exec(read('scripts/test.mjs')) ?? []
+  const [, version] = /SUITE_NODE = '(.*)'/.exec(read('scripts/jobs.mjs')) ?? []
   const text = read('Dockerfile')
   expect(new Set(text.match(/(?<=^FROM )\S+/gm))).toEqual(new Set([`node:${version}-bookworm-slim`]))
   expect(text.match(/^(?:USER|ENTRYPOINT) .*/gm)).toEqual(['USER 1000:1000', 'ENTRYPOINT ["plenum"]'])
