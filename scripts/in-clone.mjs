@@ -26,5 +26,7 @@ export async function runInClone(args, env) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => process.kill(-Number(child.pid), 'SIGTERM'))
   const [status] = await once(child, 'exit')
+  if (status === null)
+    process.stderr.write('\nInterrupted. Only finished batches are recorded. Removing the clone ...\n')
   return status ?? 1
 }
