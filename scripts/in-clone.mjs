@@ -4,7 +4,10 @@ import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { root, run } from './setup.mjs'
+
+const STOP_MS = 3000
 
 /** Returns the script's exit status. */
 export async function runInClone(args, env) {
@@ -23,10 +26,20 @@ export async function runInClone(args, env) {
     stdio: ['ignore', 'inherit', 'inherit'],
     detached: true,
   })
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
-    process.on(signal, () => process.kill(-Number(child.pid), 'SIGTERM'))
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => signalGroup(child.pid, 'SIGTERM'))
   const [status] = await once(child, 'exit')
-  if (status === null)
-    process.stderr.write('\nInterrupted. Only finished batches are recorded. Removing the clone ...\n')
-  return status ?? 1
+  if (status !== null) return status
+  process.stderr.write('\nInterrupted. Only finished batches are recorded. Removing the clone ...\n')
+  // tsc outlives SIGTERM, and would write to the clone during its removal.
+  await setTimeout(STOP_MS)
+  signalGroup(child.pid, 'SIGKILL')
+  return 1
+}
+
+function signalGroup(pid, signal) {
+  try {
+    process.kill(-pid, signal)
+  } catch (error) {
+    if (error.code !== 'ESRCH') throw error
+  }
 }
