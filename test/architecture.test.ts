@@ -77,6 +77,7 @@ const TABLE = parseTable({
   'core/entries':
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
+  'core/env-files': 'airflow base/system core/credentials core/runtime hub vault node:crypto node:fs node:path',
   'core/health':
     'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
@@ -93,7 +94,7 @@ const TABLE = parseTable({
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
-    'base/system core/apply core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'base/system core/apply core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
     'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub vault node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',

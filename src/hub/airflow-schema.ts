@@ -35,6 +35,10 @@ const section = z
       description:
         "The secrets backend. Plenum's fails a lookup while Vault is unavailable. `plenum` uses it wherever Plenum provides Airflow's folder. `wheel` uses it everywhere, and needs the package plenum-airflow in pods and on managed services. Default: `provider`.",
     }),
+    compose: z.boolean().optional().meta({
+      description:
+        'Whether the compose file refers to `.plenum/compose`, so that each machine chooses the environment that its containers read. `plenum adopt` sets it.',
+    }),
     page: z.boolean().optional().meta({
       description:
         "Adds a page to the Airflow UI that lists connections and variables. Plenum generates the page's settings and its Vault role. That role cannot read values.",

@@ -9,10 +9,13 @@ export interface WrittenEnvVar {
   readonly variable?: string | undefined
   readonly field?: string | undefined
   readonly as?: 'file' | undefined
+  readonly to?: readonly string[] | undefined
 }
 
 const envVar = z.strictObject({
-  secret: name("Name of one of the project's service secrets. Airflow may then read all of that secret."),
+  secret: name(
+    "Name of one of the project's service secrets. If Airflow gets the variable, it may read all of that secret.",
+  ),
   connection: name("ID of one of the project's connections. The project's services may then read that connection."),
   variable: name("Key of one of the project's variables. The project's services may then read that variable."),
   field: name(
@@ -20,6 +23,10 @@ const envVar = z.strictObject({
   ),
   as: z.literal('file').optional().meta({
     description: 'Writes the value to a private temporary file, and sets the environment variable to its path.',
+  }),
+  to: z.array(z.string()).optional().meta({
+    description:
+      'Who gets the variable besides `plenum exec`: `airflow`, or the names of other compose services. Default: `[airflow]`.',
   }),
 })
 

@@ -4,6 +4,7 @@
  * Invariant: a variable takes its value from an entry of its own project. With `teams: apart`, it reaches other teams
  * and the shared processes only if that entry is shared with all, and plenum.yaml itself declares the project.
  */
+import { groupBy } from '../base/collections/groups.ts'
 import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import { findProject } from './layout.ts'
 import { pathForReader } from './readers.ts'
@@ -21,8 +22,41 @@ export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
   return entriesWithEnvVars(hub.entries).flatMap((entry) => {
     if (entry.envVars === undefined || !reaches(hub, entry, purpose)) return []
     const path = purpose.kind === 'project' ? entry.path : pathForReader(hub, purpose, entry)
-    return entry.envVars.map((one) => ({ ...one, entry, path }))
+    return entry.envVars
+      .filter((one) => purpose.kind === 'project' || isForAirflow(one))
+      .map((one) => ({ ...one, entry, path }))
   })
+}
+
+export const TO_AIRFLOW = 'airflow'
+
+export const isForAirflow = ({ to }: EnvVar): boolean => to?.includes(TO_AIRFLOW) ?? true
+
+export const containersOf = ({ to = [] }: EnvVar): string[] => [...new Set(to)].filter((name) => name !== TO_AIRFLOW)
+
+/** The variables that one project gives one compose service. */
+export interface ContainerEnv<Variable = DeliveredVar> {
+  readonly project: string
+  readonly service: string
+  /** Includes the project, so that the compose file decides whose variables a service gets. */
+  readonly file: string
+  readonly variables: readonly Variable[]
+}
+
+export const envFileName = (project: string, service: string): string => `${service}@${project}.env`
+
+export function containerEnvsOf({ entries }: Hub): ContainerEnv[] {
+  const all = entriesWithEnvVars(entries).flatMap((entry) =>
+    (entry.envVars ?? []).flatMap((one) =>
+      containersOf(one).map((service) => ({ ...one, entry, path: entry.path, service })),
+    ),
+  )
+  return [...groupBy(all, ({ entry, service }) => envFileName(entry.project, service))].map(([file, variables]) => ({
+    project: variables[0].entry.project,
+    service: variables[0].service,
+    file,
+    variables,
+  }))
 }
 
 function reaches(hub: Hub, entry: DeclaredEntry, purpose: RolePurpose): boolean {

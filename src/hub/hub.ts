@@ -90,6 +90,8 @@ export interface EnvVar {
   readonly field: string
   /** Whether the variable has the path of a file with the value. */
   readonly isFile: boolean
+  /** The compose services that get it, where `airflow` stands for all of Airflow. Default: only Airflow. */
+  readonly to?: readonly string[] | undefined
 }
 
 /** The connection type and the fields of an `external` entry, without their values. */
@@ -292,6 +294,8 @@ export interface Hub {
     readonly options: ReadonlyMap<string, string>
     /** Undefined if plenum.yaml does not choose, which means `provider`. */
     readonly backend?: BackendChoice | undefined
+    /** Whether the compose file refers to `.plenum/compose`. Default: false. */
+    readonly compose?: boolean | undefined
     /** Whether the hub has a role and settings for the Airflow plugin. Default: false. */
     readonly page?: boolean | undefined
     /** The URL of Plenum's web UI, which the Airflow plugin links to. */

@@ -3,7 +3,7 @@ import { append } from '../base/collections/groups.ts'
 import { isReservedName } from '../base/text/reserved-variables.ts'
 import type { HubDocument } from './document.ts'
 import type { WrittenEnvVar } from './env-vars-schema.ts'
-import { reachesAllTeams } from './env-vars.ts'
+import { containersOf, isForAirflow, reachesAllTeams } from './env-vars.ts'
 import { joinFieldPath, splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import type { Complaint } from './messages.ts'
@@ -44,11 +44,16 @@ export function readEnvVars(
       fail(complaint(`project ${project} declares no such ${kind}`, 'list the variable in the project that owns it'))
       continue
     }
-    const one = { name, field: fieldOf(name, kind, written), isFile: written.as === 'file' }
-    const rival = byName.get(name)?.find((first) => mayMeet(hub, first, entry))
-    const problem = rival === undefined ? problemOf(one, entry) : listedTwice(rival)
+    const one = {
+      name,
+      field: fieldOf(name, kind, written),
+      isFile: written.as === 'file',
+      ...(written.to && { to: written.to }),
+    }
+    const rival = isForAirflow(one) ? byName.get(name)?.find((first) => mayMeet(hub, first, entry)) : undefined
+    const problem = rival === undefined ? (problemOf(one, entry) ?? problemOfContainers(one, hub)) : listedTwice(rival)
     if (problem !== undefined) fail(problem)
-    append(byName, name, entry)
+    if (isForAirflow(one)) append(byName, name, entry)
     append(result, entry, one)
   }
   return result
@@ -75,6 +80,17 @@ function mayMeet(hub: Hub, a: DeclaredEntry, b: DeclaredEntry): boolean {
 
 function listedTwice({ project }: DeclaredEntry): Complaint {
   return complaint(`project ${project} lists this variable too, and one process would get both`, 'rename one of them')
+}
+
+function problemOfContainers(one: EnvVar, { airflow }: Hub): Complaint | undefined {
+  const services = containersOf(one)
+  if (services.length === 0) return undefined
+  if (!services.every((name) => /^\w[\w.-]{0,127}$/.test(name)))
+    return complaint('invalid service name in `to`', 'use the names from the compose file')
+  if (one.isFile) return complaint('a compose service cannot get a file', 'remove `as` to give it the content')
+  if (airflow.compose !== true)
+    return complaint('a compose service in `to` needs `airflow.compose: true`', 'add that key, then run `plenum adopt`')
+  return undefined
 }
 
 function problemOf({ name, field }: EnvVar, { kind, path, external, fields }: DeclaredEntry): Complaint | undefined {

@@ -135,6 +135,7 @@ export interface WrittenHub {
     readonly snowflake_provider?: string | undefined
     readonly options?: Readonly<Record<string, string>> | undefined
     readonly backend?: Hub['airflow']['backend']
+    readonly compose?: boolean | undefined
     readonly page?: boolean | undefined
     readonly ui_url?: string | undefined
   }

@@ -108,7 +108,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   const report = (error: unknown) => onError(error instanceof Error ? error : new Error(String(error)))
   const reading = new AbortController()
   setMaxListeners(0, reading.signal)
-  const read = () => readAll(source, options.secrets, reading.signal)
+  const read = () => readServiceFields(source, options.secrets, reading.signal)
   let held = await read().catch(async (error: unknown) => {
     await client.close()
     throw error
@@ -156,8 +156,9 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   }
 }
 
-async function readAll(
-  { client, describe }: SecretSource,
+/** @throws {VaultError} */
+export async function readServiceFields(
+  { client, describe }: Omit<SecretSource, 'ownsToken'>,
   only: ServiceOptions['secrets'],
   signal: AbortSignal,
 ): Promise<ServiceField[]> {

@@ -75,6 +75,18 @@ export const APPLY = {
     happened: 'an entry has a value that was revoked',
     fix: 'replace the value with `plenum set` or `plenum rotate`',
   },
+  'folder-environment': {
+    happened: "this folder's containers read another environment, or the record of that choice is damaged",
+    fix: 'pass `-e` with their environment, or change it with `plenum up -e ENV --switch`',
+  },
+  'env-files': {
+    happened: "a compose service's env file, or a file from `plenum env --out`, lacks a current value",
+    fix: 'run the command in the hint, then restart what reads the file',
+  },
+  containers: {
+    happened: 'a running container has an old value, or reads another environment',
+    fix: 'recreate it with `docker compose up -d`',
+  },
   'role-files': {
     happened: 'a settings or credentials file that Airflow or a service reads is missing or wrong',
     fix: 'run `plenum up` to rewrite the file, then restart its clients',

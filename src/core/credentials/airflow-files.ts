@@ -7,7 +7,9 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import {
+  type AirflowSetting,
   type AirflowSettings,
+  environmentName,
   type ComposeService,
   indirectOption,
   POD_FILES,
@@ -36,7 +38,8 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { readClientFile } from './compare-files.ts'
 import { WAIT_COMMAND } from './wait-program.ts'
-import { VAULT_SERVICE } from '../runtime/service/names.ts'
+import { composeFolder } from '../runtime/served.ts'
+import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from '../runtime/service/names.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
 
 /** The address and TLS settings that Airflow uses to connect to Vault. */
@@ -126,8 +129,8 @@ export function composeService(hub: OpenHub, role: HubRole, endpoint: AirflowEnd
     const mounts = options.packageFolder === undefined ? [] : [options.packageFolder]
     return { settings: secretsSettings(options), user: undefined, mounts, host: undefined, sharesNetwork: true }
   }
-  if (hub.target.kind === 'service') {
-    const source = `./${relative(hub.hub.folder, files.mounted)}`
+  if (hasVaultService(hub) && role.login === undefined) {
+    const source = `./${relative(hub.hub.folder, composePaths(hub, role).mounted)}`
     const vault = { service: VAULT_SERVICE, source, target: MOUNTED.target }
     const settings = mountedSettings(hub, role, endpoint)
     return { settings, vault, user: undefined, mounts: [], host: undefined, sharesNetwork: false }
@@ -189,6 +192,12 @@ export function lacksAudience(login: HubRole['login']): boolean {
   return login?.audience !== undefined && login.tokenFile === KUBERNETES_TOKEN
 }
 
+/** With `airflow.compose`, an external Vault shares the file, in which the service then has no container. */
+export function hasVaultService({ hub, target }: OpenHub): boolean {
+  const isShared = target.kind === 'remote' && hub.airflow.compose === true
+  return (isShared ? [...hub.environments.values()] : [target]).some(({ kind }) => kind === 'service')
+}
+
 export function listensForContainers({ target }: Pick<OpenHub, 'target'>): boolean {
   if (target.kind === 'service') return true
   return target.kind === 'embedded' && (target.listen !== undefined || target.containers === true)
@@ -201,8 +210,31 @@ export function mountedSettings(hub: OpenHub, role: HubRole, endpoint: AirflowEn
     ...options,
     packageFolder: options.packageFolder && MOUNTED.target,
     kwargsFile: `${MOUNTED.target}/${MOUNTED.kwargs}`,
-    kwargsCommand: hub.target.kind === 'remote' ? undefined : WAIT_COMMAND,
+    kwargsCommand: hub.target.kind === 'remote' && hub.hub.airflow.compose !== true ? undefined : WAIT_COMMAND,
   })
+}
+
+/** Returns the paths that the compose file names. Without `airflow.compose`, they belong to one environment. */
+export function composePaths(open: OpenHub, role: HubRole): { readonly mounted: string; readonly service: string } {
+  const { hub, run, environment } = open
+  if (hub.airflow.compose !== true)
+    return {
+      mounted: airflowCredentialFiles(open, role).mounted,
+      service: join(run.path, serviceFileName(environment)),
+    }
+  const folder = composeFolder(hub.folder)
+  return { mounted: join(folder, shortRoleName(role)), service: join(folder, COMPOSE_SERVICE_FILE) }
+}
+
+/** The page's setting names the environment, so it cannot be in the compose file. */
+export const isOfEnvironment = ({ section, key }: AirflowSetting): boolean => section === 'plenum' && key === 'page'
+
+/** Returns the text of `AIRFLOW_ENV_FILE`. Compose reads a single-quoted value literally, and these are JSON. */
+export function environmentSettingsText(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): string {
+  return mountedSettings(hub, role, endpoint)
+    .settings.filter(isOfEnvironment)
+    .map((one) => `${environmentName(one)}='${one.value.replaceAll("'", String.raw`\u0027`)}'\n`)
+    .join('')
 }
 
 /**

@@ -196,11 +196,11 @@ function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
   const path = join(here.folder, MOUNTED.envFile)
   const inline: ClientFile = { path, format: 'settings', text: kwargs.text?.map(asEnvFile), login }
   const program: ClientFile = {
-    ...programFile(join(here.folder, WAIT_FILE), waitProgram(folder.environment)),
-    mayBeMissing: target.kind === 'embedded',
+    ...programFile(join(here.folder, WAIT_FILE), waitProgram(folder.environment, target.kind !== 'remote')),
+    mayBeMissing: target.kind !== 'service',
   }
   return [
-    ...(target.kind === 'remote' ? [] : [program]),
+    program,
     ...caCopy(here, pem),
     ...clientCertificate(here.certificate, endpoint),
     kwargs,

@@ -1,4 +1,4 @@
-/** The program that Airflow's containers run as `backend_kwargs_cmd` if Plenum runs their Vault. */
+/** The program that Airflow's containers run as `backend_kwargs_cmd`. */
 import { WAIT_FILE } from '../../airflow/settings.ts'
 import { pythonSource } from '../../base/system/python-package.ts'
 import { PROBE } from '../audit-log/record.ts'
@@ -10,7 +10,8 @@ export const WAIT_COMMAND: readonly string[] = ['python3', '-IS', `${MOUNTED.tar
 /** Prints no kwargs, and exits with status 1 if the login does not succeed within seconds. */
 export const CHECK_COMMAND: readonly string[] = [...WAIT_COMMAND, '--check', `${MOUNTED.target}/${MOUNTED.kwargs}`]
 
-export function waitProgram(environment: string): string {
-  const advice = `Run \`plenum up --detach -e ${environment}\` in the project's folder`
-  return `${pythonSource(`standalone/${WAIT_FILE}`)}\n\nmain(${JSON.stringify({ advice, auditMark: PROBE })})\n`
+/** Only for a Vault that Plenum runs does it log in. An external one would lock the role after a few rejections. */
+export function waitProgram(environment: string, isLocal: boolean): string {
+  const advice = `Run \`plenum up${isLocal ? ' --detach' : ''} -e ${environment}\` in the project's folder`
+  return `${pythonSource(`standalone/${WAIT_FILE}`)}\n\nmain(${JSON.stringify({ advice, ...(isLocal && { auditMark: PROBE }) })})\n`
 }

@@ -1,5 +1,6 @@
 /** Says that a changed value reaches an environment variable or an option only after a restart. Pure. */
 import type { DeclaredEntry, Hub } from '../../hub/index.ts'
+import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { visible } from '../../base/sensitive/index.ts'
 
 /** Returns the names under `env_vars` that carry one of the fields. */
@@ -14,7 +15,10 @@ export function restartNotes(
 ): string[] {
   const isValue = declared?.kind === 'secret' && fields.includes('value')
   const options = [...airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
-  const names = [...envVarsOf(declared, fields), ...options]
+  const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
+  const names = [...changed.filter(isForAirflow).map(({ name }) => name), ...options]
+  const services = [...new Set(changed.flatMap(containersOf))]
+  const reader = declared?.envVars?.some(isForAirflow) === true ? 'Airflow' : 'a container'
   const isUnlisted = (field: string): boolean =>
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
   const unlisted = fields.filter(isUnlisted)
@@ -22,8 +26,11 @@ export function restartNotes(
     ...(names.length === 0
       ? []
       : [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]),
+    ...(services.length === 0
+      ? []
+      : [`running containers keep the old value until you run \`docker compose up -d ${services.join(' ')}\``]),
     ...(unlisted.length === 0
       ? []
-      : [`Airflow does not get ${visible(unlisted.join(', '))} until you list it under env_vars in plenum.yaml`]),
+      : [`${reader} does not get ${visible(unlisted.join(', '))} until you list it under env_vars in plenum.yaml`]),
   ]
 }

@@ -7,6 +7,7 @@ import { listAccessorsOfRole } from '../../vault/approle.ts'
 import { readVaultLog } from '../backups/vault-log.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
 import { type Entry, titleOf } from '../entries/entry.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 import type { Session } from '../entries/find.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
@@ -45,7 +46,7 @@ export async function whyOutdated(
   const { live, missing, hidden } = await states()
   const options = new Set(session.hub.airflow.options.values())
   const isProbed = ({ kind, id, declared }: Entry) =>
-    declared !== undefined && (kind !== 'secret' || options.has(id) || declared.envVars !== undefined)
+    declared !== undefined && (kind !== 'secret' || options.has(id) || declared.envVars?.some(isForAirflow) === true)
   const written = live.filter(({ stored }) => (stored?.versions.at(-1)?.createdAt ?? 0) > at)
   const changed = [...missing, ...written].find(isProbed)
   if (changed !== undefined) return `${titleOf(changed)} has changed since the last probe`

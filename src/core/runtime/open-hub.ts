@@ -29,6 +29,7 @@ import { envSourceOf, type ProcessEnvOptions, type ProcessEnvSource } from './pr
 import { openCache } from '../../base/system/cache.ts'
 import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { serviceRecords } from './service/store.ts'
+import { findServed, type Served, serving } from './served.ts'
 import { loadCachedHub } from './hub-cache.ts'
 
 export * from './find-hub.ts'
@@ -60,6 +61,8 @@ export interface OpenHub extends ConsentOptions, Pick<HubOptions, 'commandName'>
   /** True if the embedded store also contains the history of other environments. Default false. */
   readonly hasMixedHistory?: boolean
   readonly config: ConfigFolder
+  /** The environment that this folder's containers read, if one was chosen. */
+  readonly served?: Served | undefined
   /**
    * Set when acting on behalf of another user. All requests then use this token, and a stopped embedded server is not
    * started.
@@ -129,7 +132,8 @@ export function openHubText(
   const target = hub.environments.get(environment)
   if (target === undefined) throw unknownEnvironment(hub, environment)
   const hasMixedHistory = target.kind === 'embedded' && isMixed(data, stores, environment)
-  return {
+  const served = findServed({ hub, config })
+  const open = {
     hub,
     environment,
     target,
@@ -141,7 +145,9 @@ export function openHubText(
     config,
     consent: options.consent,
     commandName: options.commandName,
+    served,
   }
+  return served?.environment === environment ? serving(open, served.host) : open
 }
 
 /**

@@ -15,6 +15,7 @@
  *     *.<env>.json                   backup destinations, the revocation log, an unfinished restore; see core/backups
  *     airflow.env                    Airflow's settings for environment dev; no secrets
  *     airflow.<env>.env              Airflow's settings for each other environment
+ *     compose/                       what the committed compose file refers to, see compose-links.ts
  *     credentials/<env>/<role>/      role_id, secret_id, ca.pem (0600); for airflow also backend_kwargs.json, for a project service.json
  *
  * If plenum.yaml sets `store`, the files of the embedded environments are in another folder (store-location.ts). Only
@@ -71,7 +72,7 @@ export function runPath(hubFolder: string): string {
   return join(hubFolder, '.plenum')
 }
 
-export function prepareRunFolder(folder: RunFolder): void {
+export function prepareRunFolder(folder: Pick<RunFolder, 'path'>): void {
   if (!existsSync(folder.path)) keepOutOfImages(dirname(folder.path))
   makePrivateFolder(folder.path)
   writePrivateFile(join(folder.path, '.gitignore'), '*\n')

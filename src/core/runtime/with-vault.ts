@@ -19,9 +19,10 @@ import { findServiceStore } from './service/store.ts'
 import { requireStoreConsent } from './store-location.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
-import { noteWritten } from './written.ts'
+import { hasWritten, noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
+import { refreshEnvFiles } from '../env-files/refresh.ts'
 
 export interface VaultWork<T> {
   readonly hub: OpenHub
@@ -143,6 +144,7 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
     return await work(endpoint, client)
   } finally {
     await noteWritten(hub.hub, client, observer)
+    if (hasWritten(client)) await refreshEnvFiles(hub, client, observer)
   }
 }
 

@@ -29,14 +29,18 @@ export function addWritten(client: VaultClient, path: string, project?: string):
   written.set(client, paths.set(path, project ?? paths.get(path)))
 }
 
+export function hasWritten(client: VaultClient): boolean {
+  return written.has(client)
+}
+
 /**
  * Adds the entries written through `client` to the web UI's lists of changed entries. Never throws, because the entries
  * are already saved and the lists are only advisory.
  */
 export async function noteWritten(hub: Hub, client: VaultClient, observer: Observer): Promise<void> {
   const paths = written.get(client)
-  if (paths === undefined) return
-  written.delete(client)
+  if (paths === undefined || paths.size === 0) return
+  written.set(client, new Map())
   // Imported lazily, so that read-only commands do not load the store module.
   const { noteChanges } = await import('../store/index.ts')
   const signal = AbortSignal.timeout(TIMEOUT_MS)

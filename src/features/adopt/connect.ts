@@ -24,7 +24,10 @@ import {
   airflowCredentialFiles,
   airflowCredentialsDir,
   airflowSettings,
+  composePaths,
   composeService,
+  hasVaultService,
+  isOfEnvironment,
   mountedSettings,
 } from '../../core/credentials/airflow-files.ts'
 import { MOUNTED } from '../../core/runtime/credential-files.ts'
@@ -32,7 +35,7 @@ import { CONTAINER_HOST_NAME } from '../../core/runtime/container-listener.ts'
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { isLoopback } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { serviceFileName, VAULT_SERVICE } from '../../core/runtime/service/names.ts'
+import { VAULT_SERVICE } from '../../core/runtime/service/names.ts'
 import { withChosenBackend } from './choose-backend.ts'
 import { extendPythonPath, hasModule } from './env-edits.ts'
 import { pythonPathOf } from './model/observed.ts'
@@ -45,6 +48,9 @@ import type { Survey, SurveyOptions } from './survey.ts'
 import type { VaultChoiceOptions } from './choose-vault.ts'
 import { routeToVault, type VaultRoute } from './reach-vault.ts'
 import { isInside } from '../../base/system/programs.ts'
+import { AIRFLOW_ENV_FILE, ENV_LINK } from '../../core/runtime/compose-links.ts'
+import { composeFolder } from '../../core/runtime/served.ts'
+import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
 
 export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
@@ -80,7 +86,8 @@ export async function connect(
     relative(project.at(deployment.home), file),
   ])
   const compose = [...composeWords(deployment), ...envFiles].map(shellQuote).join(' ')
-  const way = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
+  const route = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
+  const way = withChosenLayout(project, route, options.vault !== undefined)
   const { keys, endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
   const place = { address: endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
@@ -90,6 +97,7 @@ export async function connect(
     requireUnmanaged(deployment, survey)
     if (isRun) requireRunnable(project, survey, place)
     requireWirable(project, survey, options, role)
+    requireSameEnvironment(project, way)
     const { pythonPath, ...reader } = readerOf(project, way, role)
     const wiring: Wiring = {
       ...reader,
@@ -98,13 +106,9 @@ export async function connect(
       airflow: project.airflow().map(({ name }) => name),
       devServers,
       importVault: importVaultCommand(survey.facts.backends[0]?.kwargs),
-      service:
-        hub.target.kind === 'service'
-          ? {
-              file: pathInCompose(project, join(hub.run.path, serviceFileName(hub.environment))),
-              clients: project.airflow(),
-            }
-          : undefined,
+      service: hasVaultService(hub)
+        ? { file: pathInCompose(project, composePaths(hub, role).service), clients: project.airflow() }
+        : undefined,
       oldHost: survey.choice.movesFrom === 'embedded' && !needsHost(project, survey) ? CONTAINER_HOST_NAME : undefined,
       stays: (server) => isUsed(project, survey, server),
     }
@@ -236,7 +240,7 @@ function requireNoPassedBackend(project: Project): void {
   }
 }
 
-type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'> &
+type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'inFile' | 'host'> &
   Pick<AirflowSettings, 'pythonPath'>
 
 function readerOf(project: Project, { hub, endpoint }: VaultRoute, role: HubRole): ReaderWiring {
@@ -260,14 +264,20 @@ function readerOf(project: Project, { hub, endpoint }: VaultRoute, role: HubRole
       mounts: mounts.map(escaped).map((one) => ({ source: one, target: one })),
     }
   }
-  const source = pathInCompose(project, airflowCredentialFiles(hub, role).mounted)
-  const settings = named(mountedSettings(hub, role, endpoint))
+  const source = pathInCompose(project, composePaths(hub, role).mounted)
+  const mounted = mountedSettings(hub, role, endpoint)
+  const settings = named(mounted)
   const isOld = !readsKwargsCommand(hub.hub.airflow.version) && settings.delete(`${KWARGS}_CMD`)
+  const inFile =
+    isOld || hub.hub.airflow.compose !== true ? [] : mounted.settings.filter(isOfEnvironment).map(environmentName)
+  for (const name of inFile) settings.delete(name)
+  const envFile = pathInCompose(project, join(composeFolder(hub.hub.folder), ENV_LINK, AIRFLOW_ENV_FILE))
   return {
     settings,
+    inFile,
     pythonPath: MOUNTED.target,
     mounts: [{ source, target: MOUNTED.target }],
-    envFile: isOld ? `${source}/${MOUNTED.envFile}` : undefined,
+    envFile: isOld ? `${source}/${MOUNTED.envFile}` : inFile.length > 0 ? envFile : undefined,
     host: isEmbedded ? CONTAINER_HOST_NAME : undefined,
   }
 }

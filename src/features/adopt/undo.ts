@@ -30,8 +30,7 @@ import {
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { writePublicFile } from '../../base/system/public-files.ts'
-import { serviceFileName } from '../../core/runtime/service/names.ts'
-import { stopService } from '../../core/runtime/service/start.ts'
+import { releaseUnused } from './release-unused.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { projectFolder } from './locate.ts'
 import { draftCurrentValues } from './current-values.ts'
@@ -95,7 +94,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       `cannot undo while the embedded server is running, because the undo may delete ${HUB_FILE}`,
       'stop the server first with `plenum down`',
     )
-  let isOrphan = false
+  let restored: Project | undefined
   const undone = await withVault({
     hub,
     port: 0,
@@ -186,14 +185,12 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       for (const file of updated)
         writePublicFile(project.at(file), project.drafted(file), file.endsWith('.env') ? 0o600 : 0o666)
       for (const { id } of ofFiles) await removeRecord(hub, client, id, options)
-      isOrphan = !project.deployment.files.some((file) =>
-        project.drafted(file).includes(serviceFileName(hub.environment)),
-      )
+      restored = project
       forgetStarter(hub, 'up')
       return { isApproved: true, files, left: [] }
     },
   })
-  if (isOrphan && hub.target.kind === 'service') await stopService(hub)
+  if (restored !== undefined) await releaseUnused(hub, restored)
   return undone
 }
 

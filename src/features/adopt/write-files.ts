@@ -8,19 +8,20 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
-import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { accessOf } from '../../hub/index.ts'
 import { type FileEdit, newUndoId, recordEdits } from '../../sources/clean-up/index.ts'
 import { portsOf, removeRecord } from '../import/index.ts'
 import { saveKeys } from './dotenv-keys.ts'
-import { contentOf, Journal, requireContent } from './journal.ts'
+import { Journal, requireContent } from './journal.ts'
 import { inRemovalOrder, inWiringOrder } from './model/write-order.ts'
 import { requireAccess } from './permissions.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { recordLabel } from './undo.ts'
-import { serviceFileName } from '../../core/runtime/service/names.ts'
-import { stopService } from '../../core/runtime/service/start.ts'
+import { writeContainerEnvs } from '../../core/env-files/refresh.ts'
+import { serving } from '../../core/runtime/served.ts'
+import { releaseUnused } from './release-unused.ts'
 
 const isIgnoreFile = ({ path }: FileEdit): boolean => path.endsWith('.dockerignore')
 
@@ -95,7 +96,7 @@ async function stagesOf({ project, hubFiles, wired }: Planned, edits: readonly F
 
 /** Adds each record's ID to `ids` as soon as it exists. */
 async function saveUndoRecords(
-  { hub, project }: Planned,
+  { hub, project, connection }: Planned,
   stages: readonly (readonly FileEdit[])[],
   ids: string[],
   { observer, signal }: OperationOptions,
@@ -106,7 +107,10 @@ async function saveUndoRecords(
     observer,
     async work(endpoint, client) {
       if (hub.target.kind === 'service') await saveKeys({ hub: hub.hub, client, observer, signal }, project)
-      await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), { endpoint, client, signal })
+      const isWired = connection !== undefined && project.hasContainers && hub.hub.airflow.compose === true
+      const open = isWired && hub.served?.host === undefined ? serving(hub) : hub
+      await writeReaderCredentials(open, accessOf(hub.hub, hub.target), { endpoint, client, signal })
+      for (const { text } of await writeContainerEnvs(open, client, signal)) warn(observer, text)
       const { store } = portsOf(hub, client, undefined, signal)
       const [now, source] = [Date.now(), recordLabel(project.folder)]
       for (const [index, edits] of stages.filter((stage) => stage.length > 0).entries()) {
@@ -134,8 +138,5 @@ async function removeUndoRecords(
       for (const id of ids) await removeRecord(hub, client, id, options)
     },
   })
-  const isUsed = project.deployment.files.some((file) =>
-    contentOf(project.at(file)).includes(serviceFileName(hub.environment)),
-  )
-  if (hub.target.kind === 'service' && !isUsed) await stopService(hub)
+  await releaseUnused(hub, project)
 }

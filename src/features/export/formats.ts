@@ -8,7 +8,7 @@ import {
 } from '../../airflow/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import type { Entry } from '../../core/entries/entry.ts'
-import { ENV_LINES, type EnvFormat, fitsFormat } from '../services/index.ts'
+import { ENV_LINES, type EnvFormat, fitsFormat } from '../../core/env-files/env-text.ts'
 
 export type ExportFormat = 'connections' | 'variables' | 'dotenv'
 

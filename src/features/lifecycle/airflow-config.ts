@@ -2,6 +2,7 @@
  * Selects and renders the settings for one Airflow process. The settings contain no secrets, and no file is changed.
  */
 import { existsSync } from 'node:fs'
+import { relative } from 'node:path'
 import {
   type AirflowSetting,
   type AirflowSettings,
@@ -29,6 +30,7 @@ import {
   airflowCredentialFiles,
   airflowSettings,
   caPathOnAirflow,
+  composePaths,
   composeService,
   filesOnAirflow,
   lacksAudience,
@@ -51,7 +53,7 @@ import { warnOfReplacedBackend } from './replaced-backend.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { serviceEndpoint } from '../../core/runtime/service/running.ts'
-import { serviceFileName, VAULT_SERVICE } from '../../core/runtime/service/names.ts'
+import { VAULT_SERVICE } from '../../core/runtime/service/names.ts'
 import { envVarsOf } from '../../hub/env-vars.ts'
 
 export interface AirflowConfigOptions extends KubernetesConfigOptions {
@@ -156,7 +158,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const isCopied = there.folder !== folder && format !== 'pod' && !hasAgent
   const notes = [
     ...(title === undefined ? [] : [`for ${title}: ${how}`]),
-    ...(service?.vault === undefined ? [] : [vaultServiceNote(hub)]),
+    ...(service?.vault === undefined ? [] : [vaultServiceNote(hub, role)]),
     ...(hasEnvVars && format === 'cfg'
       ? [`for the variables under env_vars, add ${there.folder} to Airflow's PYTHONPATH`]
       : []),
@@ -185,8 +187,8 @@ const NO_ENV_VARS = [
   'read the values as connections or variables, or set them from a Kubernetes Secret',
 ] as const
 
-function vaultServiceNote({ environment }: OpenHub): string {
-  const file = JSON.stringify(`./.plenum/${serviceFileName(environment)}`)
+function vaultServiceNote(hub: OpenHub, role: HubRole): string {
+  const file = JSON.stringify(`./${relative(hub.hub.folder, composePaths(hub, role).service)}`)
   return `paths are relative to plenum.yaml. The compose file also needs this service:\n  ${VAULT_SERVICE}: { extends: { file: ${file}, service: ${VAULT_SERVICE} } }`
 }
 

@@ -27,6 +27,7 @@ import { readRoleFolder } from '../../core/credentials/read-role-folder.ts'
 import { filesOfRole } from '../../core/credentials/role-folder.ts'
 import { INSTALL_WHEEL } from './airflow-config.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 export interface ManagedConfigOptions {
   readonly project?: string | undefined
@@ -155,7 +156,7 @@ function* warningsFor(
       hint: `set airflow.provider to "${installed}", so that \`plenum verify\` checks entries against that provider version`,
     }
   for (const text of [...versionWarnings(airflow.version, installed), ...transportWarnings(address)]) yield { text }
-  if (entries.some(({ envVars }) => envVars !== undefined))
+  if (entries.some(({ envVars }) => envVars?.some(isForAirflow)))
     yield {
       text: `these settings do not give ${SERVICE_TITLES[service]} the variables under env_vars`,
       hint: "read the values as connections or variables, or set them in the service's own configuration",

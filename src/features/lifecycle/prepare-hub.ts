@@ -30,6 +30,7 @@ import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
+import { writeContainerEnvs } from '../../core/env-files/refresh.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -117,6 +118,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
   requireRoles(hub, plan)
 
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
+  const undelivered = await writeContainerEnvs(hub, client, signal)
   const skipped = options.skipsAdvice === true ? versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider) : []
   for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)
   await warnOfExpiringCredentials(hub, access, endpoint.storeId, observer)
@@ -147,6 +149,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
     leftAlone: [
       ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),
       ...[...kept].map((address) => ({ address, ...KEPT })),
+      ...undelivered.map((one) => ({ address: `container:${one.service}`, text: one.text, hint: undefined })),
       ...(hasUnfinishedRestore(hub) ? [{ address: 'restore', text, hint }] : []),
     ],
     missing: plan.missing.filter((address) => plan.restoreHints?.[address] === undefined),

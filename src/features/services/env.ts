@@ -5,9 +5,9 @@ import { readBytes } from '../../base/text/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
-import { ENV_HEAD } from './env-text.ts'
+import { ENV_HEAD } from '../../core/env-files/env-text.ts'
 import { findService, type ServiceChoice } from './find-service.ts'
-import { type Variable, variablesOf } from './variables.ts'
+import { type Variable, variablesOf } from '../../core/env-files/variables.ts'
 
 export async function readVariables(choice: ServiceChoice, observer: Observer): Promise<Variable[]> {
   const service = await findService(choice, observer)

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it, vi } from 'vitest'
 import { sensitive } from '../../base/sensitive/index.ts'
-import { envText } from './env-text.ts'
+import { envText } from '../../core/env-files/env-text.ts'
 import { prepareProgramEnv } from './program-env.ts'
-import { variablesOf } from './variables.ts'
+import { variablesOf } from '../../core/env-files/variables.ts'
 
 // Spying on the whole module would break its stream classes for the later tests of this worker.
 vi.mock('node:fs', async (original) => {

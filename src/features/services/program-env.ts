@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
-import { fitsVariable, label, type Variable, variablesOf } from './variables.ts'
+import { fitsVariable, label, type Variable, variablesOf } from '../../core/env-files/variables.ts'
 
 export interface ProgramEnvOptions {
   readonly prefix?: string | undefined

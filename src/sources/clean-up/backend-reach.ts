@@ -20,7 +20,9 @@ export type Reach = Kwargs | 'own' | 'unknown'
 
 /** Checks whether a path or command refers to a file that Plenum writes for Airflow. */
 export function refersToPlenumFile(text: string): boolean {
-  return ['/.plenum/credentials/', '/run/plenum/', '/run/plenum-team/'].some((sign) => text.includes(sign))
+  return ['/.plenum/credentials/', '/.plenum/compose/airflow', '/run/plenum/', '/run/plenum-team/'].some((sign) =>
+    text.includes(sign),
+  )
 }
 
 export function kwargsIn(text: string): Kwargs | undefined {

@@ -67,5 +67,5 @@ export const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
 
 /** Checks whether `path` names the file that Plenum generates on each machine for its Vault service. */
 export function isVaultServiceFile(path: unknown): boolean {
-  return typeof path === 'string' && /(?:^|\/)\.plenum\/openbao\.[^/]+\.yaml$/.test(path)
+  return typeof path === 'string' && /(?:^|\/)\.plenum\/(?:compose\/)?openbao[. ][^/]+\.yaml$/.test(path)
 }

@@ -4,6 +4,8 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { makePrivateFolder, writeDurably, writePrivateFile } from '../../../base/system/private-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
+import { linkCompose } from '../compose-links.ts'
+import { servesContainers } from '../served.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { prepareRunFolder } from '../run-folder.ts'
 import { type ContainerUser, serverConfig, serviceFileText } from './definition.ts'
@@ -39,6 +41,7 @@ export function serviceFileOf({ run, environment }: OpenHub): string {
 export function writeServiceFile(hub: OpenHub, store: ServiceStore, user: ContainerUser): void {
   prepareRunFolder(hub.run)
   writePrivateFile(serviceFileOf(hub), serviceFileText(store, user))
+  if (servesContainers(hub)) linkCompose(hub)
 }
 
 /** Returns the store ID in the service file. Anyone could have written it, so it never grants access. */

@@ -3,9 +3,12 @@
 export const VAULT_SERVICE = 'openbao'
 
 /**
- * The generated file in `.plenum` that the service extends. If the file is missing, Compose prints only its name, so
- * the name says what to do.
+ * The file in `.plenum/compose` that the service extends. If the file is missing, Compose prints only its name, so the
+ * name says what to do.
  */
+export const COMPOSE_SERVICE_FILE: string = `${VAULT_SERVICE} (run plenum up, or on a server plenum credentials join).yaml`
+
+/** The file in `.plenum` that defines an environment's service. The compose files of earlier releases name it. */
 export function serviceFileName(environment: string): string {
   return `${VAULT_SERVICE}.${environment} (run plenum up to create it).yaml`
 }

@@ -78,6 +78,11 @@ function addDependency(files: readonly SharedYaml[], service: string, editsAncho
   }
 }
 
+/** Whether the gate mounts one environment's credentials, as in earlier releases. */
+export function hasOldGate(text: string): boolean {
+  return text.includes(GATE_SERVICE) && textOf(new SharedYaml(text).at(GATE)).includes('.plenum/credentials/')
+}
+
 /** @throws {NotEditable} */
 export function withoutGate(text: string): string {
   if (!text.includes(GATE_SERVICE)) return text

@@ -86,6 +86,18 @@ export class SharedYaml {
     while (this.at(keys) !== undefined) this.#become(setUnchecked(this.#parsed, this.#placeOf(keys), undefined))
   }
 
+  /** Writes a comment above a key, unless the key shares its line with its parent. */
+  comment(keys: Keys, lines: readonly string[]): void {
+    const { text } = this
+    const parent = this.#parsed.document.getIn(keys.slice(0, -1), true)
+    const key = isMap(parent) ? parent.items.find((one) => String(one.key) === keys.at(-1))?.key : undefined
+    if (!isNode(key)) return
+    const at = startOf(key)
+    const indent = text.slice(text.lastIndexOf('\n', at) + 1, at)
+    if (indent.trim() === '')
+      this.#become(splice(text, at, at, lines.map((line) => `# ${line}${lineEndOf(text)}${indent}`).join('')))
+  }
+
   /** Adds an item to a list, unless the list already contains it. */
   add(keys: Keys, item: Json): void {
     const items = this.listAt(keys)

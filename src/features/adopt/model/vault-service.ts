@@ -25,6 +25,11 @@ export const OLD_KEYS_VARIABLE = 'PLENUM_VAULT_FOLDER'
 const OLD_VOLUMES = ['openbao-data', 'openbao-logs']
 
 const SERVICE = ['services', VAULT_SERVICE]
+const EXPLANATION = [
+  'The Vault that holds the secrets during development. Plenum (see plenum.yaml) writes its file on each machine.',
+  'Install Plenum and run `plenum up` before `docker compose`.',
+  'On a server, run `plenum credentials join --compose .` instead: this service then starts no container.',
+]
 
 /**
  * Adds the service to `main`. `overrides` are merged over that file, and `all` also has the included files.
@@ -42,8 +47,10 @@ export function addVaultService(
   const present = all.find((yaml) => isVaultServiceFile(yaml.at([...SERVICE, 'extends', 'file'])))
   if (present === undefined && all.some((yaml) => yaml.at(SERVICE) !== undefined))
     throw new ServiceUnfit(`the project still needs its own service named ${VAULT_SERVICE}`)
+  const isNew = present === undefined || (present === main && main.at([...SERVICE, 'extends', 'file']) !== file)
   if (present === undefined) main.set(SERVICE, { extends: { file, service: VAULT_SERVICE } })
   else if (present === main) main.set([...SERVICE, 'extends', 'file'], file)
+  if (isNew) main.comment(SERVICE, EXPLANATION)
 
   const networks = networksFor(clients, (name, key) => all.flatMap((one) => one.listAt(['networks', name, key])).at(-1))
   const joined = all.flatMap((yaml) => yaml.namesAt([...SERVICE, 'networks']))

@@ -2,8 +2,9 @@
  * `plenum env`: turns a project's secrets into environment variables. Lists their names, writes them to a file, or
  * prints them.
  */
+import { resolve } from 'node:path'
 import { usageError } from '../../../base/findings/failure.ts'
-import { envText } from '../env-text.ts'
+import { envText } from '../../../core/env-files/env-text.ts'
 import { checkEnvFile, readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { EnvFlags } from './options.ts'
@@ -12,6 +13,9 @@ import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
 import { previewServerOnDemand } from '../../lifecycle/cli/index.ts'
 import { silent } from '../../../core/runtime/observer.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
+import { chooseProject } from '../../../core/credentials/service-file.ts'
+import { rememberExport } from '../../../core/env-files/exported.ts'
 
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options
@@ -29,6 +33,12 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))
+    if (!options.credentials) {
+      const open = openHub(options, silent, 'unchecked')
+      const { environment, prefix, secret: secrets } = options
+      const project = chooseProject(open.hub, options.project)
+      rememberExport(open, { path: resolve(out), environment, project, format, prefix, secrets })
+    }
     screen.say(`Wrote ${out} in ${format} format. The file contains secrets, so do not commit it.`)
   } else if (!reveal) {
     for (const { name } of variables) screen.print(name)
@@ -53,7 +63,7 @@ async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
   // cannot perform those steps.
   const names = startup.length > 0 ? undefined : (await readVariables(options, screen)).map(({ name }) => name)
   const what =
-    names === undefined ? `the variables of project ${await projectOf(options)}` : names.join(', ') || 'no variables'
+    names === undefined ? `the variables of project ${projectOf(options)}` : names.join(', ') || 'no variables'
   if (out === undefined) return concludeDryRun(screen, startup)
   checkEnvFile(out)
   // Skip checking the output path if the embedded server has setup steps to run. Those steps may create the output
@@ -62,8 +72,6 @@ async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
   return concludeDryRun(screen, [...startup, `write ${what} to ${out} in ${format} format`], { file: out })
 }
 
-async function projectOf(options: EnvFlags): Promise<string> {
-  const { openHub } = await import('../../../core/runtime/open-hub.ts')
-  const { chooseProject } = await import('../../../core/credentials/service-file.ts')
+function projectOf(options: EnvFlags): string {
   return chooseProject(openHub(options, silent, 'unchecked').hub, options.project)
 }

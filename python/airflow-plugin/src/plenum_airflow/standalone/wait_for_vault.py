@@ -1,12 +1,13 @@
 """
-Prints Airflow's backend kwargs once Vault accepts the login. Containers run it as `backend_kwargs_cmd` if Plenum runs
-their Vault. It needs Python 3.7 or later, and only the standard library. Plenum appends the call to `main`.
+Prints Airflow's backend kwargs once Vault accepts the login. Containers run it as `backend_kwargs_cmd`.
+It needs Python 3.7 or later, and only the standard library. Plenum appends the call to `main`.
 
 Invariant: it never gives up with an exit status. Airflow ignores a failed command and builds the backend without
 kwargs, and with VAULT_TOKEN set, lookups then go on to the database. The program prints an invalid `auth_type`
 instead, which makes the backend raise an error that quotes it.
 
-Its logins cannot lock the role, because AppRole lockout is off on the embedded server and the Vault service.
+Its logins cannot lock the role, because AppRole lockout is off on the embedded server and the Vault service. For
+any other Vault, the order has no audit mark, and the program only reads the file.
 """
 
 from __future__ import annotations
@@ -65,6 +66,8 @@ def wait(path: str, order: dict[str, str], keeps_waiting: Callable[[str, float],
     while True:
         try:
             text = read(path)
+            if "auditMark" not in order:
+                return text
             if text != rejected or time.monotonic() > retry_at:
                 log_in(json.loads(text), order["auditMark"])
                 return text

@@ -1,0 +1,45 @@
+/** Computes the env files of a project's compose services from Vault. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
+import { type ContainerEnv, containerEnvsOf } from '../../hub/env-vars.ts'
+import type { Hub } from '../../hub/index.ts'
+import { readSecret, type VaultClient } from '../../vault/index.ts'
+import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
+import { listedVariable } from '../credentials/env-vars-files.ts'
+import { ENV_LINES, fitsFormat } from './env-text.ts'
+
+export type ListedEnv = ContainerEnv<ListedVariable>
+
+export interface EnvContent {
+  readonly values: ReadonlyMap<string, Sensitive<string>>
+  readonly text: Sensitive<string>
+  /** Why each of the other variables is left out. */
+  readonly problems: readonly string[]
+}
+
+export function listedEnvs(hub: Hub): ListedEnv[] {
+  return containerEnvsOf(hub).map((one) => ({ ...one, variables: one.variables.map(listedVariable) }))
+}
+
+/** @throws {VaultError} */
+export async function readContainerEnv(
+  { client, mount, signal }: { readonly client: VaultClient; readonly mount: string; readonly signal?: AbortSignal },
+  { service, variables }: ListedEnv,
+): Promise<EnvContent> {
+  const paths = [...new Set(variables.map(({ path }) => path))]
+  const reads = await mapBounded(paths, client.pace, (path) =>
+    readSecret(client, mount, path, { exactNumbers: true, signal }),
+  )
+  const values = new Map<string, Sensitive<string>>()
+  const problems: string[] = []
+  for (const { name, path, keys } of variables) {
+    const read = reads[paths.indexOf(path)]
+    const value = read?.kind === 'found' ? textAtKeys(read.data, keys) : undefined
+    const why = value === undefined ? `${path} has no value for it` : 'it is over 64 KiB or contains NUL'
+    if (value !== undefined && fitsFormat(value, 'compose')) values.set(name, value)
+    else problems.push(`service ${service} does not get ${name}: ${why}`)
+  }
+  // Sorted, so that the order in plenum.yaml does not make a file look outdated.
+  const lines = [...values].map(([name, value]) => `${ENV_LINES.compose(name, value.reveal())}\n`).sort()
+  return { values, problems, text: sensitive(lines.join('')) }
+}

@@ -1,0 +1,54 @@
+/** Keeps this folder's env files in step with Vault. */
+import { join } from 'node:path'
+import { describeFailure } from '../../base/findings/failure.ts'
+import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { type VaultClient, VaultError } from '../../vault/index.ts'
+import { envFolderOf } from '../runtime/compose-links.ts'
+import { type Observer, warn } from '../runtime/observer.ts'
+import { commandLineFor, type OpenHub, peekHub } from '../runtime/open-hub.ts'
+import { servesContainers } from '../runtime/served.ts'
+import { listedEnvs, readContainerEnv } from './container-env.ts'
+import { describeOutdated, exportsOf, hasExports } from './exported.ts'
+
+const TIMEOUT_MS = 30_000
+
+/** Returns what the services do not get. A file whose entries cannot be read stays as it is. */
+export async function writeContainerEnvs(
+  open: OpenHub,
+  client: VaultClient,
+  signal: AbortSignal,
+): Promise<{ readonly service: string; readonly text: string }[]> {
+  const found = []
+  for (const env of servesContainers(open) ? listedEnvs(open.hub) : []) {
+    const { service, file } = env
+    try {
+      const content = await readContainerEnv({ client, mount: open.hub.vault.mount, signal }, env)
+      makePrivateFolder(envFolderOf(open))
+      writePrivateFile(join(envFolderOf(open), file), content.text.reveal())
+      found.push(...content.problems.map((text) => ({ service, text })))
+    } catch (error) {
+      if (!(error instanceof VaultError)) throw error
+      found.push({ service, text: `the env file of service ${service} was not updated: ${error.message}` })
+    }
+  }
+  return found
+}
+
+/** Runs after a command has changed entries. Only warns, because the change itself has succeeded. */
+export async function refreshEnvFiles(before: OpenHub, client: VaultClient, observer: Observer): Promise<void> {
+  if (!servesContainers(before) && !hasExports(before)) return
+  // The command may have edited plenum.yaml.
+  const hub = peekHub(before.hub, { environment: before.environment, processEnv: before.env.all() })
+  if (hub === undefined) return
+  const session = { ...before, hub, client, signal: AbortSignal.timeout(TIMEOUT_MS) }
+  const hint = `run \`${commandLineFor('status', before)}\``
+  try {
+    for (const { text } of await writeContainerEnvs(session, client, session.signal)) warn(observer, text, hint)
+    for (const file of exportsOf(session)) {
+      const outdated = await describeOutdated(session, file)
+      if (outdated !== undefined) warn(observer, outdated.message, outdated.hint)
+    }
+  } catch (error) {
+    warn(observer, `env files may be outdated: ${describeFailure(error).problems[0]?.message}`, hint)
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Records which environment a folder's containers read, in a hub with `airflow.compose`.
+ *
+ * The choice is kept in the checkout, where every user finds it, and outside, where `git clean` leaves it.
+ */
+import { createHash } from 'node:crypto'
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { CommandError } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
+import type { Hub, VaultTarget } from '../../hub/index.ts'
+import { declaredName } from '../../hub/prefix.ts'
+import type { ConfigFolder } from './config-folder.ts'
+import { realPath } from './consent-records.ts'
+import { runPath } from './run-folder.ts'
+import { findServiceStore } from './service/store.ts'
+
+/** What `credentials join --compose` leaves in the host's folder under /etc. */
+export interface JoinedHost {
+  /** As in plenum.yaml. */
+  readonly hub: string
+  readonly environment: string
+  readonly folder: string
+  /** The short name of Airflow's role. */
+  readonly role: string
+  /** The folder that Airflow's containers mount. */
+  readonly mounted: string
+  readonly envFolder: string
+}
+
+export interface Served {
+  readonly environment: string
+  /** Set if the host's timer provides the files. */
+  readonly host?: JoinedHost | undefined
+}
+
+interface Folder {
+  readonly hub: Hub
+  readonly config: ConfigFolder
+}
+
+interface Selected extends Folder {
+  readonly environment: string
+  readonly target: VaultTarget
+  readonly served?: Served | undefined
+}
+
+export const SERVED_FILE = 'served.json'
+
+/** The folder that the committed compose file refers to. */
+export const composeFolder = (hubFolder: string): string => join(runPath(hubFolder), 'compose')
+
+/** This folder's place in the user's data folder, which no container mounts. */
+export function outsideFolder(config: ConfigFolder, hubFolder: string): string {
+  const digest = createHash('sha256').update(realPath(hubFolder)).digest('hex')
+  return join(dirname(config.serviceData), 'folders', digest.slice(0, 32))
+}
+
+export function servedText(record: JoinedHost | Pick<Served, 'environment'>): string {
+  return `${JSON.stringify({ version: 1, ...record }, undefined, 2)}\n`
+}
+
+/** @throws {CommandError} if the record is damaged: a guess could start a development Vault in production */
+export function readServed(folder: string): (Partial<JoinedHost> & Pick<Served, 'environment'>) | undefined {
+  const file = join(folder, SERVED_FILE)
+  if (!existsSync(file)) return undefined
+  const { version, environment, ...rest } = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
+  if (version === 1 && typeof environment === 'string' && /^\w[\w.-]*$/.test(environment))
+    return { ...rest, environment }
+  throw new CommandError('folder-environment', `${file} is damaged or was written by a newer version of Plenum`, {
+    hint: 'upgrade Plenum, or delete the file and choose the environment again',
+  })
+}
+
+export function joinedHosts(hub: Hub): JoinedHost[] {
+  return readdirSync('/etc')
+    .filter((name) => name.startsWith(`plenum-credentials-${declaredName(hub)}`))
+    .flatMap((name) => readServed(join('/etc', name)) ?? [])
+    .filter((one): one is JoinedHost => one.hub === declaredName(hub))
+}
+
+/** Returns undefined if nothing has chosen yet. @throws {CommandError} */
+export function findServed({ hub, config }: Folder): Served | undefined {
+  if (hub.airflow.compose !== true) return undefined
+  const hosts = joinedHosts(hub)
+  const remembered = readServed(outsideFolder(config, hub.folder))
+  const chosen =
+    readServed(composeFolder(hub.folder)) ??
+    hosts.find(({ folder }) => folder === realPath(hub.folder)) ??
+    // Another project may have been in this folder before.
+    (remembered && hub.environments.has(remembered.environment) ? remembered : hosts[0])
+  const environment = chosen?.environment ?? usedBefore({ hub, config })
+  return environment === undefined
+    ? undefined
+    : { environment, host: hosts.find((one) => one.environment === environment) }
+}
+
+/** A developer's folder from an earlier release has no record. */
+function usedBefore({ hub, config }: Folder): string | undefined {
+  return [...hub.environments].find(([environment, { kind, containers }]) =>
+    kind === 'service'
+      ? findServiceStore({ hub, config, environment }) !== undefined
+      : kind === 'embedded' && containers === true && existsSync(join(runPath(hub.folder), 'credentials', environment)),
+  )?.[0]
+}
+
+/** Whether this command provides the containers' files. Only a Vault on this machine does so without being chosen. */
+export function servesContainers({ hub, served, environment, target }: Selected): boolean {
+  if (hub.airflow.compose !== true || served?.host !== undefined) return false
+  return served === undefined
+    ? target.kind !== 'remote' && target.containers === true
+    : served.environment === environment
+}
+
+/** Returns the hub with its selected environment as the folder's. `linkCompose` makes that choice last. */
+export function serving<Open extends Selected>(open: Open, host?: JoinedHost): Open {
+  const { hub, environment } = open
+  const target = { ...open.target, containers: true as const }
+  const environments = new Map(hub.environments).set(environment, target)
+  return { ...open, hub: { ...hub, environments }, target, served: { environment, host } }
+}
+
+/** Returns the error for a command that would start a development Vault where the containers read an external one. */
+export function refusalOfLocalVault({ hub, served, environment, target }: Selected): CommandError | undefined {
+  if (served === undefined || target.kind === 'remote') return undefined
+  if ((hub.environments.get(served.environment)?.kind ?? 'remote') !== 'remote') return undefined
+  const change = `\nto make the containers read ${environment}, run \`plenum up -e ${environment} --switch\``
+  return new CommandError(
+    'folder-environment',
+    `this folder's containers read ${served.environment}, so no Vault for ${environment} runs here; nothing was changed`,
+    { hint: `pass -e ${served.environment}${served.host === undefined ? change : ''}` },
+  )
+}
