@@ -32,7 +32,7 @@ export const laneOf = ({ suite }) => (['connections', 'node-smoke', 'containers'
 /** The file of each suite that CI always runs, after `npm test`. */
 export const CORE = {
   airflow: 'test/airflow/health.test.ts',
-  containers: 'test/containers/scheduled-task.test.ts',
+  containers: 'test/containers/story.test.ts',
   vault: 'test/core/store.test.ts',
   web: 'test/web/journeys.test.ts',
 }

@@ -80,3 +80,67 @@ sed -i 's#^ExecStart=.*#ExecStart=/opt/start#' /etc/systemd/system/airflow.servi
   await host.run(`${restarted}; systemctl restart ${UNIT}.service`)
   expect(await status()).toContain('missing or overridden in airflow.service')
 })
+
+const CLONE = `useradd --create-home deploy
+cd ~/hub
+sed -i -e 's/backend: plenum/&, compose: true/' -e 's/field: key/&, to: [till]/' -e '/^environments/a\\  laptop: { vault: embedded }' plenum.yaml
+cat >>plenum.yaml <<END
+  bank:
+    secrets: { safe: { CODE: { generate: {} } } }
+    env_vars: { CODE: { secret: safe, to: [teller] } }
+END
+plenum up --yes
+install -d -o deploy /srv/hub && install -o deploy plenum.yaml /srv/hub`
+
+it("connects a clone's compose file, and its timer keeps the invited projects' env files current", async ({ skip }) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: [] })
+  await host.run(`${SET_UP}\n${CLONE}`)
+  const join = (invited: string, flags = '--compose /srv/hub') =>
+    host.attempt(
+      `plenum credentials invite --host airflow.example.com ${invited} | plenum credentials join --yes ${flags}`,
+    )
+  const inClone = (line: string) => host.attempt(`cd /srv/hub; ${line}`, { user: 'deploy' })
+  const envOf = async (name: string) => (await inClone(`cat .plenum/compose/env/${name}.env`)).stdout
+
+  expect((await join('--project shop', '')).stderr).toContain('pass --compose')
+  // Root would follow this link.
+  await host.run('mkdir /root/bait')
+  await inClone('ln -s /root/bait .plenum')
+  expect((await join('--project shop')).status).toBe(1)
+  expect((await host.run(`ls -A /root/bait; find /etc /var/lib -maxdepth 1 -name ${UNIT}`)).stdout).toBe('')
+  await inClone('rm .plenum')
+
+  expect(await join('--project shop')).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('teller gets no secrets'),
+  })
+  expect(await envOf('till@shop')).toMatch(/^API_KEY=".+"\n$/)
+  expect(await envOf('teller@bank')).toMatch(/^#.*\n$/)
+  expect((await host.run(`cd /var/lib/${UNIT}; ls */secret_id`)).stdout).toBe(
+    'airflow/secret_id\nproject-shop/secret_id\n',
+  )
+  expect((await inClone(`find . ! -user deploy; find /etc/${UNIT} -writable`)).stdout).toBe('')
+  for (const file of [`/etc/${UNIT}/env/till@shop.env`, `/var/lib/${UNIT}/container/backend_kwargs.json`])
+    expect((await host.attempt(`cat ${file}`, { user: 'airflow' })).stderr).toContain('Permission denied')
+  const mounted = await host.run(`mkdir /run/plenum; mount --bind /srv/hub/.plenum/compose/airflow /run/plenum
+    runuser -u airflow -- env -C / PYTHONPATH=/run/plenum AIRFLOW__SECRETS__BACKEND=plenum_airflow.backend.VaultBackend \\
+      AIRFLOW__SECRETS__BACKEND_KWARGS_CMD='python3 -IS /run/plenum/wait_for_vault.py /run/plenum/backend_kwargs.json' \\
+      /home/airflow/.local/bin/airflow variables get day`)
+  expect(mounted.stdout).toContain('monday')
+
+  await inClone('rm -r .plenum')
+  await host.run(`printf made-up-key | plenum set shop/api key --yes; systemctl restart ${UNIT}.service`)
+  expect(await inClone('plenum up -e laptop')).toMatchObject({ status: 1, stderr: expect.stringContaining('read dev') })
+  expect((await inClone('ls -A')).stdout).toBe('plenum.yaml\n')
+  expect((await inClone('plenum up -e dev')).status).toBe(0)
+  expect(await envOf('till@shop')).toBe('API_KEY="made-up-key"\n')
+  expect(await host.journal(UNIT)).not.toContain('made-up-key')
+
+  expect((await join('')).stderr).toMatch(/take away.*role project-shop/)
+  expect((await join('', '--compose /srv/hub --overwrite')).status).toBe(0)
+  expect(await envOf('till@shop')).not.toContain('API_KEY')
+  expect((await host.run('plenum credentials')).stdout).not.toMatch(/^project-shop .* host:/m)
+})

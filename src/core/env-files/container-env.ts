@@ -17,6 +17,9 @@ export interface EnvContent {
   readonly problems: readonly string[]
 }
 
+/** The whole file on a host that was not invited for the project. */
+export const NOT_INVITED = '# This host was not invited for the project.\n'
+
 export function listedEnvs(hub: Hub): ListedEnv[] {
   return containerEnvsOf(hub).map((one) => ({ ...one, variables: one.variables.map(listedVariable) }))
 }

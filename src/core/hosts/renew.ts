@@ -29,8 +29,8 @@ export interface RenewHostOptions {
   /** Its folder must be writable. */
   readonly loginFile: string
   folderOf(short: string): string
-  /** Whether every client has loaded the secret IDs that were delivered at this time, in Unix ms. */
-  mayRetire(replacedAt: number): boolean
+  /** Whether every client of the role has loaded the secret IDs that were delivered at this time, in Unix ms. */
+  mayRetire(replacedAt: number, role: string): boolean
   /** Copies the credentials in the roles' folders to where clients read them. Called on every run. */
   deliver?(): void
   /** Reported to Vault, for `plenum status`. */
@@ -212,7 +212,7 @@ async function retireTracked(at: Renewal): Promise<string[]> {
     const { role, secretId, state, replacedAt = Date.now() } = one
     const isLive = state !== 'held' && (await lookUp(at, role, secretId)) !== undefined
     if (state === 'held') tracked.push(one)
-    else if (isLive && state === 'replaced' && !at.mayRetire(replacedAt)) tracked.push({ ...one, replacedAt })
+    else if (isLive && state === 'replaced' && !at.mayRetire(replacedAt, role)) tracked.push({ ...one, replacedAt })
     else {
       if (isLive) await destroySecretIdByValue(at.client, AUTH_MOUNT, role, secretId, at.signal)
       if (isLive && state !== 'new') retired.push(role)
@@ -238,7 +238,7 @@ async function retireInherited(at: Renewal): Promise<string[]> {
     )
     const held = heldBy(at, role)
     if (typeof info !== 'object' || (held && (await lookUp(at, role, held.secretId)))?.accessor === accessor) continue
-    if (at.mayRetire(replacedAt)) {
+    if (at.mayRetire(replacedAt, role)) {
       await destroySecretId(client, AUTH_MOUNT, role, accessor, signal)
       retired.push(role)
     } else inherited.push({ role, accessor, replacedAt })

@@ -4,7 +4,7 @@
  * The choice is kept in the checkout, where every user finds it, and outside, where `git clean` leaves it.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -73,10 +73,13 @@ export function readServed(folder: string): (Partial<JoinedHost> & Pick<Served, 
   })
 }
 
+/** The latest comes first. */
 export function joinedHosts(hub: Hub): JoinedHost[] {
   return readdirSync('/etc')
     .filter((name) => name.startsWith(`plenum-credentials-${declaredName(hub)}`))
-    .flatMap((name) => readServed(join('/etc', name)) ?? [])
+    .map((name) => join('/etc', name))
+    .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)
+    .flatMap((folder) => readServed(folder) ?? [])
     .filter((one): one is JoinedHost => one.hub === declaredName(hub))
 }
 

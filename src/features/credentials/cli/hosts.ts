@@ -10,21 +10,25 @@ import { readInvitation } from '../../../terminal/invitation.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
-import { type Joined, joinHost, planJoin } from '../host/join.ts'
-import { findUnconnected, renewAirflowHost } from '../host/renew.ts'
+import { type Joined, joinHost, type JoinOptions, planJoin } from '../host/join.ts'
+import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/renew.ts'
 import type { InviteFlags, JoinFlags, RenewFlags } from './options.ts'
+import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-compose.ts'
+import { isProjectRole } from '../host/project-env.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
   if (host === undefined) throw usageError('missing --host <name>', 'for example, --host airflow.example.com')
   const hub = openHub(options, screen, 'unchecked')
-  const how = { host, role: name, lifetimeMs, observer: screen }
+  const how = { host, role: name, projects: options.project, lifetimeMs, observer: screen }
   if (options.dryRun === true)
     return concludeDryRun(screen, await interruptible((signal) => previewAirflowInvitation(hub, { ...how, signal })))
   const { token, expiresAt, role } = await interruptible((signal) => inviteAirflowHost(hub, { ...how, signal }))
   screen.print(token.reveal())
   screen.say(`invited ${host} for role ${role}: the invitation works once, until ${isoSecond(expiresAt)}`)
-  if (screen.io.stdout.isTTY === true) screen.say('run `plenum credentials join` on that host as root, and paste it')
+  const flag = hub.hub.airflow.compose === true ? ' --compose CLONE' : ''
+  if (screen.io.stdout.isTTY === true)
+    screen.say(`run \`plenum credentials join${flag}\` on that host as root, and paste it`)
   screen.document({ host, role, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
   return 0
 }
@@ -32,23 +36,44 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
 export async function join(options: JoinFlags, screen: Screen): Promise<number> {
   const invitation = await readInvitation('airflow', screen)
   const python = options.python === undefined ? undefined : resolve(options.python)
-  const how = { user: options.user ?? 'airflow', python, overwrite: options.overwrite, observer: screen }
-  const plan = await interruptible((signal) => planJoin(invitation, { ...how, signal }))
+  const how = { user: options.user, python, overwrite: options.overwrite, observer: screen }
+  const plan = await interruptible(async (signal) =>
+    options.compose === undefined
+      ? planJoin(invitation, { ...how, signal })
+      : planComposeJoin(invitation, resolve(options.compose), { ...how, signal }),
+  )
   if (options.dryRun === true) return concludeDryRun(screen, plan.changes)
   for (const change of plan.changes) screen.say(change)
   if (!(await confirmOrFail(`connect this host to ${invitation.hub} (${invitation.environment})`, options, screen))) {
     screen.say('nothing was changed')
     return 1
   }
+  if ('host' in plan) return joinClone(plan, how, screen)
   return printJoined(await interruptible((signal) => joinHost(plan, { ...how, signal })), screen)
 }
 
-function printJoined(joined: Joined, screen: Screen): number {
-  const { services, settings, timer, checks } = joined
+async function joinClone(plan: ComposePlan, how: Omit<JoinOptions, 'signal'>, screen: Screen): Promise<number> {
+  const { timer, checks } = await interruptible((signal) => joinCompose(plan, { ...how, signal }))
+  const { folder, environment } = plan.host
+  printChecks(checks, screen)
+  if (checks.every(({ name }) => name !== timer)) screen.say(`${timer} keeps the credentials and env files current`)
+  const command = `docker compose up -d${plan.wasInUse ? ' --force-recreate' : ''}`
+  screen.print(`the compose file now reads ${environment}: as ${plan.account.name}, run \`${command}\``)
+  screen.say(`no container was checked: \`plenum verify -e ${environment}\` does that`)
+  screen.document({ folder, environment, timer, checks })
+  return checks.some(({ state }) => state === 'problem') ? 1 : 0
+}
+
+function printChecks(checks: Joined['checks'], screen: Screen): void {
   for (const { name, state, message, hint } of checks)
     if (state === 'ok') screen.print(`${name}: ${message}`)
     else if (state === 'problem') screen.fail(`${name}: ${message}`, hint, 'install-failed')
     else screen.warn(`${name} was not checked: ${message}`, hint)
+}
+
+function printJoined(joined: Joined, screen: Screen): number {
+  const { services, settings, timer, checks } = joined
+  printChecks(checks, screen)
   if (checks.some(({ state }) => state === 'ok'))
     screen.say('the check used a new process, and did not compare values: `plenum verify` does')
   if (checks.every(({ name }) => name !== timer)) screen.say(`${timer} keeps the credentials fresh`)
@@ -84,11 +109,17 @@ export async function renewOnHost(
     )
   const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal, unconnected }))
   const { expiresAt, issued, retired, waiting, denied } = renewed
-  for (const role of issued) screen.say(`issued a new secret ID for role ${role}: Airflow uses it after a restart`)
+  for (const role of issued)
+    screen.say(
+      `issued a new secret ID for role ${role}${isProjectRole(role) ? '' : ': Airflow uses it after a restart'}`,
+    )
   for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
   for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
+  const { updated, problems } = await interruptible((signal) => refreshHostEnvs(resolve(loginFile), renewed, signal))
+  for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)
+  for (const problem of problems) screen.fail(problem, undefined, 'env-files')
   if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
   screen.document({ ...renewed, expiresAt: isoOrNull(expiresAt), denied: denied.map(({ role }) => role) })
-  return denied.length === 0 ? 0 : 1
+  return denied.length + problems.length === 0 ? 0 : 1
 }

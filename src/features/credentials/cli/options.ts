@@ -32,6 +32,7 @@ export type RetireFlags = Flags<typeof RETIRE_OPTIONS>
 
 export const INVITE_OPTIONS = {
   '--host <name>': "the host's name, as `plenum credentials` and `plenum revoke` will show it (required)",
+  '--project <name>': { help: "also give the host the secrets of this project's compose services", repeat: true },
   '--lifetime <duration>': {
     help: "how long the host's login lasts without renewal, and how often Airflow's secret ID is replaced (default: 90d)",
     parse: parseDuration,
@@ -41,9 +42,13 @@ export const INVITE_OPTIONS = {
 export type InviteFlags = Flags<typeof INVITE_OPTIONS>
 
 export const JOIN_OPTIONS = {
-  '--user <name>': 'the user that Airflow runs as (default: airflow)',
+  '--compose <folder>': {
+    help: "connect the compose file of the hub's clone in this folder, instead of systemd services",
+    conflicts: ['python'],
+  },
+  '--user <name>': "the user that runs Airflow or Compose (default: airflow, or the clone's owner)",
   '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
-  '--overwrite': 'override a secrets backend that was set up in another way, or for another user or role',
+  '--overwrite': 'override a secrets backend that was set up in another way, or for another user, role or environment',
   ...DRY_RUN,
   ...YES,
 } as const

@@ -27,9 +27,13 @@ export const CREDENTIALS_COMMAND = defineCommand({
       name: 'join',
       summary: "Connect this host's Airflow to Vault with an invitation",
       description:
-        "Run it as root on Airflow's host, which needs no plenum.yaml. Reads the invitation from standard input or a prompt. Writes Airflow's settings, connects the systemd services of Airflow's user, checks that Airflow reads from Vault, and installs a timer that renews the credentials. Does not restart Airflow.",
+        "Run it as root on Airflow's host. Reads the invitation from standard input or a prompt. Writes Airflow's settings, connects the systemd services of Airflow's user, checks that Airflow reads from Vault, and installs a timer that renews the credentials. With --compose, it connects a clone's containers instead, and the timer also keeps their env files current. Does not restart Airflow.",
       options: JOIN_OPTIONS,
-      examples: ['plenum credentials join', 'plenum credentials join --user etl --yes'],
+      examples: [
+        'plenum credentials join',
+        'plenum credentials join --user etl --yes',
+        'plenum credentials join --compose .',
+      ],
       run: async (options, screen) => (await import('./hosts.ts')).join(options, screen),
     }),
     defineCommand({

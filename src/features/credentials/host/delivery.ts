@@ -13,6 +13,7 @@ import { flush } from '../../../base/system/flush.ts'
 import { readStoredFile } from '../../../base/text/index.ts'
 import type { ProbedId } from '../../../core/probe/answer.ts'
 import type { Credentials } from '../../../core/runtime/credential-files.ts'
+import type { ListedEnv } from '../../../core/env-files/container-env.ts'
 
 export interface FileTemplate {
   /** Relative to Airflow's folder. */
@@ -27,14 +28,29 @@ export interface FileTemplate {
 export interface AirflowDetails {
   readonly files: readonly FileTemplate[]
   readonly lookups: readonly ProbedId[]
+  /** Only for a hub with `airflow.compose`. */
+  readonly compose?: ComposeDetails | undefined
+}
+
+/** `role` is the short name of the project's role. */
+type HostEnv = ListedEnv & { readonly role: string }
+
+export interface ComposeDetails {
+  /** The folder that Airflow's containers mount. */
+  readonly files: readonly FileTemplate[]
+  /** The text of Airflow's env file. */
+  readonly settings: string
+  /** Includes those of the projects that are not invited. */
+  readonly envs: readonly HostEnv[]
 }
 
 /** What renewal needs to rewrite the files that have credentials. */
 export interface Delivery {
   readonly folder: string
-  /** Airflow's user. */
+  /** Airflow's user, or the one who runs Compose. */
   readonly uid: number
   readonly files: readonly FileTemplate[]
+  readonly compose?: { readonly envFolder: string; readonly envs: readonly HostEnv[] } | undefined
 }
 
 const FILES = z.array(
@@ -44,11 +60,27 @@ const FILES = z.array(
     role: z.string().optional(),
   }),
 )
+const NAME = z.string().regex(/^\w[\w.@-]*$/)
+const VARIABLE = z.object({
+  name: NAME,
+  path: z.string(),
+  keys: z.array(z.string()),
+  isFile: z.boolean(),
+  isSecret: z.boolean(),
+})
+const ENVS = z.array(z.object({ project: NAME, role: NAME, service: NAME, file: NAME, variables: z.array(VARIABLE) }))
 const DETAILS = z.object({
   files: FILES,
   lookups: z.array(z.object({ kind: z.enum(['connection', 'variable', 'option', 'env']), id: z.string() })),
+  compose: z.object({ files: FILES, settings: z.string(), envs: ENVS }).optional(),
 })
-const DELIVERY = z.object({ version: z.literal(1), folder: z.string().startsWith('/'), uid: z.int(), files: FILES })
+const DELIVERY = z.object({
+  version: z.literal([1, 2]),
+  folder: z.string().startsWith('/'),
+  uid: z.int(),
+  files: FILES,
+  compose: z.object({ envFolder: z.string().startsWith('/'), envs: ENVS }).optional(),
+})
 
 export const SECRET_MODE = 0o400
 
@@ -65,7 +97,7 @@ export const deliveryFile = (loginFile: string): string => join(dirname(loginFil
 
 export function deliveryText({ files, ...rest }: Delivery): string {
   const changing = files.filter(({ text, role }) => text === null || role !== undefined)
-  return `${JSON.stringify({ version: 1, ...rest, files: changing }, undefined, 2)}\n`
+  return `${JSON.stringify({ version: rest.compose === undefined ? 1 : 2, ...rest, files: changing }, undefined, 2)}\n`
 }
 
 /** @throws {CommandError}, or a system error */
@@ -85,27 +117,33 @@ export function withCredentials(template: string, { roleId, secretId }: Credenti
 }
 
 /** A role without credentials keeps its file. */
-export function deliver({ folder, uid, files }: Delivery, heldBy: (role: string) => Credentials | undefined): void {
+export function deliver(
+  { folder, uid, files, compose }: Delivery,
+  heldBy: (role: string) => Credentials | undefined,
+): void {
+  const [owner, mode] = compose === undefined ? [uid, SECRET_MODE] : [0, 0o644]
   for (const { name, text, role = '' } of files) {
     const path = join(folder, name)
     if (text === null) rmSync(path, { recursive: true, force: true })
     const credentials = text === null ? undefined : heldBy(role)
-    if (text !== null && credentials !== undefined) writeFor(uid, path, withCredentials(text, credentials))
+    if (text !== null && credentials !== undefined) writeFor(owner, path, withCredentials(text, credentials), mode)
   }
 }
 
-function writeFor(uid: number, path: string, text: Sensitive<string>): void {
+/** Returns whether the file changed. */
+export function writeFor(uid: number, path: string, text: Sensitive<string>, mode: number = SECRET_MODE): boolean {
   const wanted = Buffer.from(text.reveal())
   const found = lstatSync(path, { throwIfNoEntry: false })
-  const isIntact = found?.uid === uid && (found.mode & 0o777) === SECRET_MODE && found.size === wanted.length
-  if (isIntact && readFileSync(path).equals(wanted)) return
+  const isIntact = found?.uid === uid && (found.mode & 0o777) === mode && found.size === wanted.length
+  if (isIntact && readFileSync(path).equals(wanted)) return false
   writeAtomically(path, (temporary) => {
     writeFileSync(temporary, wanted, { mode: 0o600, flag: 'wx', flush: true })
-    chmodSync(temporary, SECRET_MODE)
+    chmodSync(temporary, mode)
     chownSync(temporary, uid, -1)
     renameSync(temporary, path)
   })
   flush(dirname(path), 'folder')
+  return true
 }
 
 /** Stands for a secret ID while the templates are computed. */

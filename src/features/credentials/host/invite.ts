@@ -3,10 +3,15 @@ import { relative } from 'node:path'
 import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { type AirflowEndpoint, servesPage, settingsOptions } from '../../../core/credentials/airflow-files.ts'
+import {
+  type AirflowEndpoint,
+  environmentSettingsText,
+  servesPage,
+  settingsOptions,
+} from '../../../core/credentials/airflow-files.ts'
 import { listedVariables } from '../../../core/credentials/env-vars-files.ts'
 import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
-import { filesOfRole } from '../../../core/credentials/role-folder.ts'
+import { filesOfRole, type RoleFolder } from '../../../core/credentials/role-folder.ts'
 import { inSession } from '../../../core/entries/find.ts'
 import {
   type CreatedInvitation,
@@ -17,16 +22,22 @@ import {
 } from '../../../core/hosts/invite.ts'
 import { credentialFiles } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
-import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { lookupsOf } from '../../../core/verify/lookup.ts'
 import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName } from '../../../hub/index.ts'
-import { type FileTemplate, PLACEHOLDER } from './delivery.ts'
+import { type ComposeDetails, type FileTemplate, PLACEHOLDER } from './delivery.ts'
 import { layoutOf } from './layout.ts'
+import { isInside } from '../../../base/system/programs.ts'
+import type { ClientFile } from '../../../core/credentials/client-file.ts'
+import { listedEnvs } from '../../../core/env-files/container-env.ts'
+import { containerEnvsOf } from '../../../hub/env-vars.ts'
 
 export interface InviteOptions extends OperationOptions {
   readonly host: string
   /** One of Airflow's roles, by short name. Default: the role of the scheduler and the API server. */
   readonly role?: string | undefined
+  /** The projects whose compose services run on the host. */
+  readonly projects?: readonly string[] | undefined
   readonly lifetimeMs?: number | undefined
 }
 
@@ -39,8 +50,11 @@ export async function inviteAirflowHost(
   // An external entry may be missing without anything being wrong with this host.
   const lookups = lookupsOf(hub.hub, roles.reader).flatMap(({ kind, id, external }) => (external ? [] : { kind, id }))
   return inSession(hub, options, 'change', async (session) => {
-    const files = templatesOf(hub, roles, endpointForClients(hub, session.endpoint), options)
-    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups })))
+    const endpoint = endpointForClients(hub, session.endpoint)
+    const folder = folderOnHost(hub, roles, endpoint, options)
+    const files = templatesOf(filesOfRole(folder), folder.files.folder)
+    const compose = hub.hub.airflow.compose === true ? composeDetails(hub, folder) : undefined
+    const details = sensitive(JSON.parse(JSON.stringify({ files, lookups, compose })))
     return { ...(await createInvitation(session, { ...order, details })), role: shortRoleName(roles.reader) }
   })
 }
@@ -51,13 +65,25 @@ export async function previewAirflowInvitation(hub: OpenHub, options: InviteOpti
   return inSession(hub, { ...options, isDryRun: true }, 'change', (session) => previewInvitation(session, order))
 }
 
-function orderOf(hub: OpenHub, { host, role: name, lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
+function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
   requireInvitable(hub, { host, lifetimeMs })
   const reader = readerCalled(hub, name)
   const hasPage = hub.hub.airflow.page === true && servesPage(reader)
   const page = hasPage ? roleOf(accessOf(hub.hub, hub.target), { kind: 'page' }) : undefined
-  const roles = [reader, page ?? []].flat().map((role) => ({ name: role.name, short: shortRoleName(role) }))
+  const roles = [reader, page ?? [], [...new Set(projects)].map((one) => roleOfProject(hub, one))]
+    .flat()
+    .map((role) => ({ name: role.name, short: shortRoleName(role) }))
   return { reader, page, order: { purpose: 'airflow', host, roles, lifetimeMs } as const }
+}
+
+function roleOfProject({ hub, target }: OpenHub, project: string): HubRole {
+  requireProject(hub, project)
+  if (!containerEnvsOf(hub).some((one) => one.project === project))
+    throw usageError(
+      `project ${project} gives no variable to a compose service`,
+      'name the service with `to` under env_vars, or omit the project',
+    )
+  return roleOf(accessOf(hub, target), { kind: 'project', project })
 }
 
 function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRole {
@@ -87,19 +113,19 @@ function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRo
   return role
 }
 
-function templatesOf(
+function folderOnHost(
   hub: OpenHub,
   { reader, page }: { readonly reader: HubRole; readonly page: HubRole | undefined },
   endpoint: AirflowEndpoint,
   { observer }: OperationOptions,
-): FileTemplate[] {
+): RoleFolder {
   const files = credentialFiles(layoutOf({ hub: hub.hub.name, environment: hub.environment }).airflowFolder)
   const loginOf = (role: HubRole) => ({ role: shortRoleName(role), ...PLACEHOLDER })
   const caCert = endpoint.connection.caCert === undefined ? undefined : files.caFile
   // This machine's VAULT_SKIP_VERIFY is not passed on.
   const options = { ...settingsOptions(hub, reader, endpoint, files), caCert, skipVerify: false }
   for (const warning of secretsSettings(options).warnings) warn(observer, warning)
-  return filesOfRole({
+  return {
     role: reader,
     files,
     environment: hub.environment,
@@ -115,8 +141,25 @@ function templatesOf(
     pageLogin: page && loginOf(page),
     hasPod: false,
     services: [],
-  }).map(({ path, text, login }) => ({
-    name: relative(files.folder, path),
+  }
+}
+
+function composeDetails(hub: OpenHub, folder: RoleFolder): ComposeDetails {
+  const { mounted } = folder.files
+  const all = filesOfRole({ ...folder, target: { ...hub.target, containers: true } })
+  return {
+    files: templatesOf(
+      all.filter(({ path }) => isInside(mounted, path)),
+      mounted,
+    ),
+    settings: environmentSettingsText(hub, folder.role, folder.endpoint),
+    envs: listedEnvs(hub.hub).map((one) => ({ ...one, role: shortRoleName(roleOfProject(hub, one.project)) })),
+  }
+}
+
+function templatesOf(files: readonly ClientFile[], folder: string): FileTemplate[] {
+  return files.map(({ path, text, login }) => ({
+    name: relative(folder, path),
     text: text?.reveal() ?? null,
     role: login?.role,
   }))

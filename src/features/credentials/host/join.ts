@@ -4,46 +4,30 @@
  * Invariants: whatever can be checked without the invitation's content is checked before it is used up. If Airflow
  * cannot use the new settings, they are undone. Airflow is never restarted.
  */
-import { existsSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { otherBackends } from '../../../airflow/other-backend.ts'
 import { pythonPathLine, pythonPathWith } from '../../../airflow/python-path.ts'
 import { BACKEND_VARIABLE, shellQuote } from '../../../airflow/settings.ts'
-import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
-import { sensitive } from '../../../base/sensitive/index.ts'
-import { checkInvitation, type Invitation, redeemInvitation } from '../../../core/hosts/invitation.ts'
-import { type HostLogin, hostLoginText, readHostLogin } from '../../../core/hosts/login-file.ts'
-import { withLoginLock } from '../../../core/hosts/renew.ts'
-import { issueRoleCredentials, withdrawRoleCredentials } from '../../../core/hosts/session.ts'
-import { credentialFiles, type Credentials } from '../../../core/runtime/credential-files.ts'
-import { type OperationOptions, warn, withStep } from '../../../core/runtime/observer.ts'
-import { requireSystemdHost, runSystem, trySystem } from '../../../core/systemd/host.ts'
-import { install, type Installation, type SystemFile, unitFile } from '../../../core/systemd/installation.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
+import { checkInvitation, type Invitation } from '../../../core/hosts/invitation.ts'
+import { readHostLogin } from '../../../core/hosts/login-file.ts'
+import { credentialFiles } from '../../../core/runtime/credential-files.ts'
+import { type OperationOptions, withStep } from '../../../core/runtime/observer.ts'
+import { requireSystemdHost } from '../../../core/systemd/host.ts'
+import { install, type Installation, type SystemFile } from '../../../core/systemd/installation.ts'
 import { backendConfig } from '../../../core/workloads/local-settings.ts'
+import { type Account, requireAccount } from './account.ts'
 import { checkAirflow, type CheckTarget, type HostCheck } from './check.ts'
-import {
-  type AirflowDetails,
-  deliveryFile,
-  deliveryText,
-  parseDetails,
-  SECRET_MODE,
-  withCredentials,
-} from './delivery.ts'
-import { dropIn, dropInPath, type HostLayout, layoutOf, renewalService, renewalTimer } from './layout.ts'
-import { roleFolder } from './renew.ts'
-import {
-  type Account,
-  type AirflowService,
-  environmentOf,
-  otherBackendVariables,
-  pythonOf,
-  requireAccount,
-  servicesOf,
-} from './services.ts'
+import { type AirflowDetails, SECRET_MODE, withCredentials } from './delivery.ts'
+import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
+import { dropIn, dropInPath, type HostLayout, layoutOf } from './layout.ts'
+import { isProjectRole } from './project-env.ts'
+import { type AirflowService, environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
 
 export interface JoinOptions extends OperationOptions {
-  /** The user that Airflow runs as. */
-  readonly user: string
+  /** The user that Airflow runs as, by default `airflow`. With Compose, the one who runs it: the clone's owner. */
+  readonly user?: string | undefined
   /** Airflow's interpreter. Default: the one that its services use. */
   readonly python?: string | undefined
   /** Allows overriding a secrets backend that was set up in another way. */
@@ -76,7 +60,12 @@ const MANUAL_SET_UPS = ['/etc/airflow/backend_kwargs.json', '/etc/plenum/airflow
 export async function planJoin(invitation: Invitation, options: JoinOptions): Promise<JoinPlan> {
   await requireSystemdHost()
   const layout = layoutOf(invitation)
-  const account = await requireAccount(options.user)
+  if (invitation.roles.some(({ short }) => isProjectRole(short)))
+    throw usageError(
+      "this invitation is for a project's containers too",
+      "pass --compose with the folder of the hub's clone",
+    )
+  const account = await requireAccount(options.user ?? 'airflow')
   await checkInvitation(invitation, options.signal)
   const services = []
   for (const service of await servicesOf(account)) {
@@ -93,7 +82,7 @@ export async function planJoin(invitation: Invitation, options: JoinOptions): Pr
     })
   const roles = invitation.roles.map(({ short }) => short).join(', ')
   const changes = [
-    `${isNew ? 'store' : 'replace'} the login of host ${invitation.host} at ${invitation.vault.addresses[0]} in ${layout.stateFolder}, for root only`,
+    describeLogin(invitation, layout),
     `write Airflow's settings and credentials (${roles}) to ${layout.airflowFolder}, for user ${account.name}`,
     ...services.map(({ service: { unit } }) => `connect ${unit} with ${dropInPath(unit)}`),
     ...earlier.map((one) => `override ${one}`),
@@ -124,59 +113,40 @@ function backendsInConfig({ home }: Account, services: JoinPlan['services']): st
   return [...new Set(found)]
 }
 
-function otherJoin({ loginFile, airflowFolder }: HostLayout, account: Account, invitation: Invitation): string[] {
+function otherJoin(
+  { loginFile, airflowFolder, servedFile }: HostLayout,
+  account: Account,
+  invitation: Invitation,
+): string[] {
   const owner = statSync(credentialFiles(airflowFolder).kwargs, { throwIfNoEntry: false })?.uid ?? account.uid
   const [reader] = readHostLogin(loginFile).roles
   return [
+    ...(existsSync(servedFile) ? ['--compose'] : []),
     ...(owner === account.uid ? [] : [`credentials for user ID ${owner}`]),
     ...(reader?.name === invitation.roles[0]?.name ? [] : [`role ${reader?.short}`]),
   ]
 }
 
 /** @throws {CommandError | VaultError} */
-export async function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> {
-  const { loginFile, unit } = plan.layout
-  const work = () => redeemAndInstall(plan, options)
-  const joined = await (existsSync(loginFile) ? withLoginLock(loginFile, options.signal, work) : work())
-  // Not before: the first renewal ends the host's earlier login, which an undone installation would still need.
-  await runSystem('systemctl', 'enable', joined.timer)
-  await runSystem('systemctl', 'restart', joined.timer)
-  if ((await trySystem('systemctl', 'start', `${unit}.service`)).failure === undefined) return joined
-  const hint = `see \`journalctl -u ${unit}\`. The timer tries again; if the login expires first, invite the host again`
-  const failed: HostCheck = { name: joined.timer, state: 'problem', message: 'the first renewal failed', hint }
-  return { ...joined, checks: [...joined.checks, failed] }
-}
-
-async function redeemAndInstall(plan: JoinPlan, options: JoinOptions): Promise<Joined> {
+export function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> {
   const { observer, signal } = options
   const { layout } = plan
-  const { login, details: sent } = await redeemInvitation(plan.invitation, signal, layout.loginFile)
-  const details = parseDetails(sent.reveal())
-  const issued = new Map<string, Credentials>()
-  try {
-    for (const role of login.roles) issued.set(role.short, await issueRoleCredentials(login, role, signal))
-    const checks = await install(installationOf(plan, login, details, issued), () =>
+  return joinWith(plan.invitation, options, async (redeemed) => {
+    const { details } = redeemed
+    const checks = await install(installationOf(plan, redeemed), () =>
       withStep(observer, 'ask Airflow', async () =>
         checkAirflow(await targetsOf(plan, details, options), details.lookups, signal),
       ),
     )
+    for (const path of [layout.servedFile, layout.envFolder, layout.mounted])
+      rmSync(path, { recursive: true, force: true })
     return {
       services: plan.services.map(({ service }) => service.unit),
       settings: settingsOf(layout, details),
       settingsFile: credentialFiles(layout.airflowFolder).settings,
-      timer: `${layout.unit}.timer`,
       checks: await Promise.all(checks.map((check) => withStartScript(check, plan))),
     }
-  } catch (error) {
-    await withdrawRoleCredentials(login, issued).catch((cause: unknown) =>
-      warn(
-        observer,
-        `an unused secret ID is still valid: ${describeFailure(cause).problems[0]?.message}`,
-        'the next invitation of this host revokes it',
-      ),
-    )
-    throw error
-  }
+  })
 }
 
 /** The probe gets a service's variables from systemd, so it says nothing about what a start script does with them. */
@@ -213,23 +183,17 @@ function serviceSettingsFile({ airflowFolder }: HostLayout, details: AirflowDeta
 
 const hasPython = ({ files }: AirflowDetails): boolean => files.some(({ name, text }) => name.endsWith('.py') && text)
 
-function installationOf(
-  { layout, account, services }: JoinPlan,
-  login: HostLogin,
-  details: AirflowDetails,
-  issued: ReadonlyMap<string, Credentials>,
-): Installation {
-  const { airflowFolder, stateFolder, loginFile, unit } = layout
-  // As `Sensitive`, so that the installer saves no copy of a file that it replaces.
-  const file = (path: string, mode: number, text: string): SystemFile => ({ path, mode, text: sensitive(text) })
+function installationOf({ layout, account, services }: JoinPlan, redeemed: Redeemed): Installation {
+  const { airflowFolder } = layout
+  const { details, issued } = redeemed
   const forAirflow = details.files.flatMap(({ name, text, role = '' }): SystemFile[] => {
     const [path, credentials] = [join(airflowFolder, name), issued.get(role)]
     if (text === null) return []
-    if (credentials === undefined) return [file(path, 0o644, text)]
+    if (credentials === undefined) return [hostFile(path, 0o644, text)]
     return [{ path, mode: SECRET_MODE, owner: account.name, text: withCredentials(text, credentials) }]
   })
   const connecting = services.map(({ service }, index) =>
-    file(
+    hostFile(
       dropInPath(service.unit),
       0o644,
       dropIn(serviceSettingsFile(layout, details, index), settingsOf(layout, details)),
@@ -238,31 +202,10 @@ function installationOf(
   // Without a service, the check still runs through systemd.
   const ownPaths = services.length === 0 ? [undefined] : services.map(({ env }) => env.get('PYTHONPATH'))
   const forServices = (hasPython(details) ? ownPaths : []).map((own, index) =>
-    file(serviceSettingsFile(layout, details, index), 0o644, serviceSettings(layout, details, own)),
+    hostFile(serviceSettingsFile(layout, details, index), 0o644, serviceSettings(layout, details, own)),
   )
-  const secret = [...issued].flatMap(([short, { roleId, secretId }]) => {
-    const files = credentialFiles(roleFolder(loginFile, short))
-    return [file(files.roleId, 0o600, roleId), file(files.secretId, 0o600, secretId.reveal())]
-  })
-  const open = [...forAirflow, ...forServices, ...connecting]
-  const foldersOf = (first: string, files: readonly SystemFile[], mode: number) =>
-    [...new Set([first, ...files.map(({ path }) => dirname(path))])].map((path) => ({ path, mode }))
-  return {
-    folders: [...foldersOf(stateFolder, secret, 0o700), ...foldersOf(airflowFolder, open, 0o755)],
-    files: [
-      ...secret,
-      file(
-        deliveryFile(loginFile),
-        0o600,
-        deliveryText({ folder: airflowFolder, uid: account.uid, files: details.files }),
-      ),
-      { path: loginFile, mode: 0o600, text: hostLoginText(login) },
-      ...open,
-      unitFile(`${unit}.service`, renewalService(layout)),
-      unitFile(`${unit}.timer`, renewalTimer(login.lifetimeMs)),
-    ],
-    units: [],
-  }
+  const delivery = { folder: airflowFolder, uid: account.uid, files: details.files }
+  return withLogins(layout, redeemed, delivery, [...forAirflow, ...forServices, ...connecting])
 }
 
 /** Asks systemd for the services again, so that the check sees which settings really win. */

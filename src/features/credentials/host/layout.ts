@@ -5,6 +5,7 @@ import { renewalPeriodMs } from '../../../core/hosts/renew.ts'
 import { NODE_SANDBOX } from '../../../core/schedule/service.ts'
 import { SYSTEM_PROGRAM } from '../../../core/systemd/host.ts'
 import { hostUnitName } from '../../../core/systemd/unit-name.ts'
+import { SERVED_FILE } from '../../../core/runtime/served.ts'
 
 export interface HostLayout {
   /** The name of the timer and its service, without a suffix. */
@@ -14,12 +15,25 @@ export interface HostLayout {
   /** Only root can read this folder. */
   readonly stateFolder: string
   readonly loginFile: string
+  /** With Compose: what Airflow's containers mount. They may run as any user, so only its parent keeps others out. */
+  readonly mounted: string
+  readonly envFolder: string
+  readonly servedFile: string
 }
 
 export function layoutOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environment'>): HostLayout {
   const unit = hostUnitName('airflow', hub, environment)
   const stateFolder = `/var/lib/${unit}`
-  return { unit, airflowFolder: `/etc/${unit}`, stateFolder, loginFile: join(stateFolder, 'login.json') }
+  const airflowFolder = `/etc/${unit}`
+  return {
+    unit,
+    airflowFolder,
+    stateFolder,
+    loginFile: join(stateFolder, 'login.json'),
+    mounted: join(stateFolder, 'container'),
+    envFolder: join(airflowFolder, 'env'),
+    servedFile: join(airflowFolder, SERVED_FILE),
+  }
 }
 
 export function renewalService({ airflowFolder, stateFolder, loginFile }: HostLayout): string {

@@ -3,11 +3,14 @@ import { statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { usageError } from '../../../base/findings/failure.ts'
 import { readHostLogin } from '../../../core/hosts/login-file.ts'
-import { type RenewedHost, renewHost, type RenewHostOptions } from '../../../core/hosts/renew.ts'
+import { type RenewedHost, renewHost, type RenewHostOptions, withLoginLock } from '../../../core/hosts/renew.ts'
 import { credentialFiles, readCredentials } from '../../../core/runtime/credential-files.ts'
 import { airflowProcesses, seesAllProcesses } from '../processes.ts'
-import { deliver, deliveryFile, readDelivery } from './delivery.ts'
-import { otherBackendVariables, requireAccount, servicesOf } from './services.ts'
+import { deliver, deliveryFile, readDelivery, writeFor } from './delivery.ts'
+import { otherBackendVariables, servicesOf } from './services.ts'
+import { VaultError } from '../../../vault/index.ts'
+import { requireAccount } from './account.ts'
+import { isProjectRole, readAsProject } from './project-env.ts'
 
 export const roleFolder = (loginFile: string, short: string): string => join(dirname(loginFile), short)
 
@@ -23,8 +26,8 @@ export async function renewAirflowHost(
     readonly pids?: readonly number[] | undefined
   },
 ): Promise<RenewedHost> {
-  if (readHostLogin(loginFile).purpose !== 'airflow')
-    throw usageError('this login belongs to the maintenance service', 'that service renews it')
+  const { purpose, hub } = readHostLogin(loginFile)
+  if (purpose !== 'airflow') throw usageError('this login belongs to the maintenance service', 'that service renews it')
   const folderOf = (short: string): string => roleFolder(loginFile, short)
   return renewHost(
     {
@@ -32,17 +35,47 @@ export async function renewAirflowHost(
       folderOf,
       unconnected,
       deliver: () => deliver(readDelivery(loginFile), (role) => readCredentials(credentialFiles(folderOf(role)))),
-      // A running Airflow keeps the secret ID that it started with.
-      mayRetire: (replacedAt) =>
-        seesAllProcesses() && airflowProcesses(pids).every(({ startedAt }) => startedAt > replacedAt),
+      // A running Airflow keeps the secret ID that it started with. Only this timer uses a project's.
+      mayRetire: (replacedAt, role) =>
+        isProjectRole(role.slice(`plenum-${hub}-`.length)) ||
+        (seesAllProcesses() && airflowProcesses(pids).every(({ startedAt }) => startedAt > replacedAt)),
     },
     signal,
   )
 }
 
+/**
+ * Rewrites the env files of the roles that the renewal has just found valid. Returns the services whose file changed,
+ * and what went wrong. A file that cannot be computed stays as it is.
+ */
+export function refreshHostEnvs(
+  loginFile: string,
+  { issued, kept }: RenewedHost,
+  signal: AbortSignal,
+): Promise<{ readonly updated: string[]; readonly problems: string[] }> {
+  return withLoginLock(loginFile, signal, async () => {
+    const { uid, compose: { envFolder = '', envs = [] } = {} } = readDelivery(loginFile)
+    const result = { updated: [] as string[], problems: [] as string[] }
+    for (const env of envs) {
+      const credentials = readCredentials(credentialFiles(roleFolder(loginFile, env.role)))
+      if (credentials === undefined || ![...issued, ...kept].includes(env.role)) continue
+      try {
+        const { text, problems } = await readAsProject(readHostLogin(loginFile), credentials, env, signal)
+        if (writeFor(uid, join(envFolder, env.file), text)) result.updated.push(env.service)
+        result.problems.push(...problems)
+      } catch (error) {
+        if (!(error instanceof VaultError)) throw error
+        result.problems.push(`the env file of service ${env.service} was not updated: ${error.message}`)
+      }
+    }
+    return result
+  })
+}
+
 /** Returns the services of Airflow's user that would start without the settings, or that run with others. @throws {CommandError} */
 export async function findUnconnected(loginFile: string): Promise<string[]> {
-  const { folder, uid } = readDelivery(loginFile)
+  const { folder, uid, compose } = readDelivery(loginFile)
+  if (compose !== undefined) return []
   const isSettings = (property: string): boolean => property.startsWith(`EnvironmentFile=${folder}/`)
   const joinedAt = statSync(deliveryFile(loginFile)).mtimeMs
   const found: string[] = []

@@ -11,12 +11,7 @@ import { readProcFile } from '../../../base/system/proc.ts'
 import { isExecutable } from '../../../base/system/programs.ts'
 import { runSystem, SYSTEM_PATH, trySystem } from '../../../core/systemd/host.ts'
 import { airflowProcesses } from '../processes.ts'
-
-export interface Account {
-  readonly name: string
-  readonly uid: number
-  readonly home: string
-}
+import type { Account } from './account.ts'
 
 /** How a service starts its program. */
 export interface Launch {
@@ -29,17 +24,6 @@ export interface AirflowService extends Launch {
   readonly command: string
   /** 0 if it is not running. */
   readonly pid: number
-}
-
-/** @throws {CommandError} */
-export async function requireAccount(user: string): Promise<Account> {
-  const { stdout } = await trySystem('getent', 'passwd', '--', user)
-  const [name = '', , uid, , , home = '/'] = stdout.split(':')
-  if (uid !== undefined && Number(uid) !== 0) return { name, uid: Number(uid), home }
-  const why = uid === undefined ? `there is no user ${JSON.stringify(user)}` : "root could read the host's own login"
-  throw new CommandError('host-unfit', `${why}; nothing was changed`, {
-    hint: 'pass --user with the unprivileged user that Airflow runs as',
-  })
 }
 
 const COPIED = ['Group', 'SupplementaryGroups', 'WorkingDirectory', 'Environment', 'UnsetEnvironment']

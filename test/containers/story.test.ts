@@ -1,6 +1,6 @@
 /**
- * Plenum's main job in real containers: adopt a compose project, run the commands that adopt prints, and let the
- * scheduler start a task that logs in to PostgreSQL. The two databases report the outcome, not Plenum.
+ * One compose file from a laptop to production, in real containers. The scheduler starts a task that logs in to
+ * PostgreSQL, and a project's container has a secret. The databases and containers report the outcome, not Plenum.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { waitUntil } from '../../src/base/system/wait-until.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { type User, userWith } from './user.helper.ts'
+import { startTlsVault } from './tls-vault.helper.ts'
 
 const random = (bytes: number) => randomBytes(bytes).toString('hex')
 const [FIRST, SECOND] = [`first-${random(8)}`, `second-${random(8)}`]
@@ -24,13 +25,35 @@ const PRIVATE_KEY = `key-${random(20)}`
 const KEY_FILE = JSON.stringify({ type: 'service_account', private_key: PRIVATE_KEY })
 const FERNET_KEY = `${randomBytes(32).toString('base64url')}=`
 const JWT_SECRET = `jwt-${random(32)}`
-const SECRETS = [FIRST, JWT_SECRET, PRIVATE_KEY, FERNET_KEY, ...Object.values(READ).map(([, value]) => value)]
+const [LEDGER, LIVE, NEXT] = ['ledger', 'live', 'next'].map((name) => `${name}-${random(8)}`)
+const SECRETS = [FIRST, LEDGER, JWT_SECRET, PRIVATE_KEY, FERNET_KEY, ...Object.values(READ).map(([, value]) => value)]
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex')
 const copyOf = (file: string, to: string) =>
   `cat >${to}/${file} <<'END'\n${readFileSync(join(import.meta.dirname, 'env-dags', file), 'utf8')}END`
 
+const COMMIT = 'git add . && git -c user.name=test -c user.email=test@example.com commit -qm change'
+const NAME = `plenum-test-${random(4)}`
+/** A service that runs the project's own code. */
+const LEDGER_SERVICE = `
+  ledger:
+    image: redis:7.2-bookworm
+    entrypoint: [sh, /app/serve.sh]
+    init: true
+    volumes: [./ledger:/app]
+    env_file: ledger.env`
+
+/** The developer, and later the user of the production host. */
 let user: User
+let developer: User
+let vault: Awaited<ReturnType<typeof startTlsVault>>
+let ledgerSecret: string
+
+const inProd = (line: string) => `VAULT_ADDR=${vault.address} VAULT_TOKEN=${vault.token} plenum ${line} --trust`
+const setInProd = (value: string) =>
+  ['warehouse password', `${ledgerSecret} LEDGER_TOKEN`]
+    .map((field) => `printf %s ${value} | ${inProd(`set ${field} -e prod --yes`)}`)
+    .join('\n')
 
 const output = async (line: string) => (await user.run(line)).stdout.trim()
 const airflowSql = (sql: string) => output(`docker compose exec -T postgres psql -U airflow -Atc "${sql}"`)
@@ -49,13 +72,31 @@ async function nextTask() {
   return { type, state, login, log: await output(`cat logs/dag_id=visit/run_id=${id}/*/*.log`) }
 }
 
+const ledgerToken = () => output('docker compose exec -T ledger printenv LEDGER_TOKEN')
+const failure = (text: RegExp, stream = 'stdout') => ({ code: 1, [stream]: expect.stringMatching(text) })
+
+async function openWarehouse(password: string) {
+  await user.run('docker compose up -d --wait warehouse')
+  await warehouseSql(`CREATE USER clerk PASSWORD '${password}';
+    CREATE TABLE visits (run_id text, login text); GRANT INSERT ON visits TO clerk`)
+}
+
+async function expectLogin() {
+  const { log, ...task } = await nextTask()
+  expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
+}
+
 beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
 
 beforeAll(async () => {
   if (NO_COMPOSE !== undefined) return
-  user = userWith(join(import.meta.dirname, 'project'), `plenum-test-${random(4)}`)
+  developer = userWith(join(import.meta.dirname, 'project'), NAME)
+  user = developer
   await user.run(`
-    mkdir config logs plugins
+    mkdir config ledger logs plugins
+    echo 'exec sleep infinity' >ledger/serve.sh
+    echo LEDGER_TOKEN=${LEDGER} >ledger.env
+    echo '${LEDGER_SERVICE}' | sed -i '/^services:/r /dev/stdin' docker-compose.yaml
     printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${JWT_SECRET} \\
       AIRFLOW_CONN_WAREHOUSE=postgres://clerk:${FIRST}@warehouse/warehouse >.env
     printf '%s\\n' ${Object.values(READ)
@@ -65,13 +106,9 @@ beforeAll(async () => {
     printf %s '${KEY_FILE}' >config/gcp.json
 ${copyOf('tides.py', 'dags')}
 ${copyOf('harbour.py', 'plugins')}
-    printf '%s\\n' .env config logs >.gitignore
-    git init -q
-    git add .
-    git -c user.name=test -c user.email=test@example.com commit -qm first
-    docker compose up -d --wait warehouse`)
-  await warehouseSql(`CREATE USER clerk PASSWORD '${FIRST}';
-    CREATE TABLE visits (run_id text, login text); GRANT INSERT ON visits TO clerk`)
+    printf '%s\\n' '*.env' config logs >.gitignore
+    git init -q && ${COMMIT}`)
+  await openWarehouse(FIRST)
 
   const { stderr } = await user.run('plenum adopt --yes')
   const printed = stderr.match(/(?<=^ {2})(?:plenum|docker) .*/gm)
@@ -80,11 +117,18 @@ ${copyOf('harbour.py', 'plugins')}
   await user.run(printed[0])
 })
 
-afterAll(() => user?.remove())
+afterAll(async () => {
+  vault?.remove()
+  await Promise.all([...new Set([user, developer])].map((one) => one?.remove()))
+})
 
-it('a scheduled task logs in to PostgreSQL with the password that adopt moved to Vault', async () => {
-  const { log, ...task } = await nextTask()
-  expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
+it('a scheduled task logs in to PostgreSQL with the password that adopt moved to Vault', expectLogin)
+
+it("the project's container has its secret under the same name, and Airflow does not", async () => {
+  expect(await ledgerToken()).toBe(LEDGER)
+  const inAirflow = `python -c 'import airflow, os; print(os.environ)'; grep -rh "" /run/plenum`
+  const seen = await output(`docker compose exec -T airflow-worker sh <<'END'\n${inAirflow}\nEND`)
+  expect([seen.includes(READ.constant[1]), seen.includes(LEDGER)]).toEqual([true, false])
 })
 
 it('`plenum test` connects from the worker, because only the containers can reach the database', async () => {
@@ -116,10 +160,12 @@ it('a scheduled task gets its secrets through a module constant, a class body, a
   expect(await output('git diff --stat dags plugins')).toBe('')
 })
 
-it('the secrets are in no file of the project, and in the settings and log of no container', async () => {
+it('the secrets are in no file of the project, and in the settings and log of no other container', async () => {
   const grep = `grep -rlF ${SECRETS.map((one) => `-e ${one}`).join(' ')} .`
   await expect(user.run(grep)).rejects.toMatchObject({ code: 1, stdout: '' })
-  const shown = await output('docker inspect $(docker compose ps -aq); docker compose logs')
+  const shown = await output(
+    'docker inspect $(docker compose ps -aq | grep -v $(docker compose ps -q ledger)); docker compose logs',
+  )
   expect(SECRETS.filter((one) => shown.includes(one))).toEqual([])
 })
 
@@ -132,16 +178,6 @@ it('verify notices the processes that still have the old value of a variable', a
     stdout: expect.stringMatching(/BUOY_TOKEN[^]*restart/i),
   })
   await set(READ.constant[1])
-})
-
-it('the task fails when the password changes, and succeeds after `plenum set` without a restart', async () => {
-  await warehouseSql(`ALTER USER clerk PASSWORD '${SECOND}'`)
-  const refused = expect.stringContaining('password authentication failed')
-  expect(await nextTask()).toMatchObject({ state: 'failed', login: '', log: refused })
-
-  await user.run(`printf %s ${SECOND} | plenum set warehouse password --yes`)
-  const { log, ...task } = await nextTask()
-  expect(task, log).toEqual({ type: 'scheduled', state: 'success', login: 'clerk' })
 })
 
 it('the task fails when the Vault settings are taken out of the compose file', async () => {
@@ -162,4 +198,52 @@ it('the task fails when the Vault settings are taken out of the compose file', a
   expect(await nextTask()).toEqual({ type: 'scheduled', state: 'failed', login: '', log: notFound })
   const blamed = { code: 1, stdout: expect.stringMatching(/airflow-worker.*no secrets backend/) }
   await expect(user.run('plenum verify')).rejects.toMatchObject(blamed)
+})
+
+it("promoting to production leaves the developer's containers with dev", async () => {
+  await user.run('mv docker-compose.yaml.before docker-compose.yaml')
+  vault = await startTlsVault()
+  const entry = /(?<=LEDGER_TOKEN: \{ secret: )\w+/.exec(await output('cat plenum.yaml'))[0]
+  ledgerSecret = await output(`plenum list --json | grep -om1 '[a-z0-9-]*/${entry}"' | tr -d '"'`)
+  await user.run(`echo '${vault.ca}' >prod-ca.pem
+    sed -i '/^environments:/a\\  prod: { vault: { address: "${vault.address}", ca_cert: prod-ca.pem } }' plenum.yaml
+    ${COMMIT}
+    ${inProd('promote --from dev --to prod --yes')}
+    ${setInProd(LIVE)}
+    ${inProd('up -e prod --yes')}
+    docker compose up -d ledger`)
+  expect(await ledgerToken()).toBe(LEDGER)
+  expect(await output('cat .plenum/compose/airflow/backend_kwargs.json | grep url')).toContain('//openbao:')
+  expect(await output('cat docker-compose.yaml')).not.toMatch(/\b(?:dev|prod)\b/)
+  await user.run('docker compose down -v -t 0; git clone -q . ../clone')
+})
+
+it("in a production clone, the same file serves production's values without a development Vault", async () => {
+  user = userWith(await output('realpath ../clone'), `${NAME}-live`)
+  await user.run(`mkdir config logs; echo AIRFLOW_UID=${user.uid} >.env; touch ledger.env
+    ${inProd('up -e prod --yes')}`)
+  await openWarehouse(LIVE)
+  await user.run('docker compose up -d')
+  await expectLogin()
+  expect(await ledgerToken()).toBe(LIVE)
+  await expect(user.run('plenum up')).rejects.toMatchObject(failure(/read prod.*nothing was changed/, 'stderr'))
+  expect(await output('docker compose ps -aq openbao; git status --porcelain')).toBe('')
+  expect(await output(inProd('verify -e prod --strict --json'))).toContain('airflow-worker')
+})
+
+it('a new password reaches the next task, and verify names the container that still has the old one', async () => {
+  await warehouseSql(`ALTER USER clerk PASSWORD '${NEXT}'`)
+  const refused = expect.stringContaining('password authentication failed')
+  expect(await nextTask()).toMatchObject({ state: 'failed', login: '', log: refused })
+
+  await user.run(setInProd(NEXT))
+  await expectLogin()
+  await expect(user.run(inProd('verify -e prod'))).rejects.toMatchObject(failure(/ledger.*old value.*LEDGER_TOKEN/))
+  await user.run('docker compose up -d ledger')
+  expect(await ledgerToken()).toBe(NEXT)
+})
+
+it('the task fails while Vault is sealed', async () => {
+  vault.seal()
+  expect(await nextTask()).toMatchObject({ state: 'failed', login: '', log: expect.stringContaining('sealed') })
 })

@@ -1,0 +1,175 @@
+/**
+ * `plenum credentials join --compose`: connects a clone's compose file to Vault.
+ *
+ * Invariant: root runs nothing of the clone, and opens its files only with the rights of its user. The timer writes
+ * only the host's own folders, to which the clone has links.
+ */
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { CommandError } from '../../../base/findings/failure.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { labelForContainers } from '../../../base/system/selinux.ts'
+import { NOT_INVITED } from '../../../core/env-files/container-env.ts'
+import { checkInvitation, type Invitation } from '../../../core/hosts/invitation.ts'
+import { readHostLogin } from '../../../core/hosts/login-file.ts'
+import { AIRFLOW_ENV_FILE, hostLinks, writeLinks } from '../../../core/runtime/compose-links.ts'
+import { realPath } from '../../../core/runtime/consent-records.ts'
+import { isLoopback } from '../../../core/runtime/endpoint.ts'
+import { warn } from '../../../core/runtime/observer.ts'
+import { HUB_FILE, readHubFile } from '../../../core/runtime/open-hub.ts'
+import { composeFolder, type JoinedHost, readServed, servedText } from '../../../core/runtime/served.ts'
+import { requireSystemdHost, SYSTEM_PATH } from '../../../core/systemd/host.ts'
+import { install, type SystemFile } from '../../../core/systemd/installation.ts'
+import { writtenAt } from '../../../hub/index.ts'
+import { type Account, asAccount, findAccount } from './account.ts'
+import type { HostCheck } from './check.ts'
+import { type ComposeDetails, readDelivery, SECRET_MODE, withCredentials } from './delivery.ts'
+import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
+import type { JoinOptions } from './join.ts'
+import { type HostLayout, layoutOf } from './layout.ts'
+import { readAsProject } from './project-env.ts'
+
+export interface ComposePlan {
+  readonly invitation: Invitation
+  readonly account: Account
+  readonly host: JoinedHost
+  /** Whether containers may be running with other credentials. */
+  readonly wasInUse: boolean
+  readonly changes: readonly string[]
+}
+
+function unfit(why: string, hint: string): CommandError {
+  return new CommandError('host-unfit', `${why}; nothing was changed`, { hint })
+}
+
+/** Changes nothing, and leaves the invitation unused. @throws {CommandError | VaultError} */
+export async function planComposeJoin(
+  invitation: Invitation,
+  clone: string,
+  options: JoinOptions,
+): Promise<ComposePlan> {
+  await requireSystemdHost()
+  const { environment, roles, vault } = invitation
+  const [layout, folder] = [layoutOf(invitation), realPath(clone)]
+  const file = join(folder, HUB_FILE)
+  if (!existsSync(file)) throw unfit(`${file} does not exist`, "pass --compose with the folder of the hub's clone")
+  const user = options.user ?? String(statSync(folder).uid)
+  const account = await findAccount(user)
+  if (account === undefined)
+    throw unfit(`there is no user ${JSON.stringify(user)}`, 'pass --user with the user who runs Compose')
+  const [text, served] = asAccount(account, () => [readHubFile(file), readServed(composeFolder(folder))] as const)
+  const [hub = ''] = invitation.hub.split('.')
+  if (writtenAt(text, ['hub']) !== hub)
+    throw unfit(`${file} is not the hub ${hub}`, "pass the folder of that hub's clone")
+  if (String(writtenAt(text, ['airflow', 'compose'])) !== 'true')
+    throw unfit(
+      `${file} lacks \`airflow.compose: true\``,
+      "run `plenum adopt` on a developer's machine, and pull the result",
+    )
+  await checkInvitation(invitation, options.signal)
+  const earlier = [
+    ...(served === undefined || served.environment === environment ? [] : [`environment ${served.environment}`]),
+    ...(existsSync(layout.loginFile) ? lostByJoin(layout, account, invitation) : []),
+  ]
+  if (earlier.length > 0 && options.overwrite !== true)
+    throw unfit(
+      `this would take away what is set up here: ${earlier.join(', ')}`,
+      "to do that, pass --overwrite. To keep a project's role, invite the host with --project",
+    )
+  if (isLoopback(vault.addresses[0]))
+    warn(
+      options.observer,
+      `containers cannot reach ${vault.addresses[0]} unless they use the host's network`,
+      'set airflow_address in plenum.yaml, and invite the host again',
+    )
+  const { mounted, envFolder } = layout
+  const changes = [
+    describeLogin(invitation, layout),
+    `obtain the roles ${roles.map(({ short }) => short).join(', ')}`,
+    `write Airflow's files to ${mounted}, and the services' env files to ${envFolder} for user ${account.name}`,
+    `link both from ${composeFolder(folder)}`,
+    ...earlier.map((one) => `take away ${one}`),
+    `enable and start ${layout.unit}.timer`,
+  ]
+  const host = { hub, environment, folder, role: roles[0]?.short ?? '', mounted, envFolder }
+  return { invitation, account, host, wasInUse: existsSync(layout.loginFile) || served !== undefined, changes }
+}
+
+function lostByJoin({ loginFile }: HostLayout, account: Account, { roles }: Invitation): string[] {
+  const { uid, compose } = readDelivery(loginFile)
+  const dropped = readHostLogin(loginFile).roles.filter(({ name }) => !roles.some((one) => one.name === name))
+  return [
+    ...(compose === undefined ? ["the credentials of Airflow's systemd services"] : []),
+    ...(compose === undefined || uid === account.uid ? [] : [`the env files of user ID ${uid}`]),
+    ...dropped.map(({ short }) => `role ${short}`),
+  ]
+}
+
+/** @throws {CommandError | VaultError} */
+export function joinCompose(
+  plan: ComposePlan,
+  options: JoinOptions,
+): Promise<{ readonly timer: string; readonly checks: readonly HostCheck[] }> {
+  const { invitation, account, host } = plan
+  const { mounted, envFolder } = host
+  const layout = layoutOf(invitation)
+  return joinWith(invitation, options, async (redeemed) => {
+    const { compose } = redeemed.details
+    if (compose === undefined)
+      throw new CommandError('invitation-invalid', 'the invitation has no settings for Compose', {
+        hint: 'create a new one with this version of Plenum, in a checkout that has `airflow.compose: true`',
+      })
+    const { files, checks } = await envFilesOf(plan, redeemed, compose, options)
+    files.push(hostFile(join(envFolder, AIRFLOW_ENV_FILE), 0o644, compose.settings))
+    files.push(hostFile(layout.servedFile, 0o644, servedText(host)))
+    for (const { name, text, role = '' } of compose.files) {
+      const credentials = redeemed.issued.get(role)
+      if (text !== null)
+        files.push(
+          hostFile(join(mounted, name), 0o644, credentials ? withCredentials(text, credentials).reveal() : text),
+        )
+    }
+    const envs = compose.envs.filter(({ role }) => redeemed.issued.has(role))
+    const delivery = { folder: mounted, uid: account.uid, files: compose.files, compose: { envFolder, envs } }
+    await install(withLogins(layout, redeemed, delivery, files), async () =>
+      asAccount(account, () => writeLinks(host.folder, host.environment, hostLinks(host))),
+    )
+    for (const name of readdirSync(envFolder))
+      if (!files.some(({ path }) => path === join(envFolder, name))) rmSync(join(envFolder, name))
+    await labelForContainers(mounted, { PATH: SYSTEM_PATH })
+    return { checks }
+  })
+}
+
+/** A project that was not invited gets a file without values, because Compose refuses to run without it. */
+async function envFilesOf(
+  { account, host }: ComposePlan,
+  { login, issued }: Redeemed,
+  { envs }: ComposeDetails,
+  { observer, signal }: JoinOptions,
+): Promise<{ files: SystemFile[]; checks: HostCheck[] }> {
+  const files: SystemFile[] = []
+  const checks: HostCheck[] = []
+  for (const env of envs) {
+    const { service: name, project } = env
+    const credentials = issued.get(env.role)
+    const content = credentials && (await readAsProject(login, credentials, env, signal))
+    const text = content?.text ?? sensitive(NOT_INVITED)
+    files.push({ path: join(host.envFolder, env.file), mode: SECRET_MODE, owner: account.name, text })
+    if (content === undefined)
+      warn(
+        observer,
+        `service ${name} gets no secrets of project ${project} on this host`,
+        `if it runs here, invite the host with --project ${project}`,
+      )
+    else if (content.problems.length > 0)
+      checks.push({
+        name,
+        state: 'problem',
+        message: content.problems.join('; '),
+        hint: 'set the value: the timer then adds it',
+      })
+    else checks.push({ name, state: 'ok', message: `its env file has ${[...content.values.keys()].join(', ')}` })
+  }
+  return { files, checks }
+}
