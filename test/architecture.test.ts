@@ -74,12 +74,13 @@ const TABLE = parseTable({
   'core/cluster': 'base/system core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
+  'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',
   'core/entries':
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow base/system core/credentials core/runtime hub vault node:crypto node:fs node:path',
   'core/health':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/entries core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
     'base/system core/apply core/credentials core/records core/runtime hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
@@ -94,14 +95,14 @@ const TABLE = parseTable({
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
-    'base/system core/apply core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
+    'base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
     'airflow base/encryption base/system core/kubernetes core/runtime core/systemd hub vault node:buffer node:crypto node:fs node:os node:path yaml zod',
   'core/store': 'airflow hub vault',
   'core/systemd': 'base/system hub node:crypto node:fs node:net node:path zod',
   'core/verify': 'airflow core/access core/apply core/audit-log hub server/policy vault',
   'core/workloads':
-    'airflow airflow/db base/system core/kubernetes core/runtime hub node:crypto node:fs node:os node:path node:stream zod',
+    'airflow airflow/db base/system core/docker core/kubernetes core/runtime hub vault node:crypto node:fs node:os node:path node:stream zod',
   testing: 'airflow core/apply core/plan core/verify hub server vault node:crypto node:fs node:path node:url zod',
   'features/access/model': 'core/access core/audit-log server/policy',
   'features/adopt':

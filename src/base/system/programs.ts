@@ -1,6 +1,11 @@
 /** Finds programs on PATH. Relative PATH entries are ignored, because the current folder may be untrusted. */
-import { accessSync, constants, realpathSync, statSync } from 'node:fs'
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, resolve, sep } from 'node:path'
+
+/** Returns the absolute path, with symbolic links resolved if the path exists. */
+export function realPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : resolve(path)
+}
 
 export function isInside(folder: string, path: string): boolean {
   const relativePath = relative(folder, path)

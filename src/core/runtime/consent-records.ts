@@ -3,10 +3,11 @@
  * counts as consent, because the repository's author could have committed it.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parseRecord } from '../../base/json/record.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { realPath } from '../../base/system/programs.ts'
 import type { ConfigFolder } from './config-folder.ts'
 import type { ConsentRequest } from './consent.ts'
 
@@ -43,11 +44,6 @@ export function readConsents({ trusted }: ConfigFolder): Map<string, ConsentReco
       return record === undefined ? [] : [[join(trusted, name), record] as const]
     }),
   )
-}
-
-/** Returns the absolute path, with symbolic links resolved if the path exists. */
-export function realPath(path: string): string {
-  return existsSync(path) ? realpathSync(path) : resolve(path)
 }
 
 function readRecord(file: string): ConsentRecord | undefined {

@@ -6,9 +6,8 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync } 
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
 import { parseRecord } from '../../base/json/record.ts'
 import { repositoryOf } from '../../base/system/git.ts'
-import { findProgram, isExecutable, isInside } from '../../base/system/programs.ts'
+import { findProgram, isExecutable, isInside, realPath } from '../../base/system/programs.ts'
 import { run } from '../../base/system/run.ts'
-import { realPath } from './consent-records.ts'
 
 export const PROVIDER_PACKAGE = 'apache-airflow-providers-hashicorp'
 

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import * as z from 'zod'
 import { parseRecord } from '../../base/json/record.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { realPath } from '../../base/system/programs.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import type { ConfigFolder } from './config-folder.ts'
-import { realPath } from './consent-records.ts'
 
 export interface KnownStores {
   /**

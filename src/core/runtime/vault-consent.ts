@@ -1,10 +1,9 @@
 /** Describes which credentials plenum.yaml would send to which Vault, and requires the user's consent. */
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { isInside } from '../../base/system/programs.ts'
+import { isInside, realPath } from '../../base/system/programs.ts'
 import type { Reference, VaultTarget } from '../../hub/index.ts'
 import { type ConsentOptions, type ConsentRequest, TRUST_HINT } from './consent.ts'
-import { realPath } from './consent-records.ts'
 import type { OpenHub } from './open-hub.ts'
 
 type RemoteTarget = Extract<VaultTarget, { kind: 'remote' }>

@@ -1,31 +1,29 @@
 /** An Airflow in the containers of Docker Compose or the Astro CLI. Containers are entered, but never started. */
 import { resolve } from 'node:path'
+import { realPath } from '../../base/system/programs.ts'
 import type { ComposeLocation } from '../../hub/index.ts'
-import { realPath } from '../runtime/consent-records.ts'
+import { inspectContainers } from '../docker/inspect.ts'
+import { isInCheckout } from '../docker/project.ts'
+import { type Docker, DOCKER_ERRORS, findDocker } from '../docker/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
 import { chooseContainers } from './containers.ts'
-import { DOCKER_ERRORS, listContainers } from './docker.ts'
 import { launchEnv } from './launch-env.ts'
-import { blocked, findInstalled, launchedWorkload } from './launcher.ts'
+import { launchedWorkload } from './launcher.ts'
 import { deployedLocation } from './location.ts'
-import { isInCheckout, ownerOf } from './owner.ts'
-import type { FoundWorkloads } from './workload.ts'
+import { ownerOf } from './owner.ts'
+import type { FoundWorkloads, Workload } from './workload.ts'
+
+const STOPPED = /^Error.*(?:container \w+ is (?:not running|restarting|paused)|No such container)/im
 
 export async function findComposeWorkloads(
   open: OpenHub,
   location: ComposeLocation,
   { project, signal }: { readonly project?: string | undefined; readonly signal: AbortSignal },
 ): Promise<FoundWorkloads> {
-  const program = findInstalled('docker', open)
-  if (program === undefined)
-    return blocked(
-      'failed',
-      'docker not found on PATH',
-      "run this command on the machine that has Airflow's containers",
-    )
-  const env = launchEnv(open)
-  const containers = await listContainers(program, env, signal)
+  const docker = findDocker(open.hub.folder, launchEnv(open), signal)
+  if ('cause' in docker) return { workloads: [], obstacles: [docker] }
+  const containers = await inspectContainers(docker)
   if (!Array.isArray(containers)) return { workloads: [], obstacles: [containers] }
   const others = [...open.hub.environments].flatMap(([name, target]) =>
     name === open.environment ? [] : (deployedLocation(target)?.compose ?? []),
@@ -34,20 +32,28 @@ export async function findComposeWorkloads(
     owner: ownerOf(open),
     location: withRealPaths(open, location),
     others: others.map((one) => withRealPaths(open, one)),
-    isInCheckout: (folder) => isInCheckout(open, folder),
+    isInCheckout: (folder) => isInCheckout(open.hub, folder),
     team: project,
   })
   const starts = new Map(containers.map(({ id, entrypoint, command }) => [id, `${entrypoint} ${command}`]))
   const workloads = chosen.map(({ id, ...identity }) =>
-    launchedWorkload(identity, {
-      program,
-      args: ['exec', '--interactive', id, ...containerPython(starts.get(id))],
-      env,
-      knownErrors: [HIDDEN_SETTINGS, ...DOCKER_ERRORS],
+    containerWorkload(docker, identity, {
+      id,
+      start: starts.get(id),
       hint: `check that \`docker exec ${id.slice(0, 12)} airflow version\` works, or list Airflow's services in airflow_location.compose.services`,
     }),
   )
   return { workloads, obstacles }
+}
+
+export function containerWorkload(
+  { program, env }: Docker,
+  identity: Omit<Workload, 'runPython'>,
+  { id, start, hint }: { readonly id: string; readonly start: string | undefined; readonly hint: string },
+): Workload {
+  const args = ['exec', '--interactive', id, ...containerPython(start)]
+  const knownErrors = [HIDDEN_SETTINGS, ...DOCKER_ERRORS, [STOPPED, 'not-running', 'no longer running'] as const]
+  return launchedWorkload(identity, { program, args, env, knownErrors, hint })
 }
 
 function withRealPaths({ hub }: OpenHub, location: ComposeLocation): ComposeLocation {

@@ -1,32 +1,34 @@
 import { describe, expect, it } from 'vitest'
-import { chooseContainers, type Container, type ContainerSearch } from './containers.ts'
-import { roleFoldersIn } from './role-folders.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
+import type { InspectedContainer } from '../docker/inspect.ts'
+import { chooseContainers, type ContainerSearch } from './containers.ts'
 
-function container(id: string, more: Partial<Container> = {}): Container {
+const PROJECT = { name: 'hub', folder: '/hub', files: ['/hub/compose.yaml'] }
+
+function container(id: string, more: Partial<InspectedContainer> = {}): InspectedContainer {
   return {
     id,
-    project: 'hub',
+    project: PROJECT,
     service: id,
     number: 1,
-    folder: '/hub',
-    files: ['/hub/compose.yaml'],
+    isRunning: true,
+    startedAt: 0,
     status: 'running',
     entrypoint: '/entrypoint',
     command: 'scheduler',
     isAirflowImage: true,
-    hasAirflowVariables: true,
-    roleFolders: [],
-    staleMounts: [],
+    variables: new Map([['AIRFLOW_HOME', sensitive('/opt/airflow')]]),
+    mounts: [],
     configuration: id,
     ...more,
   }
 }
 
 const mounts = (role: string, hub = '/hub') => ({
-  roleFolders: roleFoldersIn([`${hub}/.plenum/credentials/${role}/container`]),
+  mounts: [{ source: `${hub}/.plenum/credentials/${role}/container`, target: '/run/plenum' }],
 })
 
-function choose(containers: Container[], search: Partial<ContainerSearch> = {}) {
+function choose(containers: InspectedContainer[], search: Partial<ContainerSearch> = {}) {
   const owner = {
     folders: ['/hub'],
     environment: 'dev',
@@ -101,8 +103,7 @@ it('asks only the listed services, whatever they run', () => {
 describe('the Compose project', () => {
   it("is never another checkout's, even with the same name", () => {
     const other = container('a', {
-      folder: '/old/hub',
-      files: ['/old/hub/compose.yaml'],
+      project: { name: 'hub', folder: '/old/hub', files: ['/old/hub/compose.yaml'] },
       ...mounts('dev/airflow', '/old/hub'),
     })
     for (const location of [{}, { project: 'hub' }, { files: ['/hub/compose.yaml'] }])
@@ -117,7 +118,7 @@ describe('the Compose project', () => {
   })
 
   it('is the one that mounts the credentials, including its containers that do not', () => {
-    const away = { folder: '/deploy', project: 'named' }
+    const away = { project: { ...PROJECT, folder: '/deploy', name: 'named' } }
     expect(
       outcome([container('a'), container('b', { ...away, ...mounts('dev/airflow') }), container('c', away)]),
     ).toEqual(['b', 'c'])
@@ -125,7 +126,7 @@ describe('the Compose project', () => {
 
   it('is not guessed if several match', () => {
     const files = ['/hub/compose.yaml', '/hub/dev.yaml']
-    const all = [container('a'), container('b', { project: 'second', files })]
+    const all = [container('a'), container('b', { project: { ...PROJECT, name: 'second', files } })]
     expect(outcome(all)).toEqual(['no-location'])
     expect(outcome(all, { location: { project: 'hub' } })).toEqual(['a'])
     expect(outcome(all, { location: { files } })).toEqual(['b'])

@@ -1,37 +1,13 @@
-/** Chooses the containers to ask: one for each component, team and configuration of one Compose project. Pure. */
-import { dirname } from 'node:path'
+/** Chooses the containers to ask: one for each component, team and configuration of one Compose project. */
 import type { ComposeLocation } from '../../hub/index.ts'
-import { WAIT_FILE } from '../../airflow/settings.ts'
+import { BACKEND_VARIABLE, WAIT_FILE } from '../../airflow/settings.ts'
+import type { InspectedContainer } from '../docker/inspect.ts'
+import { isProject } from '../docker/project.ts'
 import { componentOfCommand, componentOfName } from './components.ts'
-import { isOfOtherEnvironment, isOfOwner, type Owner, type RoleFolder, teamOf } from './role-folders.ts'
+import { isOfOtherEnvironment, isOfOwner, type Owner, type RoleFolder, roleFoldersIn, teamOf } from './role-folders.ts'
 import type { Component, Obstacle, Workload } from './workload.ts'
 
-export interface Container {
-  readonly id: string
-  readonly project: string
-  readonly service: string
-  /** Counts the replicas of a service. */
-  readonly number: number
-  /** The Compose project's folder. */
-  readonly folder: string
-  /** Undefined for the Astro CLI, whose compose file is built in. */
-  readonly files: readonly string[] | undefined
-  /** The files of `--env-file`. */
-  readonly envFiles: readonly string[]
-  /** Docker's word, such as `running` or `exited`. */
-  readonly status: string
-  readonly entrypoint: string
-  readonly command: string
-  readonly isAirflowImage: boolean
-  readonly hasAirflowVariables: boolean
-  readonly roleFolders: readonly RoleFolder[]
-  /** The sources of bind mounts that were deleted or replaced while the container was running. */
-  readonly staleMounts: readonly string[]
-  /** A digest that is equal for interchangeable replicas. */
-  readonly configuration: string
-}
-
-/** The files of all locations are real paths. */
+/** The files of all locations are absolute paths. */
 export interface ContainerSearch {
   readonly owner: Owner
   readonly location: ComposeLocation
@@ -43,28 +19,28 @@ export interface ContainerSearch {
 }
 
 export interface ChosenContainers {
-  readonly chosen: readonly (Omit<Workload, 'runPython'> & Pick<Container, 'id'>)[]
+  readonly chosen: readonly (Omit<Workload, 'runPython'> & Pick<InspectedContainer, 'id'>)[]
   readonly obstacles: readonly Obstacle[]
 }
 
-type AirflowContainer = Container & { readonly component: Component }
+type AirflowContainer = InspectedContainer & { readonly component: Component }
 
 const START = 'start Airflow with `docker compose up -d` or `astro dev start`'
 const HELPER = /(?:^|[_-])(?:init\w*|cli|flower|migrat\w+|setup|db|postgres\w*|mysql|redis)(?:[_-]|$)/
 
-export function chooseContainers(all: readonly Container[], search: ContainerSearch): ChosenContainers {
+export function chooseContainers(all: readonly InspectedContainer[], search: ContainerSearch): ChosenContainers {
   const { owner, location, others } = search
   const airflow = all.flatMap((one) => {
     const isListed = location.services?.includes(one.service)
     const component = componentOf(one) ?? (isListed === true ? 'all' : undefined)
-    return component === undefined || isListed === false || (location.project ?? one.project) !== one.project
+    return component === undefined || isListed === false || !isProject(one.project, { name: location.project })
       ? []
       : { ...one, component }
   })
   // A container that mounts this environment's credentials is ours, however it was started. Without one, the location
   // decides: Airflow may have been started before it was connected to Vault.
-  const wired = airflow.filter((one) => one.roleFolders.some((folder) => isOfOwner(folder, owner)))
-  const foreign = new Set(airflow.filter((one) => isOfOtherEnvironment(one.roleFolders, owner)).map(projectKey))
+  const wired = airflow.filter((one) => roleFoldersOf(one).some((folder) => isOfOwner(folder, owner)))
+  const foreign = new Set(airflow.filter((one) => isOfOtherEnvironment(roleFoldersOf(one), owner)).map(projectKey))
   const located = airflow.filter((one) => fit(one, location, search) > 0 && !foreign.has(projectKey(one)))
   const candidates = wired.length > 0 ? wired : located
   const running = candidates.filter(({ status }) => status === 'running')
@@ -78,7 +54,7 @@ export function chooseContainers(all: readonly Container[], search: ContainerSea
     )
   const isContested = found.some((one) => others.some((other) => fit(one, other, search) >= fit(one, location, search)))
   if (wired.length === 0 && (keys.size > 1 || isContested)) {
-    const names = [...new Set(found.map(({ project }) => project))].sort().join(', ')
+    const names = [...new Set(found.map(({ project }) => project.name))].sort().join(', ')
     return none(
       'no-location',
       `cannot tell which Compose project belongs to ${owner.environment} (found: ${names})`,
@@ -91,27 +67,35 @@ export function chooseContainers(all: readonly Container[], search: ContainerSea
   )
 }
 
+export function roleFoldersOf({ mounts, variables }: InspectedContainer): RoleFolder[] {
+  const settings = [...variables].flatMap(([name, value]) => (BACKEND_VARIABLE.test(name) ? value.reveal() : []))
+  return roleFoldersIn([...mounts.map(({ source }) => source), ...settings])
+}
+
 function none(cause: Obstacle['cause'], message: string, hint: string): ChosenContainers {
   return { chosen: [], obstacles: [{ cause, message, hint }] }
 }
 
 /** Two checkouts in folders of the same name have the same project name. */
-function projectKey({ project, folder }: Container): string {
-  return `${project} ${folder}`
+function projectKey({ project }: InspectedContainer): string {
+  return `${project.name} ${project.folder}`
 }
 
 /** Returns 0 if the location does not describe the container. A more specific location gets a higher number. */
-function fit(one: Container, { files = [], project, services }: ComposeLocation, search: ContainerSearch): number {
-  const isThere =
-    files.length === 0
-      ? search.isInCheckout(one.folder)
-      : files.every((file) => one.files?.includes(file) ?? dirname(file) === one.folder)
-  if (!isThere || (project ?? one.project) !== one.project || services?.includes(one.service) === false) return 0
+function fit(
+  one: InspectedContainer,
+  { files = [], project, services }: ComposeLocation,
+  search: ContainerSearch,
+): number {
+  if (files.length === 0 && !search.isInCheckout(one.project.folder)) return 0
+  if (!isProject(one.project, { name: project, files }) || services?.includes(one.service) === false) return 0
   return project === undefined ? 1 + files.length : Number.POSITIVE_INFINITY
 }
 
-function componentOf(container: Container): Component | undefined {
-  const { service, entrypoint, command, isAirflowImage, hasAirflowVariables, roleFolders, status } = container
+function componentOf(container: InspectedContainer): Component | undefined {
+  const { service, entrypoint, command, isAirflowImage, variables, status } = container
+  const hasAirflowVariables = [...variables.keys()].some((name) => /^AIRFLOW_(?:_|HOME$)/.test(name))
+  const roleFolders = roleFoldersOf(container)
   if (entrypoint.includes(WAIT_FILE)) return undefined
   const explicit = componentOfCommand(`${entrypoint} ${command}`)
   if (explicit !== undefined || !(isAirflowImage || hasAirflowVariables)) return explicit
@@ -133,7 +117,8 @@ function distinct(
     .filter((name) => !containers.some(({ service }) => service === name))
     .map((name): Obstacle => ({ cause: 'not-running', message: `service ${name} has no container`, hint: START }))
   for (const one of containers.toSorted((a, b) => a.service.localeCompare(b.service, 'en') || a.number - b.number)) {
-    const { id, component, status, roleFolders } = one
+    const { id, component, status } = one
+    const roleFolders = roleFoldersOf(one)
     const project = teamOf(one.command, roleFolders, owner)
     if (team !== undefined && (project ?? team) !== team) continue
     const name = nameOf(one, containers)
@@ -151,13 +136,13 @@ function distinct(
   return { chosen: [...chosen.values()], obstacles }
 }
 
-function nameOf({ project, service, number }: Container, all: readonly Container[]): string {
-  const prefix = all.some((one) => one.project !== project) ? `${project}-` : ''
+function nameOf({ project, service, number }: InspectedContainer, all: readonly InspectedContainer[]): string {
+  const prefix = all.some((one) => one.project.name !== project.name) ? `${project.name}-` : ''
   const suffix = all.some((one) => one.service === service && one.number !== number) ? `-${number}` : ''
   return `container ${prefix}${service}${suffix}`
 }
 
-function notRunning(name: string, { id, status }: Container): Obstacle {
+function notRunning(name: string, { id, status }: InspectedContainer): Obstacle {
   const short = id.slice(0, 12)
   const state = status === 'paused' || status === 'restarting' ? status : 'stopped'
   const hints = {

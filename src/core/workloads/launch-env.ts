@@ -1,7 +1,7 @@
 /** The environment variables for a program that leads to Airflow. */
 import type { Reference, VaultTarget } from '../../hub/index.ts'
+import { withoutLogins } from '../../vault/login-variables.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { withoutLogins } from '../runtime/process-env.ts'
 
 /**
  * Removes Plenum's Vault credentials, including the variables that `auth` names in plenum.yaml. With them, an Airflow

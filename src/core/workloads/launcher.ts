@@ -1,9 +1,8 @@
 /** Runs Python through a program on this machine, and explains why a run failed. */
 import { sensitive } from '../../base/sensitive/index.ts'
 import { repositoryOf } from '../../base/system/git.ts'
-import { findProgramOutside } from '../../base/system/programs.ts'
+import { findProgramOutside, realPath } from '../../base/system/programs.ts'
 import { run, type RunResult } from '../../base/system/run.ts'
-import { realPath } from '../runtime/consent-records.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
 
@@ -40,7 +39,7 @@ export function launchedWorkload(identity: Omit<Workload, 'runPython'>, launcher
   }
 }
 
-export function explainFailure(
+function explainFailure(
   { failure, stderr }: RunResult,
   timeoutMs: number,
   knownErrors: readonly KnownError[],
@@ -51,7 +50,7 @@ export function explainFailure(
   return [cause, text, hint]
 }
 
-/** Finds a program on PATH. Consent to run `docker` or `ssh` does not cover a file of that name in the repository. */
+/** Finds a program on PATH. Consent to run `ssh` does not cover a file of that name in the repository. */
 export function findInstalled(name: string, open: OpenHub): string | undefined {
   return findProgramOutside(name, repositoryRoot(open), open.env.all())
 }

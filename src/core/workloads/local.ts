@@ -3,15 +3,15 @@
  * running processes. Plenum's own environment is the fallback, but only if it says how Airflow is configured.
  */
 import { resolve } from 'node:path'
-import { isExecutable } from '../../base/system/programs.ts'
-import { realPath } from '../runtime/consent-records.ts'
+import { isExecutable, realPath } from '../../base/system/programs.ts'
+import { withoutLogins } from '../../vault/login-variables.ts'
+import { isInCheckout } from '../docker/project.ts'
 import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
-import { withoutLogins } from '../runtime/process-env.ts'
 import { launchEnv } from './launch-env.ts'
 import { blocked, launchedWorkload } from './launcher.ts'
 import { type AirflowProcess, listAirflowProcesses } from './local-processes.ts'
 import { type LocalSettings, localSettings } from './local-settings.ts'
-import { isInCheckout, ownerOf } from './owner.ts'
+import { ownerOf } from './owner.ts'
 import { isOfOtherEnvironment, isOfOwner, teamOf } from './role-folders.ts'
 import type { FoundWorkloads, Obstacle, Workload } from './workload.ts'
 
@@ -42,7 +42,7 @@ export async function findLocalWorkloads(
   // The settings of a process without readable variables are known only if airflow.cfg had them before it started.
   const { changedAt = Number.POSITIVE_INFINITY } = localSettings(shellEnv(open, ownHome), process.cwd())
   const unknown = all
-    .filter((one) => !hasVariables(one) && isInCheckout(open, one.cwd) && changedAt > one.startedAt)
+    .filter((one) => !hasVariables(one) && isInCheckout(open.hub, one.cwd) && changedAt > one.startedAt)
     .map(
       ({ pid }): Obstacle => ({
         cause: 'no-access',
@@ -69,7 +69,7 @@ function belongsTo(open: OpenHub, ownHome: string | undefined, { roleFolders, ho
   if (isOfOtherEnvironment(roleFolders, owner)) return false
   if (ownHome !== undefined) return realPath(home) === realPath(ownHome)
   const dags = resolve(cwd, env['AIRFLOW__CORE__DAGS_FOLDER'] ?? home)
-  return [home, dags, ...(roleFolders.length === 0 ? [cwd] : [])].some((folder) => isInCheckout(open, folder))
+  return [home, dags, ...(roleFolders.length === 0 ? [cwd] : [])].some((folder) => isInCheckout(open.hub, folder))
 }
 
 function fromProcesses(open: OpenHub, python: string, running: readonly Configured[]): FoundWorkloads {

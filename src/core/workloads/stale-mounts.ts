@@ -6,13 +6,11 @@ import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { isInside } from '../../base/system/programs.ts'
-import { run } from '../../base/system/run.ts'
-import { realPath } from '../runtime/consent-records.ts'
+import { isInside, realPath } from '../../base/system/programs.ts'
+import { inspectContainers, isReplacedSince } from '../docker/inspect.ts'
+import { dockerProblem, runDocker, SLOW_MS } from '../docker/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { listContainers } from './docker.ts'
-import { launchEnv } from './launch-env.ts'
-import { findInstalled } from './launcher.ts'
+import { dockerOf } from '../runtime/service/docker.ts'
 
 export interface StaleContainer {
   readonly id: string
@@ -27,12 +25,19 @@ export interface StaleContainer {
 
 /** @throws {CommandError} if Docker cannot be asked */
 export async function findStaleContainers(open: OpenHub, signal: AbortSignal): Promise<StaleContainer[]> {
-  const containers = await listContainers(dockerOf(open), launchEnv(open), signal)
+  const containers = await inspectContainers(dockerOf(open, signal))
   if (!Array.isArray(containers))
     throw new CommandError('service-unavailable', containers.message, { hint: containers.hint })
   const credentials = dirname(open.run.credentials(open.environment, 'airflow').folder)
   const own = join(realPath(open.hub.folder), relative(open.hub.folder, credentials))
   return containers
+    .filter(({ isRunning }) => isRunning)
+    .map((one) => ({
+      ...one,
+      staleMounts: one.mounts
+        .map(({ source }) => source)
+        .filter((path) => !existsSync(path) || isReplacedSince(path, one.startedAt)),
+    }))
     .filter(({ staleMounts }) => staleMounts.some((path) => isInside(own, realPath(path))))
     .map(
       ({ id, service, staleMounts }): StaleContainer => ({
@@ -50,13 +55,6 @@ export async function releaseMounts(
   { id, action }: StaleContainer,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const options = { env: launchEnv(open), signal, stderr: 'pipe' } as const
-  const { failure, stderr } = await run(dockerOf(open), [action, id], options)
-  return failure && visible(stderr.trim() || failure)
-}
-
-function dockerOf(open: OpenHub): string {
-  const program = findInstalled('docker', open)
-  if (program === undefined) throw new CommandError('service-unavailable', 'docker not found on PATH')
-  return program
+  const result = await runDocker(dockerOf(open, signal), [action, id], SLOW_MS)
+  return result.failure && visible(dockerProblem(`docker ${action}`, result).message)
 }

@@ -4,8 +4,7 @@
  */
 import { realpathSync } from 'node:fs'
 import { isInside } from '../../base/system/programs.ts'
-import { withoutLogins } from '../../core/runtime/process-env.ts'
-import { runDocker, findDocker } from '../../core/runtime/service/docker.ts'
+import { findDocker, runDocker } from '../../core/docker/run.ts'
 import { formatOf } from './model/settings.ts'
 import { isUnreadable } from './permissions.ts'
 import type { Project } from './project.ts'
@@ -27,15 +26,14 @@ export async function readClosedConfigs(project: Project, signal: AbortSignal): 
 /** Uses a local image that has this file mounted anyway. The container has no network and sees no other file. */
 async function readInContainer(project: Project, path: string, signal: AbortSignal): Promise<Buffer | undefined> {
   const [folder, file] = [realpathSync(project.folder), realpathSync(project.at(path))]
-  const env = withoutLogins(project.env.all())
-  const program = findDocker(folder, env)
+  const found = findDocker(folder, project.env.all(), signal)
   const [user] = project
     .airflow()
     .flatMap(({ image, mounts }) => mounts.map(({ source }) => ({ image, source })))
     .filter(({ source }) => isInside(source, project.at(path)))
-  if (program === undefined || user === undefined || !isInside(folder, file)) return undefined
+  if ('cause' in found || user === undefined || !isInside(folder, file)) return undefined
   const docker = async (...args: string[]): Promise<string | undefined> => {
-    const { status, stdout } = await runDocker({ program, env, signal }, args)
+    const { status, stdout } = await runDocker(found, args)
     return status === 0 ? stdout : undefined
   }
   const image =

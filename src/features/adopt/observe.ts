@@ -13,7 +13,7 @@ import { findRunningService } from '../../core/runtime/service/running.ts'
 import { accessOf, centralReader, roleOf } from '../../hub/index.ts'
 import { lookupOf, lookupsOf } from '../../sources/clean-up/index.ts'
 import { ImportError } from '../../sources/read/index.ts'
-import { composeArgs, envFilesOfStack, requireContainerConsent, runDocker } from '../import/index.ts'
+import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../import/index.ts'
 import { holdServer } from '../lifecycle/index.ts'
 import type { Reason } from './model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from './model/file-secrets.ts'
@@ -106,7 +106,7 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
   try {
     const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
       if (project.deployment.kind === 'astro' && hub.target.kind === 'service')
-        await runDocker(stack, composeArgs(stack, 'up', '--detach', '--wait', VAULT_SERVICE))
+        await runInStack(stack, composeArgs(stack, 'up', '--detach', '--wait', VAULT_SERVICE))
       // Only the written plenum.yaml says which compose files have the service.
       const written = reopenHub(hub, 'unchecked')
       const held = hub.target.kind === 'remote' ? undefined : await holdServer(written, { observer: silent, signal })

@@ -8,9 +8,16 @@ import { isInside } from '../../base/system/programs.ts'
 import type { Answered } from '../../core/probe/answer.ts'
 import { explainFailure } from '../../core/probe/causes.ts'
 import { type ProbeOrder, runProbe } from '../../core/probe/run.ts'
-import { findDocker } from '../../core/runtime/service/docker.ts'
 import type { Container } from '../../sources/read/index.ts'
-import { componentOf, composeArgs, containersError, enterTemporary, runDocker, type Stack } from '../import/index.ts'
+import {
+  componentOf,
+  composeArgs,
+  containersError,
+  dockerIn,
+  enterTemporary,
+  runInStack,
+  type Stack,
+} from '../import/index.ts'
 import { stackOf } from './database.ts'
 import { astroBase } from './model/astro.ts'
 import { answerKey } from './model/observed.ts'
@@ -26,19 +33,17 @@ export async function withTrialStack<T>(
 ): Promise<T> {
   if (project.deployment.kind === 'compose') return withoutNewVolumes(await stackOf(project, signal), work)
   const cwd = project.at(project.deployment.home)
-  const env = { ...project.env.all(), PWD: cwd }
-  const docker = findDocker(cwd, env)
-  if (docker === undefined) throw containersError('docker not found on PATH')
-  await runDocker({ docker, cwd, env, signal }, ['info', '--format={{.ID}}'])
+  const docker = dockerIn(cwd, project.env.all(), signal)
+  await runInStack(docker, ['info', '--format={{.ID}}'])
   const base = join(mkdtempSync(join(tmpdir(), 'plenum-')), 'compose.yaml')
   const files = [base, ...(project.composeFiles() ?? [])]
   const name = `plenum-${randomBytes(8).toString('hex')}`
-  const stack = { name, docker, cwd, env, signal, files, directory: cwd, services: [], volumes: [], containers: [] }
+  const stack = { ...docker, name, files, directory: cwd, services: [], volumes: [], containers: [] }
   try {
     writeFileSync(base, astroBase(airflow))
     return await work(stack)
   } finally {
-    await runDocker({ ...stack, signal: undefined }, composeArgs(stack, 'down', '--volumes', '--rmi=local')).finally(
+    await runInStack({ ...stack, signal: undefined }, composeArgs(stack, 'down', '--volumes', '--rmi=local')).finally(
       () => rmSync(dirname(base), { recursive: true }),
     )
   }
@@ -48,7 +53,7 @@ export async function withTrialStack<T>(
 async function withoutNewVolumes<T>(stack: Stack, work: (stack: Stack) => Promise<T>): Promise<T> {
   const docker = { ...stack, signal: undefined }
   const list = (...filters: string[]): Promise<string[]> =>
-    runDocker(docker, [
+    runInStack(docker, [
       'volume',
       'ls',
       '--quiet',
@@ -60,7 +65,7 @@ async function withoutNewVolumes<T>(stack: Stack, work: (stack: Stack) => Promis
     return await work(stack)
   } finally {
     const created = (await list('--filter=dangling=true')).filter((name) => !before.includes(name))
-    if (created.length > 0) await runDocker(docker, ['volume', 'rm', '--', ...created])
+    if (created.length > 0) await runInStack(docker, ['volume', 'rm', '--', ...created])
   }
 }
 

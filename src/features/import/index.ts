@@ -7,10 +7,11 @@ export { componentOf, enterTemporary } from './compose/enter.ts'
 export {
   composeArgs,
   containersError,
+  dockerIn,
   envFilesOfStack,
   findStack,
   mayHaveData,
-  runDocker,
+  runInStack,
   type Stack,
 } from './compose/stack.ts'
 export { requireContainerConsent, requireDatabaseConsent } from './database-consent.ts'

@@ -15,9 +15,10 @@ import {
   startProgram,
 } from '../../base/system/program.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
+import { withoutLogins } from '../../vault/login-variables.ts'
 import { findService, type ServiceChoice } from './find-service.ts'
 import { type PreparedProgramEnv, prepareProgramEnv, type ProgramEnvOptions } from './program-env.ts'
-import { processEnvOf, withoutLogins } from '../../core/runtime/process-env.ts'
+import { processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface ExecOptions extends ServiceChoice, ProgramEnvOptions, ProgramOptions {
   readonly restart?: boolean | undefined

@@ -4,9 +4,9 @@
  */
 import { existsSync, rmSync } from 'node:fs'
 import { folderIdOf } from '../../base/system/folder-id.ts'
-import { isInside } from '../../base/system/programs.ts'
+import { isInside, realPath } from '../../base/system/programs.ts'
 import { configFolder } from '../../core/runtime/config-folder.ts'
-import { type ConsentRecord, readConsents, realPath } from '../../core/runtime/consent-records.ts'
+import { type ConsentRecord, readConsents } from '../../core/runtime/consent-records.ts'
 
 export function listConsents(env: NodeJS.ProcessEnv): ConsentRecord[] {
   return inOrder([...readConsents(configFolder({ env })).values()])

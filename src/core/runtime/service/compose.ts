@@ -5,36 +5,27 @@ import * as z from 'zod'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { parseRecord } from '../../../base/json/record.ts'
 import { repositoryOf } from '../../../base/system/git.ts'
-import { isInside } from '../../../base/system/programs.ts'
+import { realPath } from '../../../base/system/programs.ts'
 import type { RunResult } from '../../../base/system/run.ts'
-import { realPath } from '../consent-records.ts'
+import { type Container, LABELS } from '../../docker/containers.ts'
+import { composeFlags, type ComposeProject, isInCheckout, isProject } from '../../docker/project.ts'
+import { type Docker, runDocker } from '../../docker/run.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { isReadable } from '../role-files.ts'
-import { composeContainers, type ListedContainer } from './containers.ts'
-import { type Docker, runDocker } from './docker.ts'
-import { STORE_LABEL, VAULT_SERVICE } from './names.ts'
-import { type ComposeProject, readStoreRecord } from './store.ts'
+import { composeContainers } from './containers.ts'
+import { VAULT_SERVICE } from './names.ts'
+import { readStoreRecord } from './store.ts'
 
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 const SEARCH_DEPTH = 2
 const WITH_SERVICE = z.object({
   name: z.string(),
-  services: z.object({ [VAULT_SERVICE]: z.object({ labels: z.object({ [STORE_LABEL]: z.string() }) }) }),
+  services: z.object({ [VAULT_SERVICE]: z.object({ labels: z.object({ [LABELS.store]: z.string() }) }) }),
 })
 
-export function runInProject(
-  docker: Docker,
-  { folder, name, files = [], envFiles = [] }: ComposeProject,
-  args: readonly string[],
-): Promise<RunResult> {
-  const flags = [
-    ...(name === undefined ? [] : [`--project-name=${name}`]),
-    ...(files.length === 0 ? [] : [`--project-directory=${folder}`]),
-    ...files.map((file) => `--file=${file}`),
-    ...envFiles.map((file) => `--env-file=${file}`),
-  ]
-  const env = { ...docker.env, PWD: folder }
-  return runDocker({ ...docker, env }, ['compose', ...flags, ...args], { cwd: folder })
+export function runInProject(docker: Docker, project: ComposeProject, args: readonly string[]): Promise<RunResult> {
+  const cwd = project.folder
+  return runDocker({ ...docker, cwd, env: { ...docker.env, PWD: cwd } }, ['compose', ...composeFlags(project), ...args])
 }
 
 /** Returns the first project whose files load and have this store's service, with its name filled in. */
@@ -47,7 +38,7 @@ export async function findServiceProject(
   for (const project of composeProjects(hub, containers)) {
     const { stdout } = await runInProject(docker, project, ['config', '--format=json'])
     const { data } = WITH_SERVICE.safeParse(parseRecord(stdout))
-    if (data?.services[VAULT_SERVICE].labels[STORE_LABEL] !== storeId) continue
+    if (data?.services[VAULT_SERVICE].labels[LABELS.store] !== storeId) continue
     // Folders with the same name share a project name, and Compose would replace the other folder's Vault.
     const rival = containers.find((one) => one.project?.name === data.name && ![storeId, ''].includes(one.storeId))
     if (rival?.isRunning !== true) return { ...project, name: data.name }
@@ -65,7 +56,7 @@ export async function findServiceProject(
 /** Returns the ways in which the user may be running the hub's project, the most likely first. */
 export function composeProjects(
   open: OpenHub,
-  containers: readonly ListedContainer[],
+  containers: readonly Container[],
   given?: readonly string[],
 ): ComposeProject[] {
   const { hub, target, env } = open
@@ -83,22 +74,21 @@ export function composeProjects(
     one === target ? [] : (one.airflowLocation?.compose ?? []),
   )
   const fits = (project: ComposeProject): boolean => {
-    const [folder, used] = [realPath(project.folder), (project.files ?? []).map(realPath)]
-    const uses = (file: string): boolean => used.includes(realPath(resolve(root, file)))
+    const folder = realPath(project.folder)
+    const uses = (file: string): boolean => isProject(project, { files: [resolve(root, file)] })
     const isOthers = others.some((one) =>
       one.project === undefined ? first === undefined && one.files?.every(uses) : one.project === project.name,
     )
     return (
-      (isOfHub(open, folder) || declared.some((one) => realPath(one.folder) === folder)) &&
-      [folder, ...used, ...(project.envFiles ?? [])].every((path) => existsSync(path)) &&
-      (first === undefined || uses(first)) &&
-      (name === undefined ? !isOthers : name === project.name)
+      (isInCheckout(open.hub, folder) || declared.some((one) => realPath(one.folder) === folder)) &&
+      [folder, ...(project.files ?? []), ...(project.envFiles ?? [])].every((path) => existsSync(path)) &&
+      isProject(project, { name, files: files.slice(0, 1) }) &&
+      (name !== undefined || !isOthers)
     )
   }
   // A project that has only the service may be Plenum's own guess, so the user's other containers decide.
   const serving = new Set(containers.flatMap((one) => (one.storeId !== '' && one.isRunning ? [one.project?.name] : [])))
-  const rank = ({ project, isRunning }: ListedContainer): number =>
-    isRunning ? 1 + Number(serving.has(project?.name)) : 0
+  const rank = ({ project, isRunning }: Container): number => (isRunning ? 1 + Number(serving.has(project?.name)) : 0)
   const started = containers.filter(({ storeId }) => storeId === '').toSorted((a, b) => rank(b) - rank(a))
   const seen = [...started.flatMap(({ project }) => project ?? []), ...lastProject(open)].filter(fits)
   return [...new Map([...seen, ...declared].map((project) => [JSON.stringify(project), project])).values()]
@@ -114,20 +104,12 @@ function lastProject(open: OpenHub): ComposeProject[] {
   return [project.name === derived ? { ...project, name: undefined } : project]
 }
 
-/** Returns whether `folder` is in the hub's folder, and not in another hub or checkout below it. */
-function isOfHub(open: OpenHub, folder: string): boolean {
-  const root = realPath(open.hub.folder)
-  if (folder === root) return true
-  const isSeparate = [basename(open.hub.file), '.git'].some((name) => existsSync(join(folder, name)))
-  return isInside(root, folder) && !isSeparate && isOfHub(open, dirname(folder))
-}
-
 /** Returns the folders with a compose file: the hub's, those below it, and those above it in the repository. */
 function nearbyFolders(open: OpenHub): string[] {
   const root = realPath(open.hub.folder)
   const folders = [root]
   for (let depth = 0, level = [root]; depth < SEARCH_DEPTH; depth += 1) {
-    level = level.flatMap(subfolders).filter((folder) => isOfHub(open, folder))
+    level = level.flatMap(subfolders).filter((folder) => isInCheckout(open.hub, folder))
     folders.push(...level)
   }
   const top = repositoryOf(root) ?? root

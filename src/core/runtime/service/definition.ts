@@ -1,6 +1,7 @@
 /** Defines the service's container, for Compose and for `docker run`, and its server's configuration. Pure. */
 import { block, OPENBAO_IMAGE, settings } from '../../../vault/server-hcl.ts'
-import { SEAL_KEY_ID, SERVICE_ADDRESS, SERVICE_PORTS, STORE_LABEL, TEMPORARY_LABEL, VAULT_SERVICE } from './names.ts'
+import { LABELS } from '../../docker/containers.ts'
+import { SEAL_KEY_ID, SERVICE_ADDRESS, SERVICE_PORTS, VAULT_SERVICE } from './names.ts'
 import type { ServiceStore } from './store.ts'
 
 export interface ContainerUser {
@@ -95,7 +96,7 @@ function mountsOf({ server, raft, logs }: ServiceStore) {
 export function serviceFileText(store: ServiceStore, { user, isRemapped }: ContainerUser): string {
   const service = {
     image: OPENBAO_IMAGE,
-    labels: { [STORE_LABEL]: store.id },
+    labels: { [LABELS.store]: store.id },
     // The image's own entry point would take ownership of the mounted files.
     entrypoint: ['sh', '-c', `${REQUIRE_STORE}\nexec ${SERVE}`],
     user,
@@ -124,8 +125,8 @@ export function temporaryArguments(store: ServiceStore, { user, isRemapped }: Co
     '--rm',
     '--interactive',
     '--init',
-    `--label=${STORE_LABEL}=${store.id}`,
-    `--label=${TEMPORARY_LABEL}=true`,
+    `--label=${LABELS.store}=${store.id}`,
+    `--label=${LABELS.temporary}=true`,
     `--user=${user}`,
     ...(isRemapped ? ['--userns=host'] : []),
     `--workdir=${CONFIG}`,

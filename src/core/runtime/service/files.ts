@@ -6,10 +6,11 @@ import { makePrivateFolder, writeDurably, writePrivateFile } from '../../../base
 import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
 import { linkCompose } from '../compose-links.ts'
 import { servesContainers } from '../served.ts'
+import { LABELS } from '../../docker/containers.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { prepareRunFolder } from '../run-folder.ts'
 import { type ContainerUser, serverConfig, serviceFileText } from './definition.ts'
-import { serviceFileName, STORE_LABEL, VAULT_SERVICE } from './names.ts'
+import { serviceFileName, VAULT_SERVICE } from './names.ts'
 import type { ServiceStore } from './store.ts'
 
 const CERTIFICATE_DAYS = 20 * 365
@@ -48,5 +49,5 @@ export function writeServiceFile(hub: OpenHub, store: ServiceStore, user: Contai
 export function storeInServiceFile(hub: OpenHub): string | undefined {
   if (!existsSync(serviceFileOf(hub))) return undefined
   const text = readStoredFile(serviceFileOf(hub), MAX_RECORD_SIZE).toString()
-  return new RegExp(`"${STORE_LABEL}": "([\\da-f-]{36})"`).exec(text)?.[1]
+  return new RegExp(`"${LABELS.store}": "([\\da-f-]{36})"`).exec(text)?.[1]
 }

@@ -18,10 +18,6 @@ export const SERVICE_PORTS = { containers: 8200, cluster: 8201, host: 8210 } as 
 
 export const SERVICE_ADDRESS: string = `https://${VAULT_SERVICE}:${SERVICE_PORTS.containers}`
 
-/** The label that has a container's store ID. */
-export const STORE_LABEL = 'plenum.store'
-export const TEMPORARY_LABEL = 'plenum.temporary'
-
 /** The static seal rejects even the right key under another ID, so backups depend on this one. */
 export const SEAL_KEY_ID = 'plenum'
 export { MACHINE_LOGIN } from '../../../hub/local-vault.ts'

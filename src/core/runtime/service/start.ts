@@ -4,6 +4,7 @@
  * Invariant: a store has one server. Plenum starts one only during its turn, after removing the store's other
  * containers. For a container that the user starts, the store's port and OpenBao's file lock do the same job.
  */
+import { dockerProblem, runDocker } from '../../docker/run.ts'
 import type { Endpoint } from '../endpoint.ts'
 import type { OpenHub } from '../open-hub.ts'
 import { canListen } from '../ports.ts'
@@ -11,7 +12,7 @@ import { inTurn, isOwnTurn, type Waiting } from '../turn.ts'
 import { findServiceProject, runInProject } from './compose.ts'
 import { findPublisher, removeContainers, storeContainers } from './containers.ts'
 import { createStore } from './create.ts'
-import { describeDockerFailure, dockerOf, type Engine, prepareEngine, runDocker } from './docker.ts'
+import { dockerOf, type Engine, prepareEngine } from './docker.ts'
 import { hasCertificates, storeInServiceFile, writeServerFiles, writeServiceFile } from './files.ts'
 import { VAULT_SERVICE } from './names.ts'
 import { requireServicePort, unusedPort } from './port.ts'
@@ -120,7 +121,7 @@ async function startInProject(hub: OpenHub, engine: Engine, store: ServiceStore)
   const docker = { ...engine, env: { ...engine.env, COMPOSE_REMOVE_ORPHANS: 'false' } }
   const result = await runInProject(docker, project, ['up', '--detach', '--no-deps', VAULT_SERVICE])
   if (result.failure !== undefined)
-    throw notStarted(describeDockerFailure(`docker compose up ${VAULT_SERVICE}`, result))
+    throw notStarted(dockerProblem(`docker compose up ${VAULT_SERVICE}`, result).message)
   const endpoint = await findRunningService(hub, engine.signal)
   if (endpoint !== undefined) return endpoint
   const [container] = await storeContainers(engine, store.id)

@@ -17,10 +17,11 @@ import * as z from 'zod'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { parseRecord } from '../../../base/json/record.ts'
 import { writeDurably } from '../../../base/system/private-files.ts'
+import { realPath } from '../../../base/system/programs.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
 import { declaredName, type Hub } from '../../../hub/index.ts'
+import type { ComposeProject } from '../../docker/project.ts'
 import type { ConfigFolder } from '../config-folder.ts'
-import { realPath } from '../consent-records.ts'
 
 export interface ServiceOwner {
   readonly hub: Pick<Hub, 'folder'>
@@ -46,14 +47,6 @@ export interface ServiceStore extends ServicePaths {
   readonly port: number
   /** True if `init --new-store` created the store in place of another. */
   readonly isReplacement?: boolean | undefined
-}
-
-/** How to run Compose for a project. Compose chooses whatever is undefined or empty. */
-export interface ComposeProject {
-  readonly folder: string
-  readonly name?: string | undefined
-  readonly files?: readonly string[] | undefined
-  readonly envFiles?: readonly string[] | undefined
 }
 
 export interface StoreRecord extends Pick<ServiceStore, 'id' | 'port' | 'isReplacement'> {

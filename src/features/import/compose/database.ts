@@ -21,7 +21,7 @@ import type { Workload } from '../../../core/workloads/workload.ts'
 import { requireContainerConsent, requireDatabaseConsent } from '../database-consent.ts'
 import { enterAirflow } from './enter.ts'
 import { databaseProgram, RELAY, SETTINGS_MARK } from './programs.ts'
-import { composeArgs, containersError, isStopped, refreshed, runDocker, type Stack } from './stack.ts'
+import { composeArgs, containersError, isStopped, refreshed, runInStack, type Stack } from './stack.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 
 export interface StackDatabase {
@@ -41,7 +41,7 @@ export async function databaseOfStack(stack: Stack, { consent }: ConsentOptions)
   await requireContainerConsent(stack.cwd, { consent })
   const needsVault = stack.services.some(({ environment }) => environment.has(KEY_IN_VAULT))
   if (needsVault && stack.services.some(({ name }) => name === VAULT_SERVICE))
-    await runDocker(stack, composeArgs(stack, 'up', '--detach', '--wait', '--no-recreate', '--', VAULT_SERVICE))
+    await runInStack(stack, composeArgs(stack, 'up', '--detach', '--wait', '--no-recreate', '--', VAULT_SERVICE))
   const source = await askForDatabase(stack)
   const dsn = requireServer(readDsn(source.target.dsn))
   // That consent covers neither another server nor the credentials that the driver would take from this machine.
@@ -103,10 +103,10 @@ export async function openInStack(found: Stack, options: StackAccess): Promise<A
     await airflow.leave()
     if (stopped === undefined) return
     const stop = isTemporary ? ['rm', '--stop', '--force'] : ['stop']
-    await runDocker({ ...stack, signal: undefined }, composeArgs(stack, ...stop, '--', stopped))
+    await runInStack({ ...stack, signal: undefined }, composeArgs(stack, ...stop, '--', stopped))
   }
   const dial: DatabaseOptions['dial'] = ({ path, port }) =>
-    openPipe(stack.docker, ['exec', '--interactive', airflow.id, ...pythonCommand(RELAY, path, `${port}`)], stack)
+    openPipe(stack.program, ['exec', '--interactive', airflow.id, ...pythonCommand(RELAY, path, `${port}`)], stack)
   const open = (): Promise<AirflowDatabase | AirflowDatabaseError> =>
     openAirflowDatabase({ ...options, dial, timeoutMs: CONNECT_MS, onClosed: release }).catch((error: unknown) => {
       if (error instanceof AirflowDatabaseError) return error
@@ -114,7 +114,7 @@ export async function openInStack(found: Stack, options: StackAccess): Promise<A
     })
   try {
     if (stopped !== undefined)
-      await runDocker(stack, composeArgs(stack, 'up', '--detach', '--no-deps', '--no-recreate', '--', stopped))
+      await runInStack(stack, composeArgs(stack, 'up', '--detach', '--no-deps', '--no-recreate', '--', stopped))
     let database = await waitUntil(
       { waitMs: service === undefined ? 0 : CONNECT_MS, signal: stack.signal },
       open,

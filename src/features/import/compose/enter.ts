@@ -3,9 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { openPipe } from '../../../base/system/pipe.ts'
 import { componentOfCommand, componentOfName } from '../../../core/workloads/components.ts'
-import { containerPython, HIDDEN_SETTINGS } from '../../../core/workloads/container-python.ts'
-import { DOCKER_ERRORS } from '../../../core/workloads/docker.ts'
-import { launchedWorkload } from '../../../core/workloads/launcher.ts'
+import { containerWorkload } from '../../../core/workloads/compose.ts'
 import type { Component, Workload } from '../../../core/workloads/workload.ts'
 import type { Container as Service } from '../../../sources/read/index.ts'
 import { composeArgs, containersError, type Stack } from './stack.ts'
@@ -50,7 +48,7 @@ export async function enterAirflow(
 export async function enterTemporary(stack: Stack, service: Service, flags: readonly string[] = []): Promise<Entered> {
   const id = `plenum-${randomBytes(8).toString('hex')}`
   const args = ['run', '--rm', '--no-deps', '-T', ...flags, `--name=${id}`, '--entrypoint=sh', '--', service.name]
-  const pipe = openPipe(stack.docker, composeArgs(stack, ...args, '-c', IDLE), stack)
+  const pipe = openPipe(stack.program, composeArgs(stack, ...args, '-c', IDLE), stack)
   const ended = new Promise<false>((resolve) => pipe.on('error', () => resolve(false)).on('end', () => resolve(false)))
   let output = ''
   pipe.on('data', (chunk: Buffer) => {
@@ -82,15 +80,10 @@ function filesOf({ files, directory }: Stack): string {
   return directory === undefined ? files.map((file) => ` -f ${shellQuote(shown(file))}`).join('') : ''
 }
 
-function workloadIn({ docker, env }: Stack, service: Service, id: string, start?: string): Workload {
-  return launchedWorkload(
+function workloadIn(stack: Stack, service: Service, id: string, start?: string): Workload {
+  return containerWorkload(
+    stack,
     { name: `container ${service.name}`, component: componentOf(service) ?? 'all', project: undefined },
-    {
-      program: docker,
-      args: ['exec', '--interactive', id, ...containerPython(start)],
-      env,
-      knownErrors: [HIDDEN_SETTINGS, ...DOCKER_ERRORS],
-      hint: `check that \`docker compose run --rm ${service.name} airflow db check\` works`,
-    },
+    { id, start, hint: `check that \`docker compose run --rm ${service.name} airflow db check\` works` },
   )
 }

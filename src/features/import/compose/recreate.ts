@@ -1,9 +1,9 @@
 /** Gives Airflow's containers the settings in the compose files. Starts no service that is stopped. */
-import { realPath } from '../../../core/runtime/consent-records.ts'
+import { realPath } from '../../../base/system/programs.ts'
 import type { DatabaseSource } from '../sources.ts'
 import { askForDatabase } from './database.ts'
 import { rowsNeeded } from './served.ts'
-import { composeArgs, isStopped, runDocker, type Stack } from './stack.ts'
+import { composeArgs, isStopped, runInStack, type Stack } from './stack.ts'
 
 /**
  * Compose recreates only the containers whose image or settings have changed.
@@ -14,7 +14,7 @@ export async function recreateAirflow(stack: Stack, before: DatabaseSource): Pro
   const containers = stack.containers.filter(({ service }) => airflow.includes(service))
   if (containers.length === 0) return
   const known = stack.files.map((file) => realPath(file))
-  const extra = containers.flatMap(({ files = [] }) => files).find((file) => !known.includes(file))
+  const extra = containers.flatMap(({ project }) => project.files ?? []).find((file) => !known.includes(file))
   if (extra !== undefined) throw rowsNeeded(`Airflow was started with ${extra}`, 'pass each compose file with --file')
   requireSameDatabase(before, await askForDatabase(stack, { isFresh: true }))
   const running = containers.flatMap((one) => (isStopped(one) ? [] : one.service))
@@ -27,7 +27,7 @@ export async function recreateAirflow(stack: Stack, before: DatabaseSource): Pro
     const names = [...new Set(replicas)]
     const scales = names.map((name) => `--scale=${name}=${replicas.filter((one) => one === name).length}`)
     if (names.length > 0)
-      await runDocker(stack, composeArgs(stack, 'up', flag, '--build', '--no-deps', ...scales, '--', ...names))
+      await runInStack(stack, composeArgs(stack, 'up', flag, '--build', '--no-deps', ...scales, '--', ...names))
   }
 }
 

@@ -7,11 +7,12 @@ import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { findComposeWorkloads } from '../../../core/workloads/compose.ts'
+import { roleFoldersOf } from '../../../core/workloads/containers.ts'
 import { VERDICT } from '../../../hub/check-result.ts'
 import { accessOf } from '../../../hub/index.ts'
 import { ImportError } from '../../../sources/read/index.ts'
 import { componentOf, type Entered, enterTemporary } from './enter.ts'
-import { isStopped, refreshed, runDocker, type Stack } from './stack.ts'
+import { isStopped, refreshed, runInStack, type Stack } from './stack.ts'
 
 interface ServedOptions extends OperationOptions {
   readonly endpoint: Endpoint
@@ -75,12 +76,14 @@ export async function requireServed(hub: OpenHub, found: Stack, options: ServedO
 async function requireNoHiddenSettings(stack: Stack, services: readonly string[]): Promise<void> {
   const idle = stack.containers.find(
     (one) =>
-      services.includes(one.service) && one.status !== 'running' && (!isStopped(one) || one.roleFolders.length === 0),
+      services.includes(one.service) &&
+      one.status !== 'running' &&
+      (!isStopped(one) || roleFoldersOf(one).length === 0),
   )
   if (idle !== undefined)
     throw rowsNeeded(`cannot ask container ${idle.service} (${idle.status})`, 'run `docker compose up -d --build`')
   const filters = [`project=${stack.name}`, 'oneoff=True'].map((label) => `--filter=label=com.docker.compose.${label}`)
-  const oneOffs = await runDocker(stack, ['ps', ...filters, '--format={{.Label "com.docker.compose.service"}}'])
+  const oneOffs = await runInStack(stack, ['ps', ...filters, '--format={{.Label "com.docker.compose.service"}}'])
   const oneOff = stack.services.find(({ name, isAirflow }) => isAirflow && oneOffs.includes(name))
   if (oneOff !== undefined)
     throw rowsNeeded(`\`docker compose run ${oneOff.name}\` is still running, and may have the old settings`, 'stop it')

@@ -1,12 +1,12 @@
 /** A compose project on the Docker engine, which need not have a hub yet. Finding it runs none of the project's code. */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { run } from '../../../base/system/run.ts'
-import { realPath } from '../../../core/runtime/consent-records.ts'
+import { realPath } from '../../../base/system/programs.ts'
+import { inspectContainers, type InspectedContainer } from '../../../core/docker/inspect.ts'
+import { composeFlags, isProject } from '../../../core/docker/project.ts'
+import { type Docker, findDocker, runDocker, SLOW_MS } from '../../../core/docker/run.ts'
 import { envSourceOf, processEnvOf, type ProcessEnvOptions } from '../../../core/runtime/process-env.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
-import type { Container } from '../../../core/workloads/containers.ts'
-import { listContainers } from '../../../core/workloads/docker.ts'
 import {
   chosenComposeFiles,
   ImportError,
@@ -16,13 +16,10 @@ import {
 } from '../../../sources/read/index.ts'
 import { diskFilesWith } from '../files.ts'
 import { reading } from '../reading.ts'
-import { findDocker } from '../../../core/runtime/service/docker.ts'
 
-export interface Stack {
+export interface Stack extends Docker {
   readonly name: string
-  readonly docker: string
   readonly cwd: string
-  readonly env: NodeJS.ProcessEnv
   readonly signal: AbortSignal
   readonly files: readonly string[]
   /** The base of relative paths. Default: the folder of the first file. */
@@ -31,7 +28,7 @@ export interface Stack {
   /** See `ProjectNames`. */
   readonly volumes: readonly string[]
   /** The project's containers when the stack was found, without those of `compose run`. */
-  readonly containers: readonly Container[]
+  readonly containers: readonly InspectedContainer[]
 }
 
 export interface StackOptions extends ProcessEnvOptions {
@@ -50,20 +47,25 @@ export async function findStack(folder: string, options: StackOptions): Promise<
   const files = texts.map(({ path }) => path)
   const [first] = files
   if (first === undefined) throw containersError(`no compose file found in ${folder}`)
-  const docker = findDocker(cwd, env)
-  if (docker === undefined) throw containersError('docker not found on PATH')
-  const { signal } = options
-  const all = await listContainers(docker, env, signal)
+  const docker = dockerIn(cwd, env, options.signal)
+  const all = await inspectContainers(docker)
   if (!Array.isArray(all)) throw containersError(all.message, all.hint)
   const { project, volumes } = readProjectNames(texts, scope)
-  const started = [...new Set(all.flatMap((one) => (one.files?.includes(realPath(first)) ? one.project : [])))]
+  const own = all.filter((one) => one.project.files !== undefined && isProject(one.project, { files: [first] }))
+  const started = [...new Set(own.map((one) => one.project.name))]
   const [name = project, other] = started.includes(project) ? [project] : started
   if (other !== undefined) throw containersError(`these files run as both ${name} and ${other}`, NAME_HINT)
-  const containers = all.filter((one) => one.project === name)
-  const foreign = containers.find((one) => one.folder !== realPath(dirname(first)) && existsSync(one.folder))
-  if (foreign !== undefined)
-    throw containersError(`the compose project ${name} was started in ${foreign.folder}`, NAME_HINT)
-  return { name, docker, cwd, env, signal, files, volumes, containers, services: readContainers(texts, scope) }
+  const containers = all.filter((one) => one.project.name === name)
+  const folders = containers.map((one) => one.project.folder)
+  const foreign = folders.find((one) => one !== realPath(dirname(first)) && existsSync(one))
+  if (foreign !== undefined) throw containersError(`the compose project ${name} was started in ${foreign}`, NAME_HINT)
+  return { ...docker, name, files, volumes, containers, services: readContainers(texts, scope) }
+}
+
+export function dockerIn(cwd: string, env: NodeJS.ProcessEnv, signal: AbortSignal): Pick<Stack, keyof Docker> {
+  const docker = findDocker(cwd, { ...env, PWD: cwd })
+  if ('cause' in docker) throw containersError(docker.message)
+  return { ...docker, cwd, signal }
 }
 
 const NAME_HINT = "set COMPOSE_PROJECT_NAME to the name of this folder's project"
@@ -82,39 +84,29 @@ export async function mayHaveData(stack: Stack): Promise<boolean> {
       existsSync(DATA_PATH.test(target) || data?.startsWith(target) ? source : join(source, 'airflow.db')),
     )
   if (isMounted || containers.some(({ service }) => service !== VAULT_SERVICE)) return true
-  const list = (...filter: string[]): Promise<string[]> => runDocker(stack, ['volume', 'ls', '--quiet', ...filter])
+  const list = (...filter: string[]): Promise<string[]> => runInStack(stack, ['volume', 'ls', '--quiet', ...filter])
   if ((await list('--filter', `label=com.docker.compose.project=${name}`)).length > 0) return true
   return (await list()).some((volume) => volumes.includes(volume))
 }
 
 const DATA_PATH = /^\/(?:var\/lib|bitnami)\/(?:postgres|pgsql|mysql|mariadb)|\.db$/
 
-export function isStopped({ status }: Container): boolean {
+export function isStopped({ status }: InspectedContainer): boolean {
   return ['created', 'exited', 'dead'].includes(status)
 }
 
 export function envFilesOfStack({ containers }: Stack): readonly string[] {
-  return containers.find((one) => one.envFiles.length > 0)?.envFiles ?? []
+  return containers.find(({ project }) => project.envFiles?.length)?.project.envFiles ?? []
 }
 
 export function composeArgs(stack: Stack, ...args: string[]): string[] {
-  const { name, files, directory } = stack
-  return [
-    'compose',
-    `--project-name=${name}`,
-    ...(directory === undefined ? [] : [`--project-directory=${directory}`]),
-    ...files.map((file) => `--file=${file}`),
-    ...envFilesOfStack(stack).map((file) => `--env-file=${file}`),
-    ...args,
-  ]
+  const { name, files, directory: folder = dirname(files[0] ?? '') } = stack
+  return ['compose', ...composeFlags({ folder, name, files, envFiles: envFilesOfStack(stack) }), ...args]
 }
 
 /** Returns the lines of output. Docker's messages are not shown, because they may quote a line of `.env`. */
-export async function runDocker(
-  { docker, cwd, env, signal }: Pick<Stack, 'docker' | 'cwd' | 'env'> & { readonly signal: AbortSignal | undefined },
-  args: readonly string[],
-): Promise<string[]> {
-  const { failure, stdout } = await run(docker, args, { cwd, env, signal })
+export async function runInStack(docker: Docker, args: readonly string[]): Promise<string[]> {
+  const { failure, stdout } = await runDocker(docker, args, args[0] === 'compose' ? SLOW_MS : undefined)
   if (failure === undefined) return stdout.split('\n').filter(Boolean)
   throw containersError(`\`docker ${args.join(' ')}\` ${failure}`, 'run that command to see why')
 }
