@@ -26,7 +26,7 @@ export interface InspectedContainer extends Pick<Container, 'id' | 'isRunning'> 
   readonly command: string
   readonly isAirflowImage: boolean
   readonly variables: ReadonlyMap<string, Sensitive<string>>
-  /** The bind mounts. A source may be a path in Docker Desktop's virtual machine. */
+  /** The bind mounts, without Docker Desktop's prefix. Under WSL, a source may say nothing about the host's path. */
   readonly mounts: readonly { readonly source: string; readonly target: string }[]
   /** A digest that is equal for interchangeable replicas. */
   readonly configuration: string
@@ -81,7 +81,8 @@ function containerOf(inspected: z.infer<typeof INSPECTED>): InspectedContainer {
   const startedAt = Date.parse(State.StartedAt)
   const variables = (Config.Env ?? []).toSorted().map((one) => one.split('='))
   const mounts = (Mounts ?? [])
-    .flatMap(({ Type, Source, Destination }) => (Type === 'bind' ? { source: Source, target: Destination } : []))
+    .filter(({ Type }) => Type === 'bind')
+    .map(({ Source, Destination }) => ({ source: Source.replace(/^\/host_mnt\//, '/'), target: Destination }))
     .sort((a, b) => a.target.localeCompare(b.target))
   const replaced = mounts.map(({ source }) => isReplacedSince(source, startedAt))
   const networks = Object.keys(NetworkSettings.Networks ?? {}).sort()

@@ -31,7 +31,9 @@ export function findDocker(path: string, env: NodeJS.ProcessEnv, signal?: AbortS
   const root = repositoryOf(realPath(path)) ?? realPath(path)
   const program = findProgramOutside('docker', root, env)
   if (program !== undefined) return { program, env: withoutLogins(env), signal }
-  return { cause: 'failed', message: 'docker not found on PATH', hint: "install Docker, or run this on Airflow's host" }
+  const hasPodman = findProgramOutside('podman', root, env) !== undefined
+  const message = hasPodman ? 'only podman is on PATH, and Plenum needs the docker command' : 'docker not found on PATH'
+  return { cause: 'failed', message, hint: "install Docker, or run this on Airflow's host" }
 }
 
 export function runDocker(docker: Docker, args: readonly string[], timeoutMs = 120_000): Promise<RunResult> {

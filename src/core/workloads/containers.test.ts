@@ -95,6 +95,12 @@ it("takes a worker's team from its queue, or else from its credentials", () => {
   expect(outcome(all, { team: 'b' })).toEqual(['x', 'z'])
 })
 
+it('knows the checkout and the team from a folder that names no environment', () => {
+  const mounted = [{ source: '/hub/.plenum/compose/team-b', target: '/run/plenum' }]
+  const away = container('x', { project: { ...PROJECT, folder: '/deploy' }, mounts: mounted })
+  expect(choose([away]).chosen).toMatchObject([{ id: 'x', project: 'b' }])
+})
+
 it('asks only the listed services, whatever they run', () => {
   const all = [container('a'), container('init', { command: 'sleep' })]
   expect(outcome(all, { location: { services: ['init', 'gone'] } })).toEqual(['init', 'not-running'])

@@ -22,9 +22,13 @@ export interface AirflowProcess {
 /** The unit of start times in /proc. */
 const TICK_MS = 10
 
+export function canListProcesses(): boolean {
+  return existsSync('/proc/self/environ')
+}
+
 /** Returns the components that run in the virtualenv of `python`, without their child processes. */
 export async function listAirflowProcesses(python: string): Promise<AirflowProcess[]> {
-  if (!existsSync('/proc/self/environ')) return []
+  if (!canListProcesses()) return []
   const found = (await listProcesses()).flatMap(({ pid, parent, started }) => {
     // In Airflow 2, setproctitle has already joined the arguments with spaces.
     const command = readProcFile(pid, 'cmdline').replaceAll('\0', ' ')

@@ -9,7 +9,7 @@ import { isInCheckout } from '../docker/project.ts'
 import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
 import { launchEnv } from './launch-env.ts'
 import { blocked, launchedWorkload } from './launcher.ts'
-import { type AirflowProcess, listAirflowProcesses } from './local-processes.ts'
+import { type AirflowProcess, canListProcesses, listAirflowProcesses } from './local-processes.ts'
 import { type LocalSettings, localSettings } from './local-settings.ts'
 import { ownerOf } from './owner.ts'
 import { isOfOtherEnvironment, isOfOwner, teamOf } from './role-folders.ts'
@@ -102,9 +102,12 @@ function fromShell(open: OpenHub, python: string, ownHome: string | undefined): 
   const { hasBackend, roleFolders } = localSettings(env, process.cwd())
   if ((hasBackend || ownHome !== undefined) && !isOfOtherEnvironment(roleFolders, owner))
     return { workloads: [{ ...localWorkload(python, env), project: teamOf('', roleFolders, owner) }], obstacles: [] }
+  const [why, advice] = canListProcesses()
+    ? ['no running Airflow found on this machine', 'start Airflow, or use its']
+    : ["cannot list Airflow's processes on a system without /proc", "use Airflow's"]
   return blocked(
     'not-running',
-    `no running Airflow found on this machine, and this shell has no Airflow settings for ${open.environment}`,
-    `start Airflow, or use its settings for the check, as in \`${commandLineFor('run', open)} -- ${commandLineFor('verify', open)}\``,
+    `${why}, and this shell has no Airflow settings for ${open.environment}`,
+    `${advice} settings for the check, as in \`${commandLineFor('run', open)} -- ${commandLineFor('verify', open)}\``,
   )
 }

@@ -6,7 +6,8 @@ export const ROLE_FOLDER_VARIABLE = 'PLENUM_ROLE_FOLDER'
 export interface RoleFolder {
   /** The text before `/.plenum`. It ends with the hub's folder, unless the path is relative. */
   readonly prefix: string
-  readonly environment: string
+  /** Undefined for `.plenum/compose/ROLE`, which any environment may fill. */
+  readonly environment: string | undefined
   /** The short name of the role. */
   readonly role: string
 }
@@ -23,21 +24,21 @@ export interface Owner {
 /** Finds role folders in mount sources or settings. */
 export function roleFoldersIn(texts: readonly string[]): RoleFolder[] {
   return texts.flatMap((text) => {
-    const match = /\/\.plenum\/credentials\/([\w.-]+)\/([\w.-]+)/.exec(text)
-    const [, environment = '', role = ''] = match ?? []
+    const match = /\/\.plenum\/(?:credentials\/([\w.-]+)|compose)\/([\w.-]+)/.exec(text)
+    const [, environment, role = ''] = match ?? []
     return match === null ? [] : { prefix: text.slice(0, match.index), environment, role }
   })
 }
 
 export function isOfOwner({ prefix, environment }: RoleFolder, owner: Owner): boolean {
-  // The path may follow a command such as `cat`, or the prefix that Docker Desktop gives to the host's folders.
+  // The path may follow a command such as `cat`.
   const endsWithPath = (folder: string): boolean =>
-    prefix.endsWith(folder) && /(?:^|^\/host_mnt|[\s'"=])$/.test(prefix.slice(0, -folder.length))
-  return environment === owner.environment && owner.folders.some(endsWithPath)
+    prefix.endsWith(folder) && /(?:^|[\s'"=])$/.test(prefix.slice(0, -folder.length))
+  return (environment ?? owner.environment) === owner.environment && owner.folders.some(endsWithPath)
 }
 
 export function isOfOtherEnvironment(folders: readonly RoleFolder[], owner: Owner): boolean {
-  return folders.length > 0 && folders.every(({ environment }) => environment !== owner.environment)
+  return folders.length > 0 && folders.every(({ environment = owner.environment }) => environment !== owner.environment)
 }
 
 /** Returns the team that a process serves. Its queue comes first, so that a worker with the wrong role is noticed. */

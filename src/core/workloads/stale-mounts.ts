@@ -3,14 +3,22 @@
  * deleted folder, and `docker compose up` leaves them alone because their configuration has not changed.
  */
 import { existsSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join } from 'node:path'
 import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import { isInside, realPath } from '../../base/system/programs.ts'
-import { inspectContainers, isReplacedSince } from '../docker/inspect.ts'
-import { dockerProblem, runDocker, SLOW_MS } from '../docker/run.ts'
+import { isInside } from '../../base/system/programs.ts'
+import { type InspectedContainer, isReplacedSince } from '../docker/inspect.ts'
+import { type Docker, dockerProblem, runDocker, SLOW_MS } from '../docker/run.ts'
+import { MOUNTED } from '../runtime/credential-files.ts'
+import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { dockerOf } from '../runtime/service/docker.ts'
+import { findCheckoutContainers, isInRunFolder } from './checkout-containers.ts'
+import { roleFoldersOf } from './containers.ts'
+import { launchEnv } from './launch-env.ts'
+import { repositoryRoot } from './launcher.ts'
+import { ownerOf } from './owner.ts'
+import { isOfOtherEnvironment } from './role-folders.ts'
 
 export interface StaleContainer {
   readonly id: string
@@ -21,40 +29,65 @@ export interface StaleContainer {
    * service that gives them to Airflow.
    */
   readonly action: 'restart' | 'stop'
+  /** True until the credential folder exists again. */
+  readonly lacksFolder: boolean
 }
 
-/** @throws {CommandError} if Docker cannot be asked */
+/** @throws {CommandError} 'service-unavailable' if Docker cannot be asked */
 export async function findStaleContainers(open: OpenHub, signal: AbortSignal): Promise<StaleContainer[]> {
-  const containers = await inspectContainers(dockerOf(open, signal))
-  if (!Array.isArray(containers))
+  const containers = await findCheckoutContainers(open, signal)
+  if ('cause' in containers)
     throw new CommandError('service-unavailable', containers.message, { hint: containers.hint })
-  const credentials = dirname(open.run.credentials(open.environment, 'airflow').folder)
-  const own = join(realPath(open.hub.folder), relative(open.hub.folder, credentials))
+  const root = repositoryRoot(open)
   return containers
-    .filter(({ isRunning }) => isRunning)
-    .map((one) => ({
-      ...one,
-      staleMounts: one.mounts
-        .map(({ source }) => source)
-        .filter((path) => !existsSync(path) || isReplacedSince(path, one.startedAt)),
-    }))
-    .filter(({ staleMounts }) => staleMounts.some((path) => isInside(own, realPath(path))))
-    .map(
-      ({ id, service, staleMounts }): StaleContainer => ({
-        id,
-        service: visible(service),
-        action: staleMounts.every((path) => existsSync(path) || isInside(own, realPath(path))) ? 'restart' : 'stop',
-      }),
-    )
+    .filter((one) => one.isRunning && !isOfOtherEnvironment(roleFoldersOf(one), ownerOf(open)))
+    .flatMap(({ id, service, project, mounts, startedAt }): StaleContainer[] => {
+      const paths = mounts.map((mount) => hostPath(open, mount))
+      const own = paths.filter((path) => isInRunFolder(open, path))
+      const lacksFolder = own.some((path) => !existsSync(path))
+      if (!lacksFolder && !own.some((path) => isReplacedSince(path, startedAt))) return []
+      // A source outside the project may exist only in the engine's virtual machine.
+      const near = paths.filter((path) => [root, open.hub.folder, project.folder].some((one) => isInside(one, path)))
+      const action = near.every((path) => own.includes(path) || existsSync(path)) ? 'restart' : 'stop'
+      return [{ id, service: visible(service), action, lacksFolder }]
+    })
     .sort((a, b) => a.service.localeCompare(b.service))
 }
 
-/** Returns why its action failed, or undefined. Waits for as long as the container's own grace period. */
-export async function releaseMounts(
+/** Call it after the credential folders are written. @throws {CommandError} as `findStaleContainers` does */
+export async function restartStaleContainers(
   open: OpenHub,
-  { id, action }: StaleContainer,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const result = await runDocker(dockerOf(open, signal), [action, id], SLOW_MS)
+  { observer, signal }: OperationOptions,
+): Promise<{ restarted: string[]; leftAlone: Record<'address' | 'text' | 'hint', string>[] }> {
+  const stale = await findStaleContainers(open, signal)
+  const docker = { ...dockerOf(open, signal), env: launchEnv(open) }
+  const results = await Promise.all(stale.map(async (one) => ({ ...one, failure: await releaseMounts(docker, one) })))
+  const done = results.filter(({ failure }) => failure === undefined)
+  for (const { service } of done.filter(({ action }) => action === 'stop'))
+    warn(observer, `stopped ${service}, whose mounted folders were deleted`, 'start it with `docker compose up -d`')
+  const leftAlone = results
+    .filter(({ failure }) => failure !== undefined)
+    .map(({ service, failure }) => ({
+      address: `container:${service}`,
+      text: `mounts a deleted credential folder and could not be restarted: ${failure}`,
+      hint: 'run `docker compose up -d --force-recreate`',
+    }))
+  return { restarted: done.flatMap(({ service, action }) => (action === 'restart' ? service : [])), leftAlone }
+}
+
+/** Returns why its action failed, or undefined. */
+async function releaseMounts(docker: Docker, { id, action, lacksFolder }: StaleContainer): Promise<string | undefined> {
+  if (lacksFolder && action === 'restart') return 'the folder is still missing'
+  const result = await runDocker(docker, [action, id], SLOW_MS)
   return result.failure && visible(dockerProblem(`docker ${action}`, result).message)
+}
+
+/** If the engine's name for the credential folder does not say which role's it is, the roles' parent stands in. */
+function hostPath(open: OpenHub, { source, target }: InspectedContainer['mounts'][number]): string {
+  if (target !== MOUNTED.target || existsSync(source)) return source
+  const below = /.*\/\.plenum\/(.+)/.exec(source)?.[1]
+  const path = join(open.run.path, below ?? 'compose')
+  return below !== undefined || existsSync(path)
+    ? path
+    : dirname(open.run.credentials(open.environment, 'airflow').folder)
 }

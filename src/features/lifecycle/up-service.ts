@@ -1,11 +1,10 @@
 /** Implements `plenum up` for the OpenBao service. */
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
-import type { LeftAlone, UpReport } from '../../core/reconcile/up-report.ts'
-import { warn } from '../../core/runtime/observer.ts'
+import type { UpReport } from '../../core/reconcile/up-report.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { startService } from '../../core/runtime/service/start.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
-import { findStaleContainers, releaseMounts } from '../../core/workloads/stale-mounts.ts'
+import { restartStaleContainers } from '../../core/workloads/stale-mounts.ts'
 import { prepareOwnHub } from './prepare-hub.ts'
 import type { UpOptions } from './up.ts'
 
@@ -28,20 +27,10 @@ export async function bringUpService(
     signal,
     work: (endpoint, client) => prepareOwnHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal }),
   })
-  const stale = await findStaleContainers(hub, signal)
-  const failures = await Promise.all(stale.map((one) => releaseMounts(hub, one, signal)))
-  const restarted: string[] = []
-  const leftAlone: LeftAlone[] = [...report.leftAlone]
-  for (const [at, { service, action }] of stale.entries()) {
-    if (failures[at] === undefined && action === 'stop')
-      warn(observer, `stopped ${service}, whose mounted folders were deleted`, 'start it with `docker compose up -d`')
-    else if (failures[at] === undefined) restarted.push(service)
-    else
-      leftAlone.push({
-        address: `container:${service}`,
-        text: `mounts a deleted credential folder and could not be restarted: ${failures[at]}`,
-        hint: 'run `docker compose up -d --force-recreate`',
-      })
+  const { restarted, leftAlone } = await restartStaleContainers(hub, { observer, signal })
+  return {
+    ...report,
+    leftAlone: [...report.leftAlone, ...leftAlone],
+    service: { running: started !== undefined, restarted },
   }
-  return { ...report, leftAlone, service: { running: started !== undefined, restarted } }
 }

@@ -111,7 +111,8 @@ export function serviceFileText(store: ServiceStore, { user, isRemapped }: Conta
     ports: [`127.0.0.1:${store.port}:${SERVICE_PORTS.host}`],
     // Docker would create a missing folder as root.
     volumes: mountsOf(store).map((mount) => ({ type: 'bind', ...mount, bind: { create_host_path: false } })),
-    logging: { driver: 'local', options: { 'max-size': '5m', 'max-file': '2' } },
+    // Podman lacks the `local` driver, and an engine's default driver may refuse these options.
+    logging: { driver: 'json-file', options: { 'max-size': '5m', 'max-file': '2' } },
     healthcheck: { test: ['CMD-SHELL', HEALTH_CHECK], interval: '2s', timeout: '30s', start_period: '120s' },
   }
   const text = JSON.stringify({ services: { [VAULT_SERVICE]: service } }, undefined, 2).replaceAll('$', () => '$$')

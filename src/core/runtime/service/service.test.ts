@@ -156,6 +156,16 @@ describe('Docker', () => {
     expect(await whyNoService(hub.env.all(), { pull: true, folder: hub.hub.folder })).toMatch(why)
   })
 
+  it('is not replaced by podman, and the reason names it', async () => {
+    renameSync(at('docker'), at('podman'))
+    expect(await whyNoService(hub.env.all(), { pull: false, folder: hub.hub.folder })).toMatch(/only podman/)
+  })
+
+  it('bounds the log with a driver that Podman has too', () => {
+    const { services } = JSON.parse(readFileSync(serviceFileOf(hub), 'utf8').replace(/^#.*/, ''))
+    expect(services.openbao.logging).toMatchObject({ driver: 'json-file', options: { 'max-size': '5m' } })
+  })
+
   it('is not taken from the repository', () => {
     renameSync(at('docker'), at('first/docker'))
     expect(() => dockerOf(open('first', { PATH: at('first') }))).toThrow(coded('service-unavailable'))

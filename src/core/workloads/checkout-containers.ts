@@ -1,0 +1,30 @@
+/** Tells this checkout's containers from the others on the engine. Runs none of the project's code. */
+import { resolve } from 'node:path'
+import { isInside, realPath } from '../../base/system/programs.ts'
+import { inspectContainers, type InspectedContainer } from '../docker/inspect.ts'
+import { isInCheckout, isProject } from '../docker/project.ts'
+import { type DockerProblem, findDocker } from '../docker/run.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { launchEnv } from './launch-env.ts'
+
+/** Returns the containers of all environments, also stopped ones, but not those of `docker compose run`. */
+export async function findCheckoutContainers(
+  open: OpenHub,
+  signal: AbortSignal,
+): Promise<InspectedContainer[] | DockerProblem> {
+  const docker = findDocker(open.hub.folder, launchEnv(open), signal)
+  const all = 'cause' in docker ? docker : await inspectContainers(docker)
+  if ('cause' in all) return all
+  const declared = [...open.hub.environments.values()].flatMap((one) => one.airflowLocation?.compose?.files?.[0] ?? [])
+  return all.filter(
+    ({ project, mounts }) =>
+      isInCheckout(open.hub, project.folder) ||
+      declared.some((file) => isProject(project, { files: [resolve(open.hub.folder, file)] })) ||
+      mounts.some(({ source }) => isInRunFolder(open, source)),
+  )
+}
+
+/** Checks that `path`, which may be deleted, is in the hub's `.plenum`. */
+export function isInRunFolder({ hub, run }: OpenHub, path: string): boolean {
+  return [run.path, resolve(realPath(hub.folder), '.plenum')].some((folder) => isInside(folder, realPath(path)))
+}
