@@ -78,6 +78,7 @@ const NO_CODES: ReadonlySet<string> = new Set([
   'cluster-admin',
   'container-number',
   'host-gateway',
+  'json-file',
   'role-id',
   'role-logins',
   'server-status',

@@ -201,6 +201,7 @@ function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
   }
   return [
     program,
+    { path: join(here.folder, MOUNTED.environment), text: sensitive(`${folder.environment}\n`), mayBeMissing: true },
     ...caCopy(here, pem),
     ...clientCertificate(here.certificate, endpoint),
     kwargs,

@@ -1,4 +1,4 @@
-/** Finds and runs `docker`. It never gets Plenum's Vault logins, and Compose's messages are never shown. */
+/** Finds and runs `docker`. By default it gets no Vault logins. Compose's messages are never shown. */
 import { repositoryOf } from '../../base/system/git.ts'
 import { findProgramOutside, realPath } from '../../base/system/programs.ts'
 import { run, type RunResult } from '../../base/system/run.ts'

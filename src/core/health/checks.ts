@@ -24,6 +24,10 @@ import { checkRotations } from './rotations.ts'
 import { checkMembers } from './server.ts'
 import { checkUnfinished } from './unfinished.ts'
 import { checkRevokedValues, checkValues } from './values.ts'
+import { hasExports } from '../env-files/exported.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { checkContainers } from './containers.ts'
+import { checkEnvFiles } from './env-files.ts'
 
 export type CheckName =
   | 'server'
@@ -43,6 +47,8 @@ export type CheckName =
   | 'role-logins'
   | 'airflow'
   | 'airflow-address'
+  | 'env-files'
+  | 'containers'
   | 'masking'
   | 'backend'
   | 'rotations'
@@ -60,7 +66,7 @@ interface Check {
   readonly after?: readonly CheckName[]
   readonly needsOperator?: true
   /** The check has no result at all in a hub to which it does not apply. */
-  readonly appliesTo?: (hub: Pick<Session, 'hub' | 'target'>) => boolean
+  readonly appliesTo?: (hub: OpenHub) => boolean
   /** A command that runs the check. Default: `status`. */
   readonly command?: string
 }
@@ -87,6 +93,12 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     run: (context, [probe]) => checkAirflowAddress(context, probe?.findings.some(isPassedProbe) === true),
     after: ['airflow'],
   },
+  'env-files': {
+    title: 'env files',
+    run: checkEnvFiles,
+    appliesTo: (open) => open.served?.environment === open.environment || hasExports(open),
+  },
+  containers: { title: 'running containers', run: checkContainers, appliesTo: ({ served }) => served !== undefined },
   masking: { title: 'log masking', run: checkMasking },
   backend: {
     title: 'the secrets backend',
@@ -107,7 +119,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
 
 const NAMES = Object.keys(CHECKS) as CheckName[]
 
-export function applies(name: CheckName, hub: Pick<Session, 'hub' | 'target'>): boolean {
+export function applies(name: CheckName, hub: OpenHub): boolean {
   return CHECKS[name].appliesTo?.(hub) !== false
 }
 

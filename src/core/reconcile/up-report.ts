@@ -25,6 +25,15 @@ export interface UpReport {
         readonly restarted: readonly string[]
       }
     | undefined
+  /** Set if the folder's containers have an environment. It may be another one than this report's. */
+  readonly compose?:
+    | {
+        readonly environment: string
+        readonly restarted?: readonly string[]
+        /** Why running containers could not be found. */
+        readonly unchecked?: string
+      }
+    | undefined
   readonly apply: ApplyResult
   /** The entries that were not changed because they are drifted, blocked or missing, each with a hint. */
   readonly leftAlone: readonly LeftAlone[]

@@ -63,6 +63,10 @@ export function isLinked(open: OpenHub): boolean {
   )
 }
 
+export function isRelinkedSince({ hub }: OpenHub, time: number): boolean {
+  return (lstatSync(join(composeFolder(hub.folder), ENV_LINK), { throwIfNoEntry: false })?.mtimeMs ?? Infinity) > time
+}
+
 /** Leaves a correct link alone: its age tells which containers started before it. */
 export function writeLinks(hubFolder: string, environment: string, links: Links): void {
   const folder = composeFolder(hubFolder)

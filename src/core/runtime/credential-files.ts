@@ -38,6 +38,8 @@ export const MOUNTED = {
   /** The path of the folder in every container. */
   target: '/run/plenum',
   kwargs: 'backend_kwargs.json',
+  /** Has the name of the environment. */
+  environment: 'environment',
   /** An env file that sets `AIRFLOW__SECRETS__BACKEND_KWARGS`, for Airflow versions that need the kwargs inline. */
   envFile: 'backend_kwargs.env',
 } as const

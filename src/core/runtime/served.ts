@@ -12,7 +12,7 @@ import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import type { Hub, VaultTarget } from '../../hub/index.ts'
 import { declaredName } from '../../hub/prefix.ts'
 import type { ConfigFolder } from './config-folder.ts'
-import { realPath } from './consent-records.ts'
+import { realPath } from '../../base/system/programs.ts'
 import { runPath } from './run-folder.ts'
 import { findServiceStore } from './service/store.ts'
 

@@ -26,5 +26,7 @@ export async function findCheckoutContainers(
 
 /** Checks that `path`, which may be deleted, is in the hub's `.plenum`. */
 export function isInRunFolder({ hub, run }: OpenHub, path: string): boolean {
-  return [run.path, resolve(realPath(hub.folder), '.plenum')].some((folder) => isInside(folder, realPath(path)))
+  return [run.path, resolve(realPath(hub.folder), '.plenum')].some(
+    (folder) => isInside(folder, path) || isInside(folder, realPath(path)),
+  )
 }

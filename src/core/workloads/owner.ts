@@ -4,9 +4,14 @@ import { accessOf, shortRoleName } from '../../hub/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import type { Owner } from './role-folders.ts'
 
-export function ownerOf({ hub, target, environment }: OpenHub): Owner {
+export function ownerOf({ hub, target, environment, served }: OpenHub): Owner {
   const teams = accessOf(hub, target).roles.flatMap(({ purpose }) =>
     purpose.kind === 'team' ? [[shortRoleName({ purpose }), purpose.project] as const] : [],
   )
-  return { folders: [hub.folder, realPath(hub.folder)], environment, teams: new Map(teams) }
+  return {
+    folders: [hub.folder, realPath(hub.folder)],
+    environment,
+    served: served?.environment,
+    teams: new Map(teams),
+  }
 }

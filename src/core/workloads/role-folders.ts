@@ -6,7 +6,7 @@ export const ROLE_FOLDER_VARIABLE = 'PLENUM_ROLE_FOLDER'
 export interface RoleFolder {
   /** The text before `/.plenum`. It ends with the hub's folder, unless the path is relative. */
   readonly prefix: string
-  /** Undefined for `.plenum/compose/ROLE`, which any environment may fill. */
+  /** Undefined for `.plenum/compose/ROLE`, which leads to the folder's environment. */
   readonly environment: string | undefined
   /** The short name of the role. */
   readonly role: string
@@ -17,6 +17,8 @@ export interface Owner {
   /** The hub's folder, as given and with symbolic links resolved. */
   readonly folders: readonly string[]
   readonly environment: string
+  /** The environment that `.plenum/compose` leads to. Default: `environment`. */
+  readonly served?: string | undefined
   /** The project of each team's role, by short role name. */
   readonly teams: ReadonlyMap<string, string>
 }
@@ -30,15 +32,20 @@ export function roleFoldersIn(texts: readonly string[]): RoleFolder[] {
   })
 }
 
-export function isOfOwner({ prefix, environment }: RoleFolder, owner: Owner): boolean {
+export function isOfOwner(one: RoleFolder, owner: Owner): boolean {
+  const { prefix } = one
   // The path may follow a command such as `cat`.
   const endsWithPath = (folder: string): boolean =>
     prefix.endsWith(folder) && /(?:^|[\s'"=])$/.test(prefix.slice(0, -folder.length))
-  return (environment ?? owner.environment) === owner.environment && owner.folders.some(endsWithPath)
+  return isOfEnvironment(one, owner) && owner.folders.some(endsWithPath)
 }
 
 export function isOfOtherEnvironment(folders: readonly RoleFolder[], owner: Owner): boolean {
-  return folders.length > 0 && folders.every(({ environment = owner.environment }) => environment !== owner.environment)
+  return folders.length > 0 && folders.every((one) => !isOfEnvironment(one, owner))
+}
+
+function isOfEnvironment(one: RoleFolder, { environment, served = environment }: Owner): boolean {
+  return (one.environment ?? served) === environment
 }
 
 /** Returns the team that a process serves. Its queue comes first, so that a worker with the wrong role is noticed. */

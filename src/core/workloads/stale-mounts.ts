@@ -1,6 +1,6 @@
 /**
- * Finds and restarts containers that mount a deleted credential folder, as after `git clean -fdx`. They keep seeing the
- * deleted folder, and `docker compose up` leaves them alone because their configuration has not changed.
+ * Finds and restarts containers whose credential folder was deleted or replaced, as by `git clean -fdx` or `up --switch`.
+ * They keep seeing the old one, and `docker compose up` leaves them alone because their configuration has not changed.
  */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -19,6 +19,7 @@ import { launchEnv } from './launch-env.ts'
 import { repositoryRoot } from './launcher.ts'
 import { ownerOf } from './owner.ts'
 import { isOfOtherEnvironment } from './role-folders.ts'
+import { isRelinkedSince } from '../runtime/compose-links.ts'
 
 export interface StaleContainer {
   readonly id: string
@@ -45,7 +46,8 @@ export async function findStaleContainers(open: OpenHub, signal: AbortSignal): P
       const paths = mounts.map((mount) => hostPath(open, mount))
       const own = paths.filter((path) => isInRunFolder(open, path))
       const lacksFolder = own.some((path) => !existsSync(path))
-      if (!lacksFolder && !own.some((path) => isReplacedSince(path, startedAt))) return []
+      const isSwitched = own.some((path) => path.includes('/.plenum/compose')) && isRelinkedSince(open, startedAt)
+      if (!lacksFolder && !isSwitched && !own.some((path) => isReplacedSince(path, startedAt))) return []
       // A source outside the project may exist only in the engine's virtual machine.
       const near = paths.filter((path) => [root, open.hub.folder, project.folder].some((one) => isInside(one, path)))
       const action = near.every((path) => own.includes(path) || existsSync(path)) ? 'restart' : 'stop'
@@ -69,7 +71,7 @@ export async function restartStaleContainers(
     .filter(({ failure }) => failure !== undefined)
     .map(({ service, failure }) => ({
       address: `container:${service}`,
-      text: `mounts a deleted credential folder and could not be restarted: ${failure}`,
+      text: `mounts an earlier credential folder and could not be restarted: ${failure}`,
       hint: 'run `docker compose up -d --force-recreate`',
     }))
   return { restarted: done.flatMap(({ service, action }) => (action === 'restart' ? service : [])), leftAlone }

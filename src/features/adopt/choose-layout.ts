@@ -23,8 +23,8 @@ export function withChosenLayout(project: Project, route: VaultRoute, isChosen: 
 /** @throws {NotWirable} if the edits would point the containers at another environment */
 export function requireSameEnvironment(project: Project, { hub: open }: VaultRoute): void {
   const mounts = project.airflow().flatMap((one) => one.mounts.filter(({ target }) => target === MOUNTED.target))
-  const [named] = roleFoldersIn(mounts.map(({ source }) => source))
-  const { environment } = named ?? open.served ?? open
+  const named = roleFoldersIn(mounts.map(({ source }) => source))[0]?.environment
+  const environment = named ?? (open.served ?? open).environment
   if (mounts.length === 0 || environment === open.environment || !open.hub.environments.has(environment)) return
   throw new NotWirable(`this folder's containers read ${environment}, and adopt does not change that`, [
     ...(named === undefined ? [] : [inEnvironment('plenum adopt --allow-dirty', { ...open, environment })]),

@@ -145,6 +145,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
       containers: endpoint.containers?.address,
       data: data && shown(data),
     },
+    ...(hub.served && { compose: { environment: hub.served.environment } }),
     apply,
     leftAlone: [
       ...leftAloneOf(plan, { missingHint: externalHint(hub.hub, hub.environment) }),

@@ -103,7 +103,7 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
   const roles = access.roles.filter(
     (role) => project === undefined || readers.includes(role) || projectOfRole(role) === project,
   )
-  const earlier = await runListed(session, user, project, roles)
+  const earlier = await runListed(session, user, options, roles)
   requireRevocationsEnforced(earlier)
   await warnOfExpiringCredentials(session, access, endpoint.storeId, observer)
 
@@ -194,12 +194,14 @@ const NEED_LOGIN: readonly CheckName[] = [
 async function runListed(
   session: Session,
   user: UserLogin,
-  project: string | undefined,
+  { project, asksAirflow }: VerifyHubOptions,
   roles: readonly HubRole[],
 ): Promise<CheckResult[]> {
+  const local: CheckName[] = ['masking', 'env-files']
+  if (asksAirflow !== false && session.onlyToken === undefined) local.push('containers')
   if (!(user instanceof Error))
     return runChecks(session, {
-      checks: [...NEED_LOGIN, 'masking'],
+      checks: [...NEED_LOGIN, ...local],
       own: OWN,
       project,
       roles,
@@ -209,7 +211,7 @@ async function runListed(
   const message = `revocations, unfinished operations and ids in DAGs were not checked: ${user.message}`
   return [
     ...(await checkRoleFiles({ ...session, client: undefined }, roles)),
-    ...(await runChecks(session, { checks: ['masking'], own: [...OWN, ...NEED_LOGIN] })),
+    ...(await runChecks(session, { checks: local, project, own: [...OWN, ...NEED_LOGIN] })),
     { code: user.code, state: 'not-checked', subject: null, evidence: null, message, hint: user.hint ?? null },
   ]
 }

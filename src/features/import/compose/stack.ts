@@ -63,9 +63,10 @@ export async function findStack(folder: string, options: StackOptions): Promise<
 }
 
 export function dockerIn(cwd: string, env: NodeJS.ProcessEnv, signal: AbortSignal): Pick<Stack, keyof Docker> {
-  const docker = findDocker(cwd, { ...env, PWD: cwd })
+  const docker = findDocker(cwd, env)
   if ('cause' in docker) throw containersError(docker.message)
-  return { ...docker, cwd, signal }
+  // These commands recreate the user's containers, which must keep a VAULT_TOKEN that the compose file passes on.
+  return { ...docker, env: { ...env, PWD: cwd }, cwd, signal }
 }
 
 const NAME_HINT = "set COMPOSE_PROJECT_NAME to the name of this folder's project"

@@ -29,6 +29,7 @@ const PROJECT = {
 
 export const UP_OPTIONS = {
   '--from <source>': 'with `vault: service`, take missing values from this environment or env file',
+  '--switch': "make this folder's containers read the selected environment, and restart Airflow's",
   ...PORT,
   '--detach': 'run in the background; `plenum down` stops it',
   ...YES,

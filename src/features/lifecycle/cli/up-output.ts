@@ -21,7 +21,7 @@ export function renderUp(report: UpReport, paint: Paint): string {
       ...findingLines(report.verify, paint),
       'not checked in Airflow: run `plenum verify` while Airflow is running',
     ]),
-    ...restartLines(report),
+    ...dockerLines(report),
     ...block('web UI', ['run `plenum ui` to open the hub in your browser']),
     '',
     ...nextLines(report),
@@ -57,17 +57,24 @@ function vaultLines({ vault: { kind, address, containers, data }, service }: UpR
   ])
 }
 
-function restartLines({ service }: UpReport): string[] {
-  const names = [...new Set(service?.restarted)].join(', ')
-  return names === '' ? [] : block('docker', [`restarted ${names}: the mounted credential folder had been deleted`])
+function dockerLines({ service, compose, environment }: UpReport): string[] {
+  const names = [...new Set(service?.restarted ?? compose?.restarted)].join(', ')
+  const other = compose?.environment === environment ? '' : `; to make them read ${environment}, pass --switch`
+  const lines = [
+    ...(compose === undefined ? [] : [`this folder's containers read ${compose.environment}${other}`]),
+    ...(compose?.unchecked === undefined ? [] : [`running ones were not checked: ${compose.unchecked}`]),
+    ...(names === '' ? [] : [`restarted ${names}: the mounted credential folder had been deleted or replaced`]),
+  ]
+  return lines.length === 0 ? [] : block('docker', lines)
 }
 
 function nextLines(report: UpReport): string[] {
-  const { service, teams, airflow } = report
+  const { service, teams, airflow, compose, environment } = report
   if (teams !== undefined) return teamLines(teams, airflow)
-  if (service === undefined) return airflowLines(report)
+  const isForContainers = compose === undefined ? service !== undefined : compose.environment === environment
+  if (!isForContainers) return airflowLines(report)
   return [
-    service.running
+    service?.running !== false
       ? `${MARGIN}Start Airflow with your usual \`docker compose up\` command.`
       : `${MARGIN}The service starts with Airflow: run \`docker compose up -d\` or \`astro dev start\`.`,
     `${MARGIN}The settings for an Airflow outside Docker are in ${airflow.file}.`,

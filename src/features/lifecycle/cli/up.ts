@@ -37,9 +37,15 @@ import { claimServiceStore } from '../../../core/runtime/service/claim.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
 import { findStaleContainers } from '../../../core/workloads/stale-mounts.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
+import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
+import { silent } from '../../../core/runtime/observer.ts'
+import { chooseServed, withContainers } from '../choose-served.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
-  const hub = openHub(options, screen, 'by-project')
+  // Before the references are checked: a production host has none of their values.
+  const { served } = chooseServed(openHub(options, silent, 'unchecked'), options.switch === true)
+  if (served?.host?.environment === options.environment) return upJoined(options, screen)
+  const hub = chooseServed(openHub(options, screen, 'by-project'), options.switch === true)
   // Resolve the value references in plenum.yaml (`env`, `file` and so on) first, so that a broken one fails before the
   // server starts.
   resolveIncluded(hub)
@@ -68,6 +74,23 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   }
 }
 
+/** The host must not get every role's credentials, so this needs no login. */
+function upJoined(options: UpFlags, screen: Screen): number {
+  const hub = openHub(options, screen, 'unchecked')
+  const { environment } = hub
+  if (options.dryRun === true) return concludeDryRun(screen, linkChanges(hub))
+  linkCompose(hub)
+  screen.say(`this host has joined ${environment}, and its compose file is ready: run \`docker compose up -d\``)
+  screen.warn('plenum.yaml was not applied', `run \`${commandLineFor('apply', hub)}\` where you have a login`)
+  screen.document({ hub: hub.hub.name, environment, compose: { environment } })
+  return 0
+}
+
+function linkChanges(hub: OpenHub): string[] {
+  const isDue = hub.served?.environment === hub.environment && !isLinked(hub)
+  return isDue ? [`make this folder's containers read ${hub.environment}`] : []
+}
+
 type DryRunPlace = UpPlace | { readonly kind: 'service' }
 
 async function upDryRun(
@@ -85,6 +108,7 @@ async function upDryRun(
   const changes = [
     ...fills,
     ...showPreparation(hub, preview, await describeStart(hub, place, options), screen),
+    ...linkChanges(hub),
     ...stale.map(({ service, action }) => `${action} ${service}, whose mounted credential folder was deleted`),
   ]
   return concludeDryRun(screen, changes, { plan: planDocument(preview.plan) })
@@ -147,8 +171,9 @@ async function upHere(
   try {
     const start = (at: number) => bringUpHere(hub, at, { overwrite, atOnce, observer, signal: interruption.signal })
     started = await (port === 0 ? atAnyPort(await portFor(hub, 0), start) : start(port))
-    printUpReport(await enterMissing(hub, started.report, options, screen), screen)
-    await ready(started.report)
+    const report = await withContainers(hub, started.report, { observer, signal: interruption.signal })
+    printUpReport(await enterMissing(hub, report, options, screen), screen)
+    await ready(report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
     screen.say('stopping')
@@ -166,6 +191,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
     String(port),
     ...(overwrite === true ? ['--overwrite'] : []),
     ...(atOnce === true ? ['--at-once'] : []),
+    ...(options.switch === true ? ['--switch'] : []),
     ...(debug === true ? ['--debug'] : []),
   ])
   try {
@@ -199,7 +225,8 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
     screen.say('nothing was changed')
     return 1
   }
-  const report = await enterMissing(hub, first, options, screen)
+  const filled = await enterMissing(hub, first, options, screen)
+  const report = await interruptible((signal) => withContainers(hub, filled, { observer: screen, signal }))
   printUpReport(report, screen)
   warnOfUntried(hub, untriedRoles(report.verify), screen)
   return isAllWell({ ...report, verify: withoutUntried(report.verify) }) ? 0 : 1

@@ -16,11 +16,13 @@ export async function status(options: Flags<typeof STRICT>, screen: Screen): Pro
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
   const clean = sections.some(({ state }) => state === 'ok') ? cleanVerdict(checks) : 'nothing to check yet'
   const verdict = problems > 0 ? plural(problems, 'problem') : clean
-  screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}\n`)
+  screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}`)
+  const compose = open.served && { environment: open.served.environment }
+  screen.print(compose === undefined ? '' : `this folder's containers read ${compose.environment}\n`)
   for (const line of statusLines(sections, screen)) screen.print(line)
   const ok = passes(checks, options.strict)
   if (!ok && problems === 0) screen.say('failed because of --strict: some checks could not run')
-  screen.document({ hub: hub.name, environment, ok, problems, sections, checks })
+  screen.document({ hub: hub.name, environment, compose, ok, problems, sections, checks })
   return ok ? 0 : 1
 }
 

@@ -1,0 +1,54 @@
+/** Checks what a container would get from this folder at its next start, and the files of `plenum env --out`. */
+import { join } from 'node:path'
+import { readClientFile } from '../credentials/compare-files.ts'
+import type { Session } from '../entries/find.ts'
+import { type ListedEnv, listedEnvs, NOT_INVITED, readContainerEnv } from '../env-files/container-env.ts'
+import { describeOutdated, exportsOf } from '../env-files/exported.ts'
+import { envFolderOf, isLinked } from '../runtime/compose-links.ts'
+import { commandLineFor, shown } from '../runtime/open-hub.ts'
+import { hostUnitName } from '../systemd/unit-name.ts'
+import type { CheckContext } from './context.ts'
+import { ifDenied } from './denied.ts'
+import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
+
+export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
+  const { session, project: only, comparesValues, readsValues } = context
+  const isServed = session.served?.environment === session.environment
+  const isWanted = ({ project }: { readonly project: string }): boolean => (only ?? project) === project
+  const findings: Finding[] = []
+  const compare = async (what: string, work: () => Promise<Finding[]>): Promise<void> => {
+    const found = (comparesValues ?? readsValues) ? await work().catch(ifDenied) : undefined
+    findings.push(
+      ...(found ?? [notChecked(`${what} was not compared with Vault`, 'use a login that may read its values')]),
+    )
+  }
+  if (isServed && !isLinked(session))
+    findings.push(
+      problem('the links in .plenum/compose are missing or wrong', `run \`${commandLineFor('up', session)}\``),
+    )
+  for (const env of isServed ? listedEnvs(session.hub).filter(isWanted) : [])
+    await compare(`the env file of service ${env.service}`, () => checkContainerEnv(session, env))
+  for (const file of exportsOf(session).filter(isWanted))
+    await compare(shown(file.path), async () => {
+      const outdated = await describeOutdated(session, file)
+      // Only a warning, because nothing says that the file is still in use.
+      return outdated === undefined ? [] : [note(outdated.message, outdated.hint)]
+    })
+  return { findings }
+}
+
+async function checkContainerEnv(session: Session, env: ListedEnv): Promise<Finding[]> {
+  const { hub, environment, served } = session
+  const what = `the env file of service ${env.service}`
+  const found = readClientFile(join(envFolderOf(session), env.file))
+  if (found === 'unreadable') return [notChecked(`${what} (this user cannot read it)`)]
+  if (found !== 'missing' && found.reveal() === NOT_INVITED) return []
+  const { text, problems } = await readContainerEnv(session, env)
+  if (problems.length > 0) return problems.map((one) => problem(one, 'set the value with `plenum set`'))
+  if (found !== 'missing' && found.reveal() === text.reveal()) return []
+  const hint =
+    served?.host === undefined
+      ? `run \`${commandLineFor('up', session)}\``
+      : `run \`systemctl start ${hostUnitName('airflow', hub.name, environment)}\` as root, or join again if env_vars has changed`
+  return [problem(`${what} is ${found === 'missing' ? found : 'outdated'}`, hint)]
+}

@@ -1,0 +1,57 @@
+/** Decides whether `plenum up` points the folder's containers at its environment, and brings running ones in line. */
+import { CommandError, usageError } from '../../base/findings/failure.ts'
+import type { UpReport } from '../../core/reconcile/up-report.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { isLoopback } from '../../core/runtime/endpoint.ts'
+import { refusalOfLocalVault, servesContainers, serving } from '../../core/runtime/served.ts'
+import { restartStaleContainers } from '../../core/workloads/stale-mounts.ts'
+
+/** Only a folder's first `up` chooses without `--switch`. Writes nothing. @throws {CommandError} */
+export function chooseServed(open: OpenHub, switches: boolean): OpenHub {
+  const { served, environment } = open
+  if (served?.environment === environment) return open
+  const obstacle = whyNotServed(open)
+  if (switches && obstacle !== undefined)
+    throw usageError(`cannot point the containers at ${environment}: ${obstacle[0]}`, obstacle[1])
+  if (switches || (served === undefined && obstacle === undefined)) return serving(open)
+  const refusal = refusalOfLocalVault(open)
+  if (refusal !== undefined) throw refusal
+  return open
+}
+
+function whyNotServed({ hub, target, served }: OpenHub): readonly [why: string, hint: string] | undefined {
+  if (hub.airflow.compose !== true)
+    return ['plenum.yaml lacks `airflow.compose: true`', 'run `plenum adopt` to update the compose file']
+  if (served?.host !== undefined)
+    return [
+      `this host has joined ${served.environment}`,
+      'join with an invitation for the other environment, and --overwrite',
+    ]
+  if (target.kind !== 'remote')
+    return target.containers === true
+      ? undefined
+      : ['its server does not listen for containers', 'set `containers: true` for it']
+  if ((target.airflowAuth ?? target.airflowLocation?.kubernetes) !== undefined)
+    return ["its Airflow runs in Kubernetes, or logs in with its platform's token", 'choose another environment']
+  return undefined
+}
+
+/** For the embedded server and an external Vault, which do not need Docker. */
+export async function withContainers(open: OpenHub, report: UpReport, options: OperationOptions): Promise<UpReport> {
+  const { target, environment } = open
+  if (!servesContainers(open)) return report
+  if (target.kind === 'remote' && isLoopback(target.airflowAddress ?? target.address))
+    warn(
+      options.observer,
+      "containers cannot reach a loopback address unless they use the host's network",
+      'set airflow_address in plenum.yaml',
+    )
+  try {
+    const { restarted, leftAlone } = await restartStaleContainers(open, options)
+    return { ...report, leftAlone: [...report.leftAlone, ...leftAlone], compose: { environment, restarted } }
+  } catch (error) {
+    if (!(error instanceof CommandError && error.code === 'service-unavailable')) throw error
+    return { ...report, compose: { environment, unchecked: error.message } }
+  }
+}
