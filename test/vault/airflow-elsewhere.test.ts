@@ -83,11 +83,15 @@ it("verifies with a real Airflow on the operator's machine", async ({ skip }) =>
   expect(stdout + stderr).toContain("return the same result in Plenum and in Airflow's VaultBackend")
 })
 
-it('works with the Compose example in docs/reference/existing-vault.md', async ({ skip }) => {
+it('works in a container that mounts the role folder under airflow_credentials_dir', async ({ skip }) => {
   skip(NO_COMPOSE !== undefined || !hasPython, NO_COMPOSE ?? 'Airflow is not installed')
-  const page = readFileSync(join(import.meta.dirname, '../../docs/reference/existing-vault.md'), 'utf8')
-  const example = parse(/^services:\n[^`]+/m.exec(page)?.[0] ?? '')
-  example.services.airflow.image = 'apache/airflow'
+  const environment = {
+    AIRFLOW__SECRETS__BACKEND: 'plenum_airflow.backend.VaultBackend',
+    AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: 'cat /etc/plenum/airflow/backend_kwargs.json',
+    PYTHONPATH: '/etc/plenum/airflow',
+  }
+  const volumes = ['./.plenum/credentials/prod/airflow:/etc/plenum/airflow:ro']
+  const example = { services: { airflow: { image: 'apache/airflow', user: '${AIRFLOW_UID}:0', environment, volumes } } }
   writeFileSync(join(hub, 'compose.yaml'), stringify(example))
   writeFileSync(join(hub, '.env'), `AIRFLOW_UID=${process.getuid?.()}\n`)
   const { variables } = await airflowInService(await composeServices(hub), 'airflow', '3.3', { variables: ['key'] })
