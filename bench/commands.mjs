@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { installWheel } from '../scripts/wheel.mjs'
 import { bareReads } from './bare-reads.mjs'
-import { generatedHub, mediansInTurn } from './generated-hub.mjs'
+import { generatedHub, mediansInTurn, ms } from './generated-hub.mjs'
 import { realVault } from './servers.mjs'
 
 const SMALL = 50
@@ -63,8 +63,4 @@ async function measure(fromWheel, { quick, objects = quick ? 1000 : 10_000, prin
     '\n| Command | From | Entries | ms | Baseline | ms | Ratio | Ratio with an empty cache |\n|---|---|---|---|---|---|---|---|',
   )
   return print(rows.join('\n'))
-}
-
-function ms(seconds) {
-  return Math.round(seconds * 1000).toLocaleString('en')
 }

@@ -43,20 +43,27 @@ export function generatedHub(
     VAULT_TOKEN: token,
     BENCH_USAGE: usage,
   }
-  /** Runs a program, and returns its duration in seconds. */
-  const run = async (program, ...args) => {
+  /** Runs a program with additional environment variables, and returns its duration in seconds. */
+  const runWith = async (variables, program, ...args) => {
     const began = performance.now()
-    const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] })
+    const child = spawn(program, args, {
+      cwd: folder,
+      env: { ...env, ...variables },
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
     const [[status], errors] = await Promise.all([once(child, 'close'), text(child.stderr)])
     if (status !== 0) throw new Error(`${args.join(' ')}: exit ${status}: ${errors.slice(-2000)}`)
     return (performance.now() - began) / 1000
   }
+  const run = (...command) => runWith({}, ...command)
   return {
     folder,
+    env,
     paths: projects.flatMap((name) =>
       pairs.flatMap((n) => [`airflow/connections/${name}_c${n}`, `airflow/variables/${name}_v${n}`]),
     ),
     run,
+    runWith,
     clearCache: () => rmSync(join(home, '.cache'), { recursive: true, force: true }),
     plenum: (...args) => run(process.execPath, PLENUM, ...args),
     async plenumWithMemory(...args) {
@@ -90,4 +97,8 @@ export async function mediansInTurn(rounds, measurements) {
   for (let round = 0; round <= rounds; round += 1)
     for (const [at, measure] of measurements.entries()) times[at].push(await measure())
   return times.map((all) => all.slice(1).toSorted((a, b) => a - b)[rounds >> 1])
+}
+
+export function ms(seconds) {
+  return Math.round(seconds * 1000).toLocaleString('en')
 }

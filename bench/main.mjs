@@ -20,12 +20,14 @@ import { promoting } from './promote.mjs'
 import { revoking } from './revoke.mjs'
 import { importing } from './import.mjs'
 import { syncing } from './sync.mjs'
+import { service } from './service.mjs'
 import { serving } from './serving.mjs'
 import { testing } from './testing.mjs'
 
 /** The parts, in the order in which they run. */
 const PARTS = {
   commands,
+  service,
   health,
   serving,
   bulk,

@@ -1,11 +1,11 @@
 /** The runtime of the OpenBao service, on a real engine. The paths have a space, a comma and a dollar sign. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, truncateSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { root } from '../../scripts/setup.mjs'
 import { writeDurably } from '../../src/base/system/private-files.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
@@ -15,6 +15,8 @@ import { startService, stopService } from '../../src/core/runtime/service/start.
 import { findServiceStore, readStoreRecord } from '../../src/core/runtime/service/store.ts'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
 import { bringDownService } from '../../src/features/lifecycle/down.ts'
+import { readStatus } from '../../src/features/monitor/status.ts'
+import { lookupSelf } from '../../src/vault/index.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 
 const HUB =
@@ -73,6 +75,18 @@ it('keeps one store and one server through interruptions, conflicts and losses',
   expect(() => compose('run', '--rm', 'openbao')).toThrow(
     expect.objectContaining({ stdout: expect.stringContaining('bolt file') }),
   )
+
+  // `status` and a session each find the container once. The clock stands still, so that a slow run does not ask again.
+  const [asked, program] = [join(home, 'asked'), execFileSync('which', ['docker'], { encoding: 'utf8' }).trim()]
+  writeFileSync(join(home, 'docker'), `#!/bin/sh\necho "$*" >> '${asked}'\nexec '${program}' "$@"`, { mode: 0o755 })
+  const processEnv = { ...env, PATH: `${home}:${env.PATH}` }
+  const watched = openHub({ hub: cwd, environment: 'dev', processEnv }, silent)
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now())
+  const { checks } = await readStatus(watched, { signal: AbortSignal.timeout(SLOW.timeout) })
+  await withVault({ hub: watched, observer: silent, readOnly: true, work: (_, client) => lookupSelf(client) })
+  clock.mockRestore()
+  expect(JSON.stringify(checks)).toContain('the plenum-machine role')
+  expect(readFileSync(asked, 'utf8').match(/^ps .*plenum\.store=/gm)).toHaveLength(2)
 
   // A read does not run the project's files.
   expect(await stopService(hub)).toBe(true)

@@ -2,35 +2,36 @@
 import type { Problem } from '../../base/findings/failure.ts'
 import { readRaftMembers } from '../../vault/index.ts'
 import { memberProblems } from '../cluster/members.ts'
-import { findCluster, type NodeState, problemsOfNodes, readNodeStates } from '../cluster/nodes.ts'
-import { endpointOf } from '../runtime/endpoint.ts'
+import { findCluster, type FoundCluster, type NodeState, problemsOfNodes, readNodeStates } from '../cluster/nodes.ts'
+import { type Endpoint, endpointOf } from '../runtime/endpoint.ts'
+import { localVaultOf } from '../runtime/local-vault.ts'
 import { silent } from '../runtime/observer.ts'
 import { isOnDemand } from '../runtime/on-demand.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
-import { findRunning } from '../runtime/running.ts'
 import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
 import { type Finding, note, type Outcome, problem } from './outcome.ts'
-import { usesEmbedded, usesService } from '../runtime/with-vault.ts'
-import { findRunningService } from '../runtime/service/running.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 
 interface ServerOutcome extends Outcome {
   /** 0 if the embedded server or the OpenBao service is stopped. */
   readonly nodeCount: number
   readonly isServing: boolean
+  /** The running OpenBao service, so that a session need not ask Docker again. */
+  readonly service: Endpoint | undefined
 }
 
-/**
- * Returns the state of each Vault node. The list is empty if the Vault on this machine is not running and VAULT_ADDR
- * is not set.
- */
-async function nodesOf(hub: OpenHub, signal: AbortSignal): Promise<NodeState[]> {
-  if (hub.target.kind === 'remote') return readNodeStates(await findCluster(hub, { observer: silent, signal }))
-  if (usesEmbedded(hub) && (await findRunning(hub.run)) === undefined) return []
-  const endpoint = usesService(hub) ? await findRunningService(hub) : await endpointOf(hub)
-  if (endpoint === undefined) return []
-  return readNodeStates({ endpoint, addresses: [endpoint.address], signal })
+/** How the `server` check names each local Vault. */
+const LABELS = { embedded: 'embedded', service: 'OpenBao service' } as const
+
+/** Returns undefined if the Vault on this machine is not running and VAULT_ADDR is not set. */
+async function findNodes(
+  hub: OpenHub,
+  signal: AbortSignal,
+): Promise<Pick<FoundCluster, 'endpoint' | 'addresses' | 'signal'> | undefined> {
+  if (hub.target.kind === 'remote') return findCluster(hub, { observer: silent, signal })
+  const endpoint = await (localVaultOf(hub)?.find(hub, signal) ?? endpointOf(hub))
+  return endpoint && { endpoint, addresses: [endpoint.address], signal }
 }
 
 const isRaft = (nodes: readonly NodeState[]): boolean => nodes.some(({ seal }) => seal?.storageType === 'raft')
@@ -44,14 +45,19 @@ function assessNodes(nodes: readonly NodeState[]): { problems: Problem[]; isServ
 }
 
 export async function checkServer(hub: OpenHub, signal: AbortSignal): Promise<ServerOutcome> {
-  const nodes = await nodesOf(hub, signal)
+  const found = await findNodes(hub, signal)
+  const nodes = found === undefined ? [] : await readNodeStates(found)
   const { problems, isServing } = assessNodes(nodes)
-  const stopped = `${LOCAL_VAULT[usesService(hub) ? 'service' : 'embedded']} is not running`
-  const notes = nodes.length === 0 ? [stopped] : problems.map(({ message }) => message)
+  const local = localVaultOf(hub)
+  const notes =
+    local && found === undefined
+      ? [`${LOCAL_VAULT[local.kind]} is not running`]
+      : problems.map(({ message }) => message)
   return {
     ...describeNodes(hub, nodes, problems),
     nodeCount: nodes.length,
     isServing,
+    service: found?.endpoint.kind === 'service' ? found.endpoint : undefined,
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),
       sample('plenum_cluster_problems', problems.length, { kind: 'nodes' }, notes),
@@ -63,7 +69,7 @@ export async function checkServer(hub: OpenHub, signal: AbortSignal): Promise<Se
 function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): Outcome {
   const [first] = nodes
   if (first === undefined) return { findings: [stoppedFinding(hub)] }
-  const local = usesService(hub) ? 'OpenBao service' : usesEmbedded(hub) ? 'embedded' : undefined
+  const local = localVaultOf(hub)
   if (problems.length > 0) {
     const found = problems.map(({ code, message, hint }) => {
       const text = message.replace(/^GET \S+: /, '')
@@ -75,11 +81,11 @@ function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: read
   }
   const { address } = nodes.find(({ state }) => state === 'active') ?? first
   if (nodes.length > 1) return { summary: `${nodes.length} nodes, unsealed, leader at ${address}`, findings: [] }
-  return { summary: local ? `${local}, running at ${address}` : `${address}, unsealed`, findings: [] }
+  return { summary: local ? `${LABELS[local.kind]}, running at ${address}` : `${address}, unsealed`, findings: [] }
 }
 
 function stoppedFinding(hub: OpenHub): Finding {
-  if (usesService(hub))
+  if (hub.target.kind === 'service')
     return problem('OpenBao service, stopped; Airflow cannot read from it', `run \`${commandLineFor('up', hub)}\``)
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
@@ -90,10 +96,11 @@ function stoppedFinding(hub: OpenHub): Finding {
 
 export async function checkMembers({ session }: CheckContext): Promise<Outcome> {
   const { endpoint, client, signal } = session
-  const nodes = await nodesOf(session, signal)
   // Raft members cannot be listed from within a namespace. The OpenBao service is its only member.
-  if (!isRaft(nodes) || endpoint.kind === 'service' || endpoint.namespace !== undefined)
-    return { summary: 'no raft members to list', findings: [], samples: [] }
+  const canList = endpoint.kind !== 'service' && endpoint.namespace === undefined
+  const found = canList ? await findNodes(session, signal) : undefined
+  const nodes = found === undefined ? [] : await readNodeStates(found)
+  if (!isRaft(nodes)) return { summary: 'no raft members to list', findings: [], samples: [] }
   const notes = memberProblems(nodes, await readRaftMembers(client, signal)).map(({ message }) => message)
   return {
     findings: notes.map((text) => problem(text, 'run `plenum cluster status`')),

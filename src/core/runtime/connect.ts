@@ -62,7 +62,7 @@ import { isReadable, requireCredentials, roleFiles, platformTokenHint } from './
 import { readSession, type SavedSession } from './saved-session.ts'
 import { machineCredentials, readSealKey } from './service/login.ts'
 import { MACHINE_LOGIN } from './service/names.ts'
-import { requirePublisher } from './service/running.ts'
+import { onConfirmedPort } from './service/running.ts'
 import { servicePaths } from './service/store.ts'
 import { sessionTokens } from './session-tokens.ts'
 import { helperTokens, lastHelperResult } from './token-helper.ts'
@@ -131,8 +131,8 @@ export function usesAppRole(hub: OpenHub, endpoint: Endpoint): boolean {
 }
 
 /** Returns whether the operator logs in with the OpenBao service's machine credential, which may do everything. */
-export function usesMachineLogin(hub: OpenHub, endpoint: Endpoint): boolean {
-  return endpoint.kind === 'service' && loginSource(hub, endpoint) === 'embedded'
+export function usesMachineLogin(hub: OpenHub, endpoint: Endpoint, env?: NodeJS.ProcessEnv): boolean {
+  return endpoint.kind === 'service' && loginSource(hub, endpoint, env) === 'embedded'
 }
 
 /** Returns whether `connect` uses the job's own role rather than the operator's credentials. */
@@ -213,7 +213,22 @@ export function jobRoleTokens(hub: OpenHub, job: Job, endpoint: Endpoint): Token
       return current().secretId
     },
   })
-  return guarded(hub, endpoint, fromFiles(hub, files, tokens), { role: { name, files }, acceptUnknown: job === 'sync' })
+  const check = { role: { name, files }, acceptUnknown: job === 'sync' }
+  return guarded(hub, endpoint, asOutage(onConfirmedPort(hub, endpoint, fromFiles(hub, files, tokens))), check)
+}
+
+/** Reports a stopped service or Docker as an unreachable Vault, because a job waits for that instead of exiting. */
+function asOutage(tokens: TokenProvider): TokenProvider {
+  return {
+    invalidate: (used) => tokens.invalidate(used),
+    token: (transport) =>
+      tokens.token(transport).catch((cause: unknown) => {
+        if (!(cause instanceof CommandError && ['service-not-running', 'service-unavailable'].includes(cause.code)))
+          throw cause
+        const call = { method: 'POST', path: `auth/${AUTH_MOUNT}/login`, address: transport.address } as const
+        throw Object.assign(new VaultError('vault-unreachable', cause.message, call, { cause }), { hint: cause.hint })
+      }),
+  }
 }
 
 /**
@@ -254,9 +269,11 @@ function operatorTokens(hub: OpenHub, as: 'operator' | Job, endpoint: Endpoint, 
   if (token !== undefined) return own(staticToken(token))
   const session = sessionFor(hub, as, endpoint)
   if (session !== undefined) return own(sessionTokens(hub, endpoint, session))
-  const { kind, storeId, address } = endpoint
+  const { kind, storeId } = endpoint
   if (storeId !== undefined)
-    return kind === 'service' ? serviceTokens(hub, storeId, address) : embeddedTokens(hub, storeId)
+    return kind === 'service'
+      ? onConfirmedPort(hub, endpoint, machineTokens(readSealKey(servicePaths(hub.config, storeId))))
+      : embeddedTokens(hub, storeId)
   const { target } = hub
   if (target.kind !== 'remote' || target.auth.kind === 'ambient') return own(vaultLoginTokens(hub.env, endpoint, hub))
   const { auth } = target
@@ -303,19 +320,6 @@ function appRoleTokens({ roleId, secretId }: Credentials, refusalFolder?: string
 /** Logs in to a compose service's store. Use it only on a server that this command has started. */
 export function machineTokens(sealKey: Sensitive<string>): TokenProvider {
   return appRoleToken({ mount: MACHINE_LOGIN, ...machineCredentials(sealKey), now: Date.now })
-}
-
-/** Asks Docker before every login, because another program can take the port while a long command runs. */
-function serviceTokens(hub: OpenHub, storeId: string, address: string): TokenProvider {
-  const tokens = machineTokens(readSealKey(servicePaths(hub.config, storeId)))
-  return {
-    invalidate: (used) => tokens.invalidate(used),
-    token: (transport) =>
-      tokens.token({
-        address,
-        login: (...request) => requirePublisher(hub, storeId, address).then(() => transport.login(...request)),
-      }),
-  }
 }
 
 function embeddedTokens(hub: OpenHub, storeId: string): TokenProvider {

@@ -22,7 +22,7 @@ import {
 } from '../../server/index.ts'
 import { createChildToken, revokeSelf, saveSnapshot, staticToken, VaultClient } from '../../vault/index.ts'
 import { listenForContainers } from './container-listener.ts'
-import { checkStore, rememberStore } from './missing-store.ts'
+import { checkEmbeddedStore, rememberStore } from './missing-store.ts'
 import { type OpenHub, runOf } from './open-hub.ts'
 import { dropOtherCredentials } from './other-credentials.ts'
 import type { RunFolder } from './run-folder.ts'
@@ -59,7 +59,7 @@ export async function startEmbedded(
   listen?: string,
 ): Promise<Embedded> {
   const { run, environment } = hub
-  checkStore(hub, observer)
+  checkEmbeddedStore(hub, observer)
   prepareHome(hub)
   ensureStoresFile(run.data, hub.stores)
   let firstToken: Sensitive<string> | undefined
@@ -157,9 +157,9 @@ export async function serveInMemoryCopy(
   hub: OpenHub,
   observer: Observer,
 ): Promise<Pick<Embedded, 'endpoint' | 'asRoot' | 'close'>> {
-  checkStore(hub, observer)
   // A service without a store is empty, even if the environment once had an embedded store.
   if (hub.target.kind === 'service') return openInMemory(hub, { content: [], audit: hub.run, observer })
+  checkEmbeddedStore(hub, observer)
   const own = await readStored(hub.run.vault)
   if (own.length > 0 || !sharesFirst(hub)) return openInMemory(hub, { content: own, audit: hub.run, observer })
   const first = firstRun(hub)

@@ -18,6 +18,11 @@ export interface Endpoint {
   readonly storeId: string | undefined
   /** The embedded server's endpoint for containers, if it listens for them. */
   readonly containers?: ContainerEndpoint | undefined
+  /**
+   * For the compose service: returns true if Docker confirmed the port moments ago, and no login has relied on that
+   * yet. Otherwise, or if this is absent, a login asks Docker again.
+   */
+  readonly takeConfirmation?: (() => boolean) | undefined
   readonly namespace: string | undefined
   /** The absolute path of the CA certificate (PEM), for Airflow's settings. */
   readonly caCertFile: string | undefined

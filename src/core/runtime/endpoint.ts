@@ -47,7 +47,11 @@ export const DEFAULT_ADDRESS = 'http://127.0.0.1:8200'
 
 /** @throws {CommandError} if the embedded server is not running, or the user does not accept the address. */
 export async function endpointOf(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env.all()): Promise<Endpoint> {
-  const endpoint = await locateVault(hub, env)
+  return afterConsent(hub, await locateVault(hub, env))
+}
+
+/** Returns the endpoint once credentials may be sent to it. @throws {CommandError} */
+export async function afterConsent(hub: OpenHub, endpoint: Endpoint): Promise<Endpoint> {
   if (endpoint.kind === 'service') return endpoint
   const { address, storeId, source, connection } = endpoint
   const { otherAddresses = [] } = connection
@@ -83,7 +87,7 @@ export async function locateVault(hub: OpenHub, env: NodeJS.ProcessEnv = hub.env
   }
   if (target.kind === 'service' && vault.address === undefined) {
     const running = await findRunningService(hub)
-    if (running === undefined) throw notRunning(hub)
+    if (running === undefined) throw serviceNotRunning(hub)
     return running
   }
   const declared = target.kind === 'remote' ? target : undefined
@@ -216,7 +220,6 @@ function requireUrl(address: string, source: string): void {
 }
 
 export function notRunning(hub: OpenHub): CommandError {
-  if (hub.target.kind === 'service') return serviceNotRunning(hub)
   const { name } = hub.hub
   const whose = hub.environment === hub.stores.first ? name : `${name} for ${hub.environment}`
   return new CommandError('embedded-not-running', `the embedded server of ${whose} is not running`, {

@@ -14,7 +14,6 @@ import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } f
 import { type Observer, warn } from './observer.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 import { runFolder, runPath } from './run-folder.ts'
-import { checkServiceStore, findServiceLoss } from './service/problems.ts'
 import { hasStore, locateStores, requireStoreConsent, updateStoreConsent } from './store-location.ts'
 import { findStores } from './stores.ts'
 
@@ -34,16 +33,8 @@ type StoreHub = Pick<OpenHub, 'hub' | 'environment' | 'config' | 'run'>
  * Describes the missing store. Returns undefined if the environment's store exists or never existed on this machine.
  * Writes nothing.
  */
-export function findMissingStore(open: OpenHub): MissingStore | undefined {
+export function findEmbeddedLoss(open: OpenHub): MissingStore | undefined {
   const { hub, environment, target, run, config } = open
-  const loss = target.kind === 'service' ? findServiceLoss(open) : undefined
-  if (loss !== undefined)
-    return {
-      code: 'store-vanished',
-      ...loss,
-      lost: hub.entries.filter(isOnlyInStore).map(({ id }) => id),
-      isError: true,
-    }
   if (target.kind !== 'embedded' || hasStore(run.home) || locateStores(open).kind === 'untrusted') return undefined
   const records = keysOf(open).flatMap((key) => recordOf(open, key) ?? [])
   const known = records.filter(({ stores }) => Object.hasOwn(stores, environment))
@@ -95,7 +86,7 @@ export function findMissingStore(open: OpenHub): MissingStore | undefined {
   }
 }
 
-function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
+export function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
   const isKept = [...fields.values()].some(({ kind }) => kind === 'generate' || kind === 'prompt' || kind === 'vault')
   return external || rotate !== undefined || isKept
 }
@@ -105,8 +96,7 @@ function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): boolean {
  * store.
  * @throws {CommandError}
  */
-export function checkStore(open: OpenHub, observer: Observer): void {
-  if (open.target.kind === 'service') return checkServiceStore(open)
+export function checkEmbeddedStore(open: OpenHub, observer: Observer): void {
   requireStoreConsent(open)
   const location = locateStores(open)
   if (location.kind === 'unmoved')
@@ -116,7 +106,7 @@ export function checkStore(open: OpenHub, observer: Observer): void {
       'run `plenum init` to move the data out of the work tree',
       'store-unmoved',
     )
-  const missing = findMissingStore(open)
+  const missing = findEmbeddedLoss(open)
   if (missing === undefined) return
   const { code, message, hint, lost, isError } = missing
   if (isError) throw new CommandError(code, message, { hint })

@@ -1,45 +1,21 @@
-/**
- * Runs a function that needs the hub's Vault. If the embedded server is stopped, it is started for the duration of the
- * call. A read-only function gets an in-memory copy of the store instead, so no port is opened. For the compose service,
- * see service/start.ts.
- */
-import { existsSync } from 'node:fs'
-import { CommandError } from '../../base/findings/failure.ts'
+/** Runs a function that needs the hub's Vault. A Vault on this machine is held for the duration of the call. */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
-import { addressAt, atAnyPort, settlePort } from './ports.ts'
 import { findRunning } from './running.ts'
 import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
 import { type Observer, warn } from './observer.ts'
 import { isOnDemand } from './on-demand.ts'
-import { connect, type Job, loginSource, usesOwnRole } from './connect.ts'
-import { checkStore, findMissingStore } from './missing-store.ts'
-import { findServiceStore } from './service/store.ts'
+import { connect, type Job, usesMachineLogin, usesOwnRole } from './connect.ts'
 import { requireStoreConsent } from './store-location.ts'
-import { asTemporary } from './temporary-server.ts'
-import { inTurn, isOthersTurn } from './turn.ts'
+import { localVaultOf } from './local-vault.ts'
+import type { HoldOptions } from './local-vault-type.ts'
 import { hasWritten, noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
 import { refreshEnvFiles } from '../env-files/refresh.ts'
 
-export interface VaultWork<T> {
-  readonly hub: OpenHub
-  /** The port to use if the embedded server must be started. Default: its previous port, if that is free. */
-  readonly port?: number | undefined
-  readonly observer: Observer
-  /** Cancels waiting for another command that is using a stopped server's store. */
-  readonly signal?: AbortSignal | undefined
-  /**
-   * By default, Plenum creates an empty embedded store if none exists. With `always`, a missing store is an error.
-   * `unless-new` is like `always`, except for a new hub: one that `plenum init` created and that has no remote Vault.
-   */
-  readonly needsStore?: 'always' | 'unless-new' | undefined
-  /** Set if the work does not write to Vault. Default false. */
-  readonly readOnly?: boolean | undefined
-  /** How strictly the environment is checked. Default: `read` with `readOnly`, otherwise `write`. */
-  readonly intent?: Intent | undefined
+export interface VaultWork<T> extends HoldOptions {
   /** A running Vault that the caller has already located. */
   readonly endpoint?: Endpoint | undefined
   /** Runs before `work`, if this command started the embedded server or writes with the service's machine login. */
@@ -54,67 +30,36 @@ export interface VaultWork<T> {
 }
 
 export async function withVault<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, observer, env, readOnly = false } = options
+  const { hub, env, as, intent, prepare, readOnly = false } = options
   // `onlyToken` means that Plenum is acting for another user. Never start a server in that case, because `work` would
   // run with a root token instead of the user's token.
   if (hub.onlyToken !== undefined || options.endpoint !== undefined) return onRunning(options)
-  if (usesService(hub, env)) return onService(options)
-  // If another command holds the store's lock, that command may stop the server at any moment. Do not rely on the
-  // server in that case.
-  const isServed = !usesEmbedded(hub, env) || (!isOthersTurn(hub) && !(await mustStart(options)))
-  if (isServed) return onRunning(options)
-  if (!isOthersTurn(hub)) requireStore(options)
-  if (readOnly) return onStarted(options)
-  // Check for a missing store before taking the lock, because taking the lock recreates the store's parent folders.
-  if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
-  return inTurn(hub, options, async () => ((await mustStart(options)) ? onStarted(options) : onRunning(options)))
+  const local = localVaultOf(hub, env)
+  if (local === undefined) return onRunning(options)
+  return local.hold(options, async (endpoint, root) => {
+    if (root !== undefined) {
+      await prepare?.(root)
+      return doWork(options, endpoint, root)
+    }
+    const work: VaultWork<T>['work'] = async (_, client) => {
+      const writes = !readOnly && intent !== 'read'
+      if (writes && as === undefined && usesMachineLogin(hub, endpoint, env)) await prepare?.(client)
+      return options.work(endpoint, client)
+    }
+    return onRunning({ ...options, endpoint, work })
+  })
 }
 
-/**
- * Returns whether the command uses the embedded server. If VAULT_ADDR is set, every command except `up` uses that Vault
- * instead.
- */
-export function usesEmbedded(hub: OpenHub, { VAULT_ADDR = '' }: NodeJS.ProcessEnv = hub.env.all()): boolean {
-  return hub.target.kind === 'embedded' && VAULT_ADDR === ''
+export function usesEmbedded(hub: OpenHub): boolean {
+  return localVaultOf(hub)?.kind === 'embedded'
 }
 
-/** Like `usesEmbedded`, for the compose service. */
-export function usesService(hub: OpenHub, { VAULT_ADDR = '' }: NodeJS.ProcessEnv = hub.env.all()): boolean {
-  return hub.target.kind === 'service' && VAULT_ADDR === ''
+export function usesService(hub: OpenHub): boolean {
+  return localVaultOf(hub)?.kind === 'service'
 }
 
 export function usesLocalVault(hub: OpenHub): boolean {
-  return usesEmbedded(hub) || usesService(hub)
-}
-
-async function onService<T>(options: VaultWork<T>): Promise<T> {
-  const { hub, observer, signal, needsStore, as, env } = options
-  const readOnly = options.readOnly === true || options.intent === 'read'
-  checkStore(hub, observer)
-  if (findServiceStore(hub) === undefined) {
-    const hasRemote = [...hub.hub.environments.values()].some(({ kind }) => kind === 'remote')
-    const isRequired = needsStore === 'always' || (needsStore === 'unless-new' && hasRemote)
-    if (isRequired && !isOthersTurn(hub)) throw notRunning(hub)
-    if (readOnly) return onStarted({ ...options, readOnly })
-  }
-  const work: VaultWork<T>['work'] = async (endpoint, client) => {
-    if (!readOnly && as === undefined && loginSource(hub, endpoint, env) === 'embedded') await options.prepare?.(client)
-    return options.work(endpoint, client)
-  }
-  const { withService } = await import('./service/start.ts')
-  return withService(hub, { observer, signal, readOnly }, (endpoint) => onRunning({ ...options, endpoint, work }))
-}
-
-async function onStarted<T>(options: VaultWork<T>): Promise<T> {
-  const embedded = await start(options)
-  try {
-    return await embedded.asRoot(async (client) => {
-      await options.prepare?.(client)
-      return doWork(options, embedded.endpoint, client)
-    })
-  } finally {
-    await embedded.close()
-  }
+  return localVaultOf(hub) !== undefined
 }
 
 async function onRunning<T>(options: VaultWork<T>): Promise<T> {
@@ -149,24 +94,6 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
 }
 
 /**
- * Throws if `needsStore` is set and the embedded store does not exist. This catches a pipeline that forgot `-e`, which
- * would otherwise succeed against a new, empty store that nobody reads.
- */
-function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknown>, 'work'>): void {
-  if (needsStore === undefined || existsSync(open.run.vault) || open.environment !== open.stores.first) return
-  const isNamed = open.hub.store !== undefined
-  const others = [...open.hub.environments].filter(([, { kind }]) => kind === 'remote').map(([name]) => `-e ${name}`)
-  if (needsStore === 'unless-new' && isNamed && others.length === 0) return
-  checkStore(open, observer)
-  const { message, hint } = notRunning(open)
-  const hints = [
-    isNamed ? 'nothing is stored on this machine yet: start with `plenum add`, `plenum run` or `plenum up`' : hint,
-    ...(others.length === 0 ? [] : [`to use another environment, pass ${others.join(' or ')}`]),
-  ]
-  throw new CommandError('embedded-not-running', message, { hint: hints.join('\n') })
-}
-
-/**
  * Checks that the embedded server is running. A stopped server is an error, or a warning if the server normally starts
  * on demand.
  *
@@ -176,7 +103,7 @@ function requireStore({ hub: open, needsStore, observer }: Omit<VaultWork<unknow
  */
 export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
   if (usesService(hub)) await endpointOf(hub)
-  if (!(await mustStart({ hub }))) return
+  if (!usesEmbedded(hub) || (await findRunning(hub.run)) !== undefined) return
   requireStoreConsent(hub)
   if (!isOnDemand(hub)) throw notRunning(hub)
   warn(
@@ -184,17 +111,4 @@ export async function checkServing(hub: OpenHub, observer: Observer): Promise<vo
     'the embedded server is not running, so Plenum is checking its data on disk instead',
     'Airflow can read secrets only while `plenum run` or `plenum up` is running the server',
   )
-}
-
-async function start({ hub, port, observer, readOnly = false }: Omit<VaultWork<unknown>, 'work'>) {
-  const { serveInMemoryCopy, startEmbedded } = await import('./embedded.ts')
-  if (readOnly) return serveInMemoryCopy(hub, observer)
-  const usual = await settlePort(hub, undefined, observer)
-  const startAt = async (at: number) => asTemporary(hub, await startEmbedded(hub, at, observer))
-  const embedded = await (port === undefined ? atAnyPort(usual, startAt) : startAt(port))
-  return { ...embedded, endpoint: { ...embedded.endpoint, airflowAddress: addressAt(usual) } }
-}
-
-async function mustStart({ hub, env }: Pick<VaultWork<unknown>, 'hub' | 'env'>): Promise<boolean> {
-  return usesEmbedded(hub, env) && (await findRunning(hub.run)) === undefined
 }

@@ -8,7 +8,7 @@ import { writePrivateFile } from '../../base/system/private-files.ts'
 import { realPath } from '../../base/system/programs.ts'
 import { locateInHub } from '../../core/apply/locate.ts'
 import { isWithoutMount } from '../../core/records/vault-record.ts'
-import { findMissingStore, forgetStore } from '../../core/runtime/missing-store.ts'
+import { findEmbeddedLoss, forgetStore } from '../../core/runtime/missing-store.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
@@ -98,7 +98,7 @@ export function findUnmoved(hub: OpenHub, project: Project): OldKind | undefined
 export function hadOtherStore(hub: OpenHub, project: Project): boolean {
   return (
     findServiceStore(hub)?.isReplacement === true ||
-    findMissingStore(asEmbedded(hub)) !== undefined ||
+    findEmbeddedLoss(asEmbedded(hub)) !== undefined ||
     findUnmoved(hub, project) !== undefined
   )
 }

@@ -5,7 +5,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import type { Credentials } from '../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { findMissingStore } from '../../core/runtime/missing-store.ts'
+import { localVaultOf } from '../../core/runtime/local-vault.ts'
 import { usesService } from '../../core/runtime/with-vault.ts'
 import type { BackupKeys } from './keys.ts'
 import { choicesOf, ambiguityReason, ofLatestServer, originNoun } from './model/choice.ts'
@@ -177,7 +177,7 @@ async function narrowToOneCluster(
   // The service's key identifies its store even if the data is gone.
   const digest = usesService(hub) ? keyDigestOf(options.seal ?? serviceKeyFile(hub)) : undefined
   const keyed = all.filter(({ keyDigest }) => digest !== undefined && keyDigest === digest)
-  if (keyed.length > 0 && (options.seal !== undefined || findMissingStore(hub) !== undefined)) return keyed
+  if (keyed.length > 0 && (options.seal !== undefined || localVaultOf(hub)?.findLoss(hub) !== undefined)) return keyed
   const running = await readOrigin(hub, options)
   const own = all.filter(({ origin }) => origin === running.value)
   const noun = originNoun(all[0])

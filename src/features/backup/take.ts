@@ -13,7 +13,7 @@ import { againAfterLostAnswer, sealStatus } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { checkStore } from '../../core/runtime/missing-store.ts'
+import { localVaultOf } from '../../core/runtime/local-vault.ts'
 import { commandLineFor, embeddedOf, type OpenHub, runOf } from '../../core/runtime/open-hub.ts'
 import { readPort } from '../../core/runtime/ports.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
@@ -125,7 +125,7 @@ async function withNewBackup<T>(
   const { keep = 30, proveEvery = 7 } = options
   const recipients = await recipientsOf(options)
   const place = placeOf(hub, options)
-  if (usesLocalVault(hub)) checkStore(hub, options.observer)
+  localVaultOf(hub)?.checkStore(hub, options.observer)
   if (lacksLocalStore(hub))
     throw noLocalStore(
       hub,

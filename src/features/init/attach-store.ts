@@ -2,7 +2,7 @@
  * Handles `plenum init` in a folder that already has a plenum.yaml. Connects the folder to the store (the embedded
  * server's data folder) that plenum.yaml names.
  */
-import { findMissingStore, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
+import { findEmbeddedLoss, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
 import {
   embeddedOf,
@@ -50,7 +50,7 @@ export async function attachStore(found: FoundHub, options: AttachOptions): Prom
   }
   if (options.newStore === true) {
     const hub = open(options.environment)
-    if (findMissingStore(hub) !== undefined) {
+    if (findEmbeddedLoss(hub) !== undefined) {
       if (!dryRun) forgetStore(hub)
       return { outcome: 'reset' }
     }

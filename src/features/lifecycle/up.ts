@@ -6,7 +6,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { ResolvedEntry } from '../../hub/index.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { containerAddress } from '../../core/runtime/container-listener.ts'
-import { checkStore, findMissingStore, rememberStore } from '../../core/runtime/missing-store.ts'
+import { checkEmbeddedStore, findEmbeddedLoss, rememberStore } from '../../core/runtime/missing-store.ts'
 import { forgetStarter } from '../../core/runtime/on-demand.ts'
 import { type PreparationPreview, prepareHub, previewPreparation, prepareOwnHub } from './prepare-hub.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -156,7 +156,7 @@ export async function bringUpHere(
   const own = hub.target.containers === true ? await portFor(hub, port) : port
   const listen = await containerAddress(hub.target, own)
   // If the store is missing, fail before `inTurn` creates empty folders in its place.
-  if (findMissingStore(hub)?.isError === true) checkStore(hub, observer)
+  if (findEmbeddedLoss(hub)?.isError === true) checkEmbeddedStore(hub, observer)
   // `plenum ui` may have the store open, but closes the store when another command is waiting.
   const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))
   try {

@@ -24,7 +24,7 @@ import {
 import { type LoginTarget, revokeToken, sessionOf } from '../../core/runtime/new-session.ts'
 import { lookupSelf, noToken, sealStatus, staticToken, type TokenInfo, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { servingEndpoint } from '../../core/runtime/serving-endpoint.ts'
+import { servingEndpoint } from '../../core/runtime/local-vault.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 
 export interface LoginOptions extends OperationOptions {

@@ -5,7 +5,7 @@ import { connect, loginSource } from '../../core/runtime/connect.ts'
 import { type Identity, identify, SOURCES } from '../../core/runtime/identity.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { servingEndpoint } from '../../core/runtime/serving-endpoint.ts'
+import { servingEndpoint } from '../../core/runtime/local-vault.ts'
 import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
 import { lastHelperResult } from '../../core/runtime/token-helper.ts'
 

@@ -10,7 +10,7 @@ import { spanText } from '../../base/text/span.ts'
 import { note, notChecked, type Outcome, problem, problemsOf } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
-import { findMissingStore } from '../../core/runtime/missing-store.ts'
+import { localVaultOf } from '../../core/runtime/local-vault.ts'
 import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { hasStore, requireStoreConsent } from '../../core/runtime/store-location.ts'
@@ -48,12 +48,12 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
   const done = new Map<CheckName, Outcome>()
   let step: keyof typeof AFTER_FAILURE = 'server'
   try {
-    const nodes = await checkServer(hub, signal)
+    const { service, ...nodes } = await checkServer(hub, signal)
     const server = { ...nodes, findings: [...nodes.findings, ...findBrokenUnits(hub)] }
     const isStopped = server.nodeCount === 0
     const isService = hub.target.kind === 'service'
     if (isStopped && !isService) requireStoreConsent(hub)
-    const missing = isStopped ? findMissingStore(hub) : undefined
+    const missing = isStopped ? localVaultOf(hub)?.findLoss(hub) : undefined
     if (missing !== undefined) {
       done.set('server', { findings: [problem(missing.message, missing.hint)] })
       return reportOf(hub, done, `${LOCAL_VAULT[isService ? 'service' : 'embedded']}'s data is missing`)
@@ -73,6 +73,7 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
     if (hasLogin) step = 'login'
     await withVault({
       hub,
+      endpoint: service,
       observer: silent,
       readOnly: true,
       async work(endpoint, client) {

@@ -19,7 +19,7 @@ import { checkVault, withVault } from '../../core/runtime/with-vault.ts'
 import type { SyncOptions } from './options.ts'
 import { Session } from './session.ts'
 import { connect } from '../../core/runtime/connect.ts'
-import { servingEndpoint } from '../../core/runtime/serving-endpoint.ts'
+import { servingEndpoint } from '../../core/runtime/local-vault.ts'
 
 export interface SyncCall extends OperationOptions {
   readonly options: SyncOptions & HubOptions

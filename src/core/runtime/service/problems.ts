@@ -1,12 +1,12 @@
 /** Detects that a folder's store is missing or belongs to another folder, so that no empty store takes its place. */
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import * as z from 'zod'
 import { CommandError } from '../../../base/findings/failure.ts'
-import { parseRecord } from '../../../base/json/record.ts'
-import { realPath } from '../../../base/system/programs.ts'
+import { fieldsIn, parseRecord } from '../../../base/json/record.ts'
 import { readStoredFile } from '../../../base/text/index.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
+import { realPath } from '../../../base/system/programs.ts'
+import { isOnlyInStore, type MissingStore } from '../missing-store.ts'
 import { commandLineFor, type OpenHub } from '../open-hub.ts'
 import { DATA_FILES } from './definition.ts'
 import { storeInServiceFile } from './files.ts'
@@ -23,7 +23,7 @@ import {
 export function checkServiceStore(hub: OpenHub): void {
   requireOwnStore(hub)
   const loss = findServiceLoss(hub)
-  if (loss !== undefined) throw new CommandError('store-vanished', loss.message, { hint: loss.hint })
+  if (loss !== undefined) throw new CommandError(loss.code, loss.message, { hint: loss.hint })
 }
 
 /** @throws {CommandError} if the folder was moved or copied, and the user has not decided about its store */
@@ -62,7 +62,7 @@ export function describeOthersStore(record: StoreRecord): string {
 }
 
 /** Describes what is missing of a store that this folder had. */
-export function findServiceLoss(hub: OpenHub): { readonly message: string; readonly hint: string } | undefined {
+export function findServiceLoss(hub: OpenHub): MissingStore | undefined {
   const record = readStoreRecord(hub)
   const id = record?.id ?? storeInServiceFile(hub)
   if (id === undefined || record?.state === 'new' || findOthersStore(hub) !== undefined) return undefined
@@ -74,6 +74,7 @@ export function findServiceLoss(hub: OpenHub): { readonly message: string; reado
   const restore = (from: string): string =>
     `to restore a backup, run \`${commandLineFor('backup restore', hub)} --from ${shellQuote(from)} --identity KEY_FILE --overwrite\``
   return {
+    code: 'store-vanished',
     message: `the ${what} of the store for ${hub.environment} is missing from ${where}`,
     hint: [
       'if you changed HOME, XDG_CONFIG_HOME or XDG_DATA_HOME, change it back',
@@ -81,6 +82,8 @@ export function findServiceLoss(hub: OpenHub): { readonly message: string; reado
       ...backupLocations(hub).map(restore),
       startOver(hub),
     ].join('\n'),
+    lost: hub.hub.entries.filter(isOnlyInStore).map((entry) => entry.id),
+    isError: true,
   }
 }
 
@@ -88,13 +91,14 @@ export function hasContent(file: string): boolean {
   return (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0
 }
 
-const DESTINATIONS = z.object({ destinations: z.array(z.object({ address: z.string() })).min(1) })
-
 /** Reads the file of core/backups/known-destinations.ts, which this layer cannot import. */
 function backupLocations(hub: OpenHub): string[] {
   const file = join(serviceRecords(hub), `destinations.${hub.environment}.json`)
-  const known = existsSync(file) ? DESTINATIONS.safeParse(parseRecord(readStoredFile(file).toString())).data : undefined
-  return known?.destinations.map(({ address }) => address) ?? ['LOCATION']
+  const known = existsSync(file) ? parseRecord(readStoredFile(file).toString())?.['destinations'] : undefined
+  const addresses = (Array.isArray(known) ? known : [])
+    .map((one) => fieldsIn(one)['address'])
+    .filter((address) => typeof address === 'string')
+  return addresses.length > 0 ? addresses : ['LOCATION']
 }
 
 function startOver(hub: OpenHub): string {

@@ -1,8 +1,13 @@
-/** Finds the running service. Starts nothing, and sends no credential. */
+/**
+ * Finds the running service. Starts nothing, and sends no credential.
+ *
+ * Invariant: Docker confirms that the store's container holds the port before the first credential is sent, and before
+ * each later login of the operator or a job. Another program can take the port while a long command runs.
+ */
 import { CommandError } from '../../../base/findings/failure.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
-import { health, newPace, noToken, VaultClient, VaultError } from '../../../vault/index.ts'
+import { health, newPace, noToken, type TokenProvider, VaultClient, VaultError } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
 import type { Endpoint } from '../endpoint-type.ts'
 import { commandLineFor, type OpenHub } from '../open-hub.ts'
@@ -18,6 +23,8 @@ import { findServiceStore, readStoreRecord, type ServiceStore, writeStoreRecord 
 /** Generous, because the service may be starting together with Airflow. */
 export const START_MS = 90_000
 const REQUEST_MS = 15_000
+/** How old Docker's answer may be at the first login. A command that waited for the user in between asks again. */
+const CONFIRMED_MS = 1000
 
 /** Returns the store's endpoint without checking what listens there. */
 export function serviceEndpoint({ id, port, caFile }: ServiceStore): Endpoint {
@@ -47,7 +54,7 @@ export async function findRunningService(hub: OpenHub, signal?: AbortSignal): Pr
   const look = async () => {
     const container = await findPublisher(docker, store)
     if (container === undefined || (container.isTemporary && !isOwnTurn(hub))) return undefined
-    return { ...container, state: await serverState(store) }
+    return { ...container, takeConfirmation: newConfirmation(), state: await serverState(store) }
   }
   const found = await waitUntil(
     { waitMs: START_MS, intervalMs: 200, signal },
@@ -66,7 +73,18 @@ export async function findRunningService(hub: OpenHub, signal?: AbortSignal): Pr
     JSON.stringify(record.project) !== JSON.stringify(found.project)
   )
     writeStoreRecord(hub.config, { ...record, project: found.project })
-  return serviceEndpoint(store)
+  return { ...serviceEndpoint(store), takeConfirmation: found.takeConfirmation }
+}
+
+/** Uses the wall clock, because the monotonic one stops while the machine sleeps. */
+function newConfirmation(): () => boolean {
+  const confirmedAt = Date.now()
+  let isTaken = false
+  return () => {
+    if (isTaken) return false
+    isTaken = true
+    return Math.abs(Date.now() - confirmedAt) < CONFIRMED_MS
+  }
 }
 
 export type ServerState = 'unreachable' | 'uninitialised' | 'sealed' | 'starting' | 'active'
@@ -83,11 +101,21 @@ export async function serverState({ port }: ServiceStore): Promise<ServerState> 
   }
 }
 
-/** @throws {CommandError} unless Docker confirms that the store's container publishes the port of `address` */
-export async function requirePublisher(hub: OpenHub, id: string, address: string): Promise<void> {
+/** Makes each login to the service fail unless Docker confirms the port. Changes nothing for another Vault. */
+export function onConfirmedPort(hub: OpenHub, endpoint: Endpoint, tokens: TokenProvider): TokenProvider {
+  const { kind, storeId: id, address, takeConfirmation } = endpoint
+  if (kind !== 'service') return tokens
   const port = Number(new URL(address).port || 80)
-  if (address !== addressAt(port) || (await findPublisher(dockerOf(hub), { id, port })) === undefined)
-    throw serviceNotRunning(hub)
+  const confirm = async (): Promise<void> => {
+    if (id === undefined || address !== addressAt(port)) throw serviceNotRunning(hub)
+    if (takeConfirmation?.() === true) return
+    if ((await findPublisher(dockerOf(hub), { id, port })) === undefined) throw serviceNotRunning(hub)
+  }
+  return {
+    invalidate: (used) => tokens.invalidate(used),
+    token: (transport) =>
+      tokens.token({ address, login: (...request) => confirm().then(() => transport.login(...request)) }),
+  }
 }
 
 export function serviceNotRunning(hub: OpenHub): CommandError {

@@ -9,6 +9,8 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
@@ -27,8 +29,8 @@ import { serviceFileOf, writeServiceFile } from './files.ts'
 import { machineCredentials } from './login.ts'
 import { unusedPort } from './port.ts'
 import { checkServiceStore, findServiceLoss } from './problems.ts'
-import { serviceEndpoint } from './running.ts'
-import { findServiceStore, serviceRecords, type ServiceStore, writeStoreRecord } from './store.ts'
+import { findRunningService, serviceEndpoint } from './running.ts'
+import { findServiceStore, readStoreRecord, serviceRecords, type ServiceStore, writeStoreRecord } from './store.ts'
 
 const HUB =
   'version: 1\nhub: shop\nairflow: { version: "3.3", provider: "4.8" }\nenvironments: { dev: { vault: service } }\nprojects: { a: {} }\n'
@@ -132,6 +134,21 @@ it('opens a store of format 1, and refuses another format', () => {
 })
 
 it.each([
+  { id: '../other' },
+  { port: 0 },
+  { port: '8200' },
+  { state: 'gone' },
+  { isReplacement: null },
+  { file: undefined },
+  { project: null },
+  { project: { folder: '/a', files: [1] } },
+])('refuses a record with %o', (fields) => {
+  const other = open('other')
+  writeDurably(join(serviceRecords(other), 'store.json'), JSON.stringify({ ...readStoreRecord(hub), ...fields }))
+  expect(() => findServiceStore(other)).toThrow(coded('stores-unreadable'))
+})
+
+it.each([
   ['running', 0, 1],
   ['running', 1, 0],
   ['restarting', 0, 0],
@@ -143,6 +160,52 @@ it.each([
     tokensFor(hub, { as: 'operator', endpoint }).token({ address: endpoint.address, login }),
   ).rejects.toThrow(/refused|not running/)
   expect(login).toHaveBeenCalledTimes(logins)
+})
+
+describe.each([
+  ['operator', 'service-not-running'],
+  ['sync', 'vault-unreachable'],
+] as const)('after the service was found, a login as %s', (as, refusal) => {
+  const asked = () => readFileSync(at('asked'), 'utf8').length
+  beforeEach(async () => {
+    const health = JSON.stringify({ initialized: true, sealed: false, standby: false, version: '2.4.0' })
+    const server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(health))
+    await once(server.listen(store.port, '127.0.0.1'), 'listening')
+    for (const name of ['node.pem', 'node.key']) writeDurably(join(store.server, name), 'x')
+    for (const name of ['role_id', 'secret_id'])
+      writeDurably(join(hub.run.credentials('dev', 'sync').folder, name), 'x')
+    const container = JSON.stringify({ state: 'running', ports: `127.0.0.1:${store.port}->8210/tcp` })
+    fakeDocker(`echo >> '${at('asked')}'; echo '${container}'`)
+    vi.useFakeTimers({ toFake: ['Date'] })
+    return () => {
+      vi.useRealTimers()
+      server.close()
+    }
+  })
+
+  /** Returns a function that logs in. It rejects with `sent` if the credential went to the port. */
+  async function find() {
+    const endpoint = await findRunningService(hub)
+    const tokens = tokensFor(hub, { as, endpoint })
+    return () => tokens.token({ address: endpoint.address, login: () => Promise.reject(new Error('sent')) })
+  }
+
+  it('asks Docker again each time but the first', async () => {
+    const logIn = await find()
+    for (const times of [1, 2, 3]) {
+      await expect(logIn()).rejects.toThrow('sent')
+      expect(asked()).toBe(times)
+    }
+    fakeDocker('')
+    await expect(logIn()).rejects.toEqual(coded(refusal))
+  })
+
+  it.each([1000, -1000])('asks Docker the first time too if the clock moved by %i ms', async (ms) => {
+    const logIn = await find()
+    fakeDocker('')
+    vi.setSystemTime(Date.now() + ms)
+    await expect(logIn()).rejects.toEqual(coded(refusal))
+  })
 })
 
 describe('Docker', () => {

@@ -13,9 +13,8 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import * as z from 'zod'
 import { CommandError } from '../../../base/findings/failure.ts'
-import { parseRecord } from '../../../base/json/record.ts'
+import { fieldsIn, parseRecord } from '../../../base/json/record.ts'
 import { writeDurably } from '../../../base/system/private-files.ts'
 import { realPath } from '../../../base/system/programs.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../../base/text/index.ts'
@@ -60,18 +59,7 @@ export interface StoreRecord extends Pick<ServiceStore, 'id' | 'port' | 'isRepla
   readonly project?: ComposeProject | undefined
 }
 
-const paths = z.array(z.string()).optional()
-const STORED = z.object({
-  version: z.literal(1),
-  id: z.uuid(),
-  port: z.int().min(1).max(65_535),
-  isReplacement: z.boolean().optional(),
-  state: z.enum(['new', 'ready', 'released']),
-  hub: z.string(),
-  file: z.string(),
-  environment: z.string(),
-  project: z.object({ folder: z.string(), name: z.string().optional(), files: paths, envFiles: paths }).optional(),
-})
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 /** Returns the folder's store, even if its data or key is missing. @throws {CommandError} */
 export function findServiceStore(owner: ServiceOwner): ServiceStore | undefined {
@@ -133,8 +121,33 @@ export function writeStoreRecord(config: ConfigFolder, record: StoreRecord): voi
 
 function parse(file: string): StoreRecord[] {
   if (!existsSync(file)) return []
-  const { data } = STORED.safeParse(parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()))
-  return data === undefined ? [] : [data]
+  const stored = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString())
+  return isStoreRecord(stored) ? [stored] : []
+}
+
+/** Uses no schema, because every command reads the record and loading zod would slow the short ones. */
+function isStoreRecord(value: unknown): value is StoreRecord {
+  const { version, id, port, isReplacement = false, state, hub, file, environment, project } = fieldsIn(value)
+  const isId = typeof id === 'string' && UUID.test(id)
+  const isPort = typeof port === 'number' && Number.isInteger(port) && port >= 1 && port <= 65_535
+  return (
+    version === 1 &&
+    isId &&
+    isPort &&
+    typeof isReplacement === 'boolean' &&
+    (state === 'new' || state === 'ready' || state === 'released') &&
+    areStrings([hub, file, environment]) &&
+    (project === undefined || isProject(project))
+  )
+}
+
+function isProject(value: unknown): boolean {
+  const { folder, name = '', files = [], envFiles = [] } = fieldsIn(value)
+  return areStrings([folder, name]) && areStrings(files) && areStrings(envFiles)
+}
+
+function areStrings(list: unknown): boolean {
+  return Array.isArray(list) && list.every((item) => typeof item === 'string')
 }
 
 function filesOf(config: ConfigFolder, folder: string, environment: string): [string, string] {

@@ -13,7 +13,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { UiFlags } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 import { usesService } from '../../../core/runtime/with-vault.ts'
-import { servingEndpoint } from '../../../core/runtime/serving-endpoint.ts'
+import { servingEndpoint } from '../../../core/runtime/local-vault.ts'
 
 export async function ui(flags: UiFlags, screen: Screen): Promise<number> {
   const hub = openHub(flags, screen, 'unchecked')
