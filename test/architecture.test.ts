@@ -73,12 +73,12 @@ const TABLE = parseTable({
     'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
   'core/cluster': 'base/system core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
-    'airflow base/system core/apply core/audit-log core/backups core/cluster core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
+    'airflow base/system core/apply core/audit-log core/backups core/cluster core/env-files core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',
   'core/entries':
     'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
-  'core/env-files': 'airflow base/system core/credentials core/runtime hub vault node:crypto node:fs node:path',
+  'core/env-files': 'airflow hub vault',
   'core/health':
     'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':

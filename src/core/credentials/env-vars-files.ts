@@ -4,28 +4,9 @@ import { join } from 'node:path'
 import { ENV_VARS_LIST, ENV_VARS_MODULE } from '../../airflow/env-vars.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { pythonSource } from '../../base/system/python-package.ts'
-import { type DeliveredVar, envVarsOf } from '../../hub/env-vars.ts'
-import { splitFieldPath } from '../../hub/field-path.ts'
-import type { Hub, RolePurpose } from '../../hub/index.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
 import type { ClientFile } from './client-file.ts'
 import { programFile } from './package-files.ts'
-
-const SETTINGS = ['host', 'port', 'schema', 'login']
-
-export function listedVariables(hub: Hub, purpose: RolePurpose): ListedVariable[] {
-  return envVarsOf(hub, purpose).map(listedVariable)
-}
-
-export function listedVariable({ name, path, field, isFile, entry }: DeliveredVar): ListedVariable {
-  return {
-    name,
-    path,
-    keys: splitFieldPath(field),
-    isFile,
-    isSecret: entry.kind === 'connection' ? !SETTINGS.includes(field) : entry.fields.get(field)?.kind !== 'literal',
-  }
-}
 
 function listText(variables: readonly ListedVariable[]): string {
   return `${JSON.stringify({ format: 1, variables }, undefined, 2)}\n`

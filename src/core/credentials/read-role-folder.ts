@@ -12,7 +12,7 @@ import { airflowCredentialFiles, type AirflowEndpoint, servesPage, settingsOptio
 import { servicesOf } from './managed-files.ts'
 import type { RoleFolder, RoleLogin } from './role-folder.ts'
 import { declaredService } from './service-file.ts'
-import { listedVariables } from './env-vars-files.ts'
+import { listedVariables } from '../env-files/declared.ts'
 
 /**
  * `clusterId` identifies the Vault that issued a service's credentials.

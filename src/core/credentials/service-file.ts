@@ -1,14 +1,14 @@
 /** Keeps a project's `service.json` in sync with the settings in plenum.yaml that its services need. */
 import { lstatSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { type Hub, projectFolder, shortRoleName, vaultNameOf } from '../../hub/index.ts'
+import { type Hub, shortRoleName, vaultNameOf } from '../../hub/index.ts'
 import { readServiceFile, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import type { CredentialFiles } from '../runtime/credential-files.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type OpenHub, requireProject } from '../runtime/open-hub.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { stampAsRead } from './stamp.ts'
-import { listedVariables } from './env-vars-files.ts'
+import { declaredSecrets } from '../env-files/declared.ts'
 
 /**
  * Returns the project named by `given`. Defaults to the hub's project if there is exactly one.
@@ -35,23 +35,10 @@ export function updateServiceFile(hub: OpenHub, project: string, dryRun = false)
 }
 
 export function declaredService(hub: Hub, project: string): Omit<ServiceFile, 'format' | 'addresses'> {
-  const path = projectFolder(hub, project)
-  const secrets = hub.entries
-    .filter((entry) => entry.kind === 'secret' && entry.project === project)
-    .map((entry) => ({ name: entry.path.slice(path.length + 1), fields: [...entry.fields] }))
   const files = new Set([hub.file, hub.projects.find(({ name }) => name === project)?.file ?? hub.file])
   const sources = [...files].map((file) => relative(dirname(hub.file), file))
-  const envVars = listedVariables(hub, { kind: 'project', project })
   return {
-    mount: hub.vault.mount,
-    path,
-    secrets: secrets.map(({ name }) => name),
-    binary: secrets.flatMap(({ name, fields }) =>
-      fields.flatMap(([field, from]) =>
-        from.kind === 'file' && from.encoding === 'base64' ? [`${name}.${field}`] : [],
-      ),
-    ),
-    envVars: envVars.length === 0 ? undefined : envVars,
+    ...declaredSecrets(hub, project),
     withheld: loginVariables(hub),
     sources,
     stamp: stampAsRead(dirname(hub.file), sources),

@@ -5,7 +5,7 @@ import { type ContainerEnv, containerEnvsOf } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { type ListedVariable, textAtKeys } from '../../vault/listed-variables.ts'
-import { listedVariable } from '../credentials/env-vars-files.ts'
+import { listedVariable } from './declared.ts'
 import { ENV_LINES, fitsFormat } from './env-text.ts'
 
 export type ListedEnv = ContainerEnv<ListedVariable>

@@ -83,7 +83,7 @@ export async function checkFiles({ session, roles }: CheckContext): Promise<Outc
   const isService = session.endpoint.kind === 'service'
   const stale = (isService ? await findStaleContainers(session, session.signal) : []).map(({ service }) =>
     problem(
-      `container ${service} mounts a credential folder that was deleted`,
+      `container ${service} mounts a credential folder that was deleted or replaced`,
       `run \`${commandLineFor('up', session)}\` to restart it`,
       { subject: service },
     ),

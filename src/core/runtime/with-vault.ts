@@ -13,7 +13,7 @@ import type { HoldOptions } from './local-vault-type.ts'
 import { hasWritten, noteWritten } from './written.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { checkEnvironment, type Connected, type Intent } from './check-environment.ts'
-import { refreshEnvFiles } from '../env-files/refresh.ts'
+import { refreshEnvFiles } from './refresh-env.ts'
 
 export interface VaultWork<T> extends HoldOptions {
   /** A running Vault that the caller has already located. */

@@ -19,7 +19,7 @@ import { inRemovalOrder, inWiringOrder } from './model/write-order.ts'
 import { requireAccess } from './permissions.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { recordLabel } from './undo.ts'
-import { writeContainerEnvs } from '../../core/env-files/refresh.ts'
+import { writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
 import { serving } from '../../core/runtime/served.ts'
 import { releaseUnused } from './release-unused.ts'
 

@@ -23,6 +23,7 @@ import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type PreparationPreview, prepareOwnHub, previewPreparation } from './prepare-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { requireLocalAllowed } from '../../core/runtime/local-vault.ts'
 
 export interface HeldServer {
   readonly endpoint: Endpoint
@@ -59,6 +60,7 @@ export function previewHold(hub: OpenHub, { observer, signal }: OperationOptions
  */
 export async function holdServer(hub: OpenHub, options: OperationOptions): Promise<HeldServer> {
   const { observer, signal } = options
+  requireLocalAllowed(hub)
   const resolved = resolveIncluded(hub)
   const prepare = (endpoint: Endpoint, client: VaultClient): Promise<UpReport> =>
     prepareOwnHub(hub, { ...STARTUP, resolved, endpoint, client, observer, signal })
@@ -92,7 +94,14 @@ export async function prepareAgain(hub: OpenHub, first: UpReport, options: Opera
   await held.release()
   const { report } = held
   const apply = { ...report.apply, done: [...first.apply.done, ...report.apply.done] }
-  return { ...report, vault: first.vault, service: first.service, credentials: first.credentials, apply }
+  return {
+    ...report,
+    vault: first.vault,
+    service: first.service,
+    compose: first.compose,
+    credentials: first.credentials,
+    apply,
+  }
 }
 
 /** The session stays open until `release`, because the service may be in a temporary container that ends with it. */

@@ -30,7 +30,7 @@ import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
-import { writeContainerEnvs } from '../../core/env-files/refresh.ts'
+import { writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]

@@ -10,7 +10,12 @@ import { createInvitation } from '../../../src/core/hosts/invite.ts'
 import { type HostLogin, hostLoginText, readHostLogin } from '../../../src/core/hosts/login-file.ts'
 import { hostMetadata } from '../../../src/core/hosts/policy.ts'
 import { renewHost } from '../../../src/core/hosts/renew.ts'
-import { deliveryFile, deliveryText, parseDetails } from '../../../src/features/credentials/host/delivery.ts'
+import {
+  deliveryFile,
+  deliveryText,
+  parseDetails,
+  readDelivery,
+} from '../../../src/features/credentials/host/delivery.ts'
 import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
 import { renewAirflowHost } from '../../../src/features/credentials/host/renew.ts'
 import { listCredentials, silent } from '../../../src/features/index.ts'
@@ -300,4 +305,15 @@ it('issues nothing for a revoked role until the revocation is lifted', async () 
   await plenum(hub, 'revoke airflow --lift --at-once --yes')
   expect(await host.renew()).toMatchObject({ issued: ['airflow'], waiting: [] })
   expect(await logIn(hub, ...host.airflow())).toBeDefined()
+})
+
+it("opens a compose host's stored delivery.json", () => {
+  const loginFile = join(new TeamsHub().folder, 'login.json')
+  writeFileSync(
+    deliveryFile(loginFile),
+    `{"version":2,"folder":"/var/lib/h/container","uid":1000,"files":[],"compose":{"envFolder":"/etc/h/env","envs":[
+      {"project":"shop","role":"project-shop","service":"till","file":"till@shop.env","variables":[
+        {"name":"KEY","path":"projects/shop/api","keys":["key"],"isFile":false,"isSecret":true}]}]}}`,
+  )
+  expect(readDelivery(loginFile).compose.envs).toMatchObject([{ file: 'till@shop.env', variables: [{ name: 'KEY' }] }])
 })

@@ -9,7 +9,7 @@ import {
   servesPage,
   settingsOptions,
 } from '../../../core/credentials/airflow-files.ts'
-import { listedVariables } from '../../../core/credentials/env-vars-files.ts'
+import { listedVariables } from '../../../core/env-files/declared.ts'
 import { endpointForClients } from '../../../core/credentials/read-role-folder.ts'
 import { filesOfRole, type RoleFolder } from '../../../core/credentials/role-folder.ts'
 import { inSession } from '../../../core/entries/find.ts'

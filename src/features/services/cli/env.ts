@@ -15,7 +15,7 @@ import { previewServerOnDemand } from '../../lifecycle/cli/index.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { chooseProject } from '../../../core/credentials/service-file.ts'
-import { rememberExport } from '../../../core/env-files/exported.ts'
+import { rememberExport } from '../../../core/runtime/exported-env.ts'
 
 export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const { format = 'shell', out, reveal = false } = options

@@ -8,12 +8,13 @@ import { makePrivateFolder, writePrivateFile } from '../../base/system/private-f
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { readServiceFields } from '../../vault/service.ts'
-import { textAt } from '../credentials/client-file.ts'
-import { declaredService } from '../credentials/service-file.ts'
-import { commandLineFor, type OpenHub, shown } from '../runtime/open-hub.ts'
-import { outsideFolder } from '../runtime/served.ts'
-import { ENV_HEAD, ENV_LINES, type EnvFormat } from './env-text.ts'
-import { variablesOf } from './variables.ts'
+import { declaredSecrets } from '../env-files/declared.ts'
+import { commandLineFor, type OpenHub, shown } from './open-hub.ts'
+import { outsideFolder } from './served.ts'
+import { ENV_HEAD, ENV_LINES, type EnvFormat } from '../env-files/env-text.ts'
+import { variablesOf } from '../env-files/variables.ts'
+import { readStoredFile } from '../../base/text/index.ts'
+import { isReadable } from './role-files.ts'
 
 export interface ExportedFile {
   /** Absolute. */
@@ -35,16 +36,19 @@ export function rememberExport(open: OpenHub, file: ExportedFile): void {
 
 export const hasExports = (open: OpenHub): boolean => existsSync(recordsOf(open))
 
-/** Returns the environment's files that still exist. @throws {CommandError} */
+/** Returns the environment's files that this user can still read. @throws {CommandError} */
 export function exportsOf(open: OpenHub): ExportedFile[] {
   return (hasExports(open) ? readdirSync(recordsOf(open)) : [])
     .filter((name) => name.endsWith('.json'))
     .map((name) => readRecord(join(recordsOf(open), name)))
-    .filter(({ environment, path }) => environment === open.environment && textAt(path)?.startsWith(ENV_HEAD))
+    .filter(
+      ({ environment, path }) =>
+        environment === open.environment && isReadable(path) && readStoredFile(path).indexOf(ENV_HEAD) === 0,
+    )
 }
 
 function readRecord(file: string): ExportedFile {
-  const record: Partial<ExportedFile & { version: number }> = parseRecord(textAt(file) ?? '') ?? {}
+  const record: Partial<ExportedFile & { version: number }> = parseRecord(readStoredFile(file).toString()) ?? {}
   const { version, path, environment, project, format } = record
   if (version === 1 && path && environment && project && format)
     return { ...record, path, environment, project, format }
@@ -59,8 +63,8 @@ export async function describeOutdated(
   { path, project, format, prefix, secrets }: ExportedFile,
 ): Promise<{ readonly message: string; readonly hint: string } | undefined> {
   const { hub, client, signal } = session
-  const fields = await readServiceFields({ client, describe: () => declaredService(hub, project) }, secrets, signal)
-  const text = `\n${textAt(path)}`
+  const fields = await readServiceFields({ client, describe: () => declaredSecrets(hub, project) }, secrets, signal)
+  const text = `\n${readStoredFile(path).toString()}`
   const names = variablesOf(fields, prefix).flatMap(({ name, value, isFile }) =>
     isFile || text.includes(`\n${ENV_LINES[format](name, value.reveal())}\n`) ? [] : name,
   )

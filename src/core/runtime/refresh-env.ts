@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { type VaultClient, VaultError } from '../../vault/index.ts'
-import { envFolderOf } from '../runtime/compose-links.ts'
-import { type Observer, warn } from '../runtime/observer.ts'
-import { commandLineFor, type OpenHub, peekHub } from '../runtime/open-hub.ts'
-import { servesContainers } from '../runtime/served.ts'
-import { listedEnvs, readContainerEnv } from './container-env.ts'
-import { describeOutdated, exportsOf, hasExports } from './exported.ts'
+import { envFolderOf } from './compose-links.ts'
+import { type Observer, warn } from './observer.ts'
+import { commandLineFor, type OpenHub, peekHub } from './open-hub.ts'
+import { servesContainers } from './served.ts'
+import { listedEnvs, readContainerEnv } from '../env-files/container-env.ts'
+import { describeOutdated, exportsOf, hasExports } from './exported-env.ts'
 
 const TIMEOUT_MS = 30_000
 

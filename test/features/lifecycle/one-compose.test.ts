@@ -1,0 +1,178 @@
+/** Which environment a folder's compose file leads to, and the env files of a project's services. Needs no engine. */
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { startTestServer } from '../../../src/testing/index.ts'
+import { freePort } from '../../ports.helper.ts'
+import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const DEV = 'up --detach --port 0'
+const PROD = 'up -e prod --yes'
+const TILL = '.plenum/compose/env/till@shop.env'
+
+async function newHub(edit = (text: string) => text) {
+  const place = newPlace()
+  const prod = await startTestServer({ mount: null, audit: false })
+  const at = (path: string) => join(place.hub, path)
+  const text = `version: 1
+hub: quay
+airflow: { version: "3.3", provider: "4.8", compose: true }
+environments:
+  dev: { vault: embedded, containers: true, listen: "127.0.0.2:${await freePort()}" }
+  prod: { vault: { address: "${prod.address}" } }
+projects:
+  shop:
+    secrets: { api: { KEY: { generate: {} }, PIN: { generate: {} } } }
+    env_vars:
+      KEY: { secret: api, to: [till] }
+      PIN: { secret: api, to: [] }
+  bank:
+    secrets: { safe: { KEY: { generate: {} } } }
+    env_vars:
+      KEY: { secret: safe, to: [airflow, teller] }
+`
+  writeFileSync(at('plenum.yaml'), edit(text))
+  const run = async (line: string, wanted = 0, input?: string) => {
+    const env = line.includes('prod') ? { VAULT_ADDR: prod.address, VAULT_TOKEN: prod.rootToken.reveal() } : {}
+    const { status, stdout, stderr } = await plenum(place, line.split(' '), { env, input })
+    expect(status, stdout + stderr).toBe(wanted)
+    return stdout + stderr
+  }
+  onTestFinished(async () => void (await Promise.all([plenum(place, ['down']), prod.close()])))
+  const read = (path: string) => readFileSync(at(path), 'utf8')
+  const request = (path: string, token: string, body?: object) =>
+    fetch(`${prod.address}/v1/${path}`, {
+      method: body ? 'POST' : 'GET',
+      headers: { 'X-Vault-Token': token },
+      ...(body && { body: JSON.stringify(body) }),
+    })
+  const served = () => read('.plenum/compose/airflow/environment').trim()
+  return { place, at, run, read, request, served, root: prod.rootToken.reveal() }
+}
+
+it('the first `up` chooses production, and no command starts a development Vault there, even after `git clean`', async () => {
+  const { at, run, served } = await newHub()
+  expect(await run(`${PROD} --dry-run`)).toContain('containers read prod')
+  await run('apply -e prod --yes')
+  expect(existsSync(at('.plenum/compose'))).toBe(false)
+  await run(PROD)
+  expect(served()).toBe('prod')
+  rmSync(at('.plenum'), { recursive: true })
+  for (const line of [DEV, 'apply --yes', 'list', 'run -- true', 'verify', 'status'])
+    expect(await run(line, 1), line).toMatch(/read prod, so no Vault for dev runs here/)
+  expect(existsSync(at('.plenum'))).toBe(false)
+})
+
+it("only --switch points a developer's containers at production, and switching back deletes its values", async () => {
+  const { at, run, read, served } = await newHub()
+  await run(DEV)
+  const own = read(TILL)
+  expect(await run(PROD)).toContain('containers read dev; to make them read prod, pass --switch')
+  await run('set shop/api KEY -e prod --yes', 0, 'made-up-live')
+  expect([served(), read(TILL)]).toEqual(['dev', own])
+  expect(await run('verify -e prod')).toContain('containers read dev, not prod')
+
+  await run(`${PROD} --switch`)
+  expect([served(), read(TILL)]).toEqual(['prod', 'KEY="made-up-live"\n'])
+  await run('set shop/api KEY --yes', 0, 'made-up-own')
+  expect(read(TILL)).toContain('live')
+  const live = realpathSync(at(TILL))
+  await run(DEV, 1)
+  await run(`${DEV} --switch`)
+  expect([served(), read(TILL), existsSync(live)]).toEqual(['dev', 'KEY="made-up-own"\n', false])
+  expect(await run('status')).toContain('containers read dev')
+})
+
+it('a hub from an earlier release takes `up` in any order, and stays with dev once it is updated', async () => {
+  const { at, run, read } = await newHub((text) =>
+    text.replace(', compose: true', '').replace('till', '').replace(', teller', ''),
+  )
+  await run(PROD)
+  await run(DEV)
+  expect(await run(`${PROD} --switch`, 2)).toContain('plenum adopt')
+  writeFileSync(at('plenum.yaml'), read('plenum.yaml').replace('"4.8"', '"4.8", compose: true'))
+  expect(await run(PROD)).toContain('containers read dev')
+})
+
+it("a service's values are private, outside the checkout, and closed to Airflow and other projects", async () => {
+  const { place, at, run, read, request } = await newHub()
+  await run(PROD)
+  const said = await run('set shop/api KEY -e prod --yes', 0, 'made-up "$HOME"\nPATH=/x')
+  expect(said).toContain('docker compose up -d till')
+  expect(read(TILL)).toBe('KEY="made-up \\"\\$HOME\\"\\nPATH=/x"\n')
+  expect([realpathSync(at(TILL)).startsWith(place.home), statSync(at(TILL)).mode & 0o777]).toEqual([true, 0o600])
+  const statuses = []
+  for (const role of ['airflow', 'project-bank', 'project-shop']) {
+    const [role_id, secret_id] = ['role_id', 'secret_id'].map((name) =>
+      read(`.plenum/credentials/prod/${role}/${name}`),
+    )
+    const { auth } = await (await request('auth/approle/login', '', { role_id, secret_id })).json()
+    statuses.push((await request('secret/data/projects/shop/api', auth.client_token)).status)
+  }
+  expect(statuses).toEqual([403, 403, 200])
+  expect(await run('env -e prod --project shop')).toMatch(/^KEY\nPIN\n/)
+
+  await run('rename shop/api shop/desk -e prod --yes')
+  expect(read(TILL)).toContain('made-up')
+  writeFileSync(at('plenum.yaml'), read('plenum.yaml').replace('[till]', '[]'))
+  await run(PROD)
+  expect(existsSync(at(TILL))).toBe(false)
+})
+
+it('verify reports the env files that a change from elsewhere left behind', async () => {
+  const { at, run, read, request, root } = await newHub((text) => text.replace(/api: .*/, 'api: { external: true } }'))
+  expect(await run(PROD, 1)).toContain('service till does not get KEY')
+  await run('add secret shop/api -e prod --yes', 0, '{"KEY":"made-up-1","PIN":"made-up-pin"}')
+  const exporting = 'env -e prod --project shop --format shell --out shop.env'
+  await run(exporting)
+  expect(await run('verify -e prod')).not.toMatch(/outdated|shop\.env/)
+  await request('secret/data/projects/shop/api', root, { data: { KEY: 'made-up-2', PIN: 'made-up-pin' } })
+  const said = await run('verify -e prod', 1)
+  expect(said).toMatch(/service till is outdated[^]*shop\.env lacks the current value of KEY\b/)
+  expect(said).not.toContain('made-up')
+  await run(PROD)
+  expect(read(TILL)).toContain('made-up-2')
+  expect(await run('set shop/api PIN -e prod --yes', 0, 'made-up-3')).toContain('shop.env lacks')
+  rmSync(at('shop.env'))
+  expect(await run('verify -e prod')).not.toMatch(/outdated|shop\.env/)
+})
+
+it('opens the stored records, and refuses to guess from a damaged one', async () => {
+  const { place, at, run } = await newHub()
+  mkdirSync(at('.plenum/compose'), { recursive: true })
+  writeFileSync(at('.plenum/compose/served.json'), '{"version":1,"environment":"prod"}')
+  expect(await run(DEV, 1)).toContain('containers read prod')
+  await run(PROD)
+  const folders = join(place.home, '.local/share/plenum/folders')
+  const records = join(folders, readdirSync(folders)[0], 'exports')
+  mkdirSync(records)
+  writeFileSync(at('old.env'), '# Written by plenum env. It holds secrets: never commit it.\n')
+  writeFileSync(
+    join(records, 'a.json'),
+    `{"version":1,"path":"${at('old.env')}","environment":"prod","project":"shop","format":"shell"}`,
+  )
+  expect(await run('verify -e prod')).toContain('old.env lacks')
+  writeFileSync(at('.plenum/compose/served.json'), '{"version":1,"environment":"../x"}')
+  expect(await run(DEV, 1)).toContain('served.json is damaged')
+})
+
+it.each([
+  ['[till]', '[../till]', 'invalid service name'],
+  ['[till]', '[till], as: file', 'cannot get a file'],
+  ['[till]', '[airflow]', 'lists this variable too'],
+  [', compose: true', '', 'needs `airflow.compose: true`'],
+])('refuses plenum.yaml with %s changed to "%s"', async (old, now, message) => {
+  const { run } = await newHub((text) => text.replace(old, now))
+  expect(await run('plan', 1)).toContain(message)
+})
