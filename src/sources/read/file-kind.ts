@@ -69,3 +69,6 @@ export const isTree = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path)
 export function isVaultServiceFile(path: unknown): boolean {
   return typeof path === 'string' && /(?:^|\/)\.plenum\/(?:compose\/)?openbao[. ][^/]+\.yaml$/.test(path)
 }
+
+/** Checks whether `path` names an env file that Plenum writes on each machine, with values from Vault. */
+export const isPlenumEnvFile = (path: string): boolean => /(?:^|[\\/])\.plenum[\\/]compose[\\/]env[\\/]/.test(path)

@@ -196,7 +196,7 @@ export interface FileFacts {
   }[]
   /** The Airflow options that plenum.yaml stores in Vault. */
   readonly hubOptions: LocatedText[]
-  /** The names under `env_vars` in plenum.yaml. */
+  /** The names under `env_vars` in plenum.yaml that Airflow gets. */
   readonly hubEnvVars: string[]
   readonly vaultSecrets: VaultSecret[]
   /** The Vault folders for the entries that plenum.yaml declares. Empty if plenum.yaml sets `teams: apart`. */

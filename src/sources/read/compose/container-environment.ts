@@ -13,6 +13,7 @@ import { parseRawEnvFile } from './raw-env-file.ts'
 import { lineFinding, NOT_TEXT, QUOTE_DOLLAR_HINT, type Scope } from './scope.ts'
 import type { EnvFileUse, Service } from './service.ts'
 import { mergeLayers, type Layer, NO_LAYER, type Setting, settingsOf, whereIs } from './setting.ts'
+import { isPlenumEnvFile } from '../file-kind.ts'
 
 export function containerEnvironment(service: Service, scope: Scope): readonly Setting[] {
   const own = new Map(settingsOf(service.environment).map((setting) => [setting.name, setting]))
@@ -44,6 +45,7 @@ function isActive({ profiles }: Service, { projectLookup }: Scope): boolean {
 }
 
 function envFileLayer(use: EnvFileUse, severity: Finding['severity'], scope: Scope, below: Layer): Layer {
+  if (isPlenumEnvFile(use.path)) return NO_LAYER
   const file = scope.files.read(use.path, use.folder)
   if (file !== undefined) return layerOf(file, use.isRaw, scope, below)
   if (use.isRequired) {

@@ -8,6 +8,7 @@ import type { ComposeOptions } from './index.ts'
 import type { Build, Mount, PublishedPort } from './service.ts'
 import { mergedServices } from './services.ts'
 import { type Setting, settingsOf } from './setting.ts'
+import { isPlenumEnvFile } from '../file-kind.ts'
 
 export interface Container {
   readonly name: string
@@ -32,8 +33,10 @@ export interface Container {
    * compose rejects the project if there are any.
    */
   readonly lacking: readonly string[]
-  /** The absolute paths of the service's env files. */
+  /** The absolute paths of the service's own env files. */
   readonly envFiles: readonly string[]
+  /** Those of the env files that Plenum writes. `environment` omits their variables. */
+  readonly plenumFiles: readonly string[]
   readonly mounts: readonly Mount[]
   readonly ports: readonly PublishedPort[]
   readonly networks: readonly string[]
@@ -57,6 +60,7 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
     const { image, mounts, ports, networks, networkMode } = service
     const built = dockerfile === undefined ? [] : (dockerSettings(dockerfile).groups.at(-1)?.settings ?? [])
     const isAirflow = airflow === 'yes'
+    const envFiles = service.envFiles.uses.map(({ folder, path }) => resolve(folder, path))
     const signs = [command, name.replaceAll('_', '-')]
     return {
       name,
@@ -70,7 +74,8 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
       lacking: settings.flatMap(({ name: one, written }) =>
         written.kind === 'refused' && written.code === 'import-compose-variable' ? one : [],
       ),
-      envFiles: service.envFiles.uses.map(({ folder, path }) => resolve(folder, path)),
+      envFiles: envFiles.filter((path) => !isPlenumEnvFile(path)),
+      plenumFiles: envFiles.filter(isPlenumEnvFile),
       mounts,
       ports,
       networks: networks.length > 0 ? networks : ['default'],

@@ -5,6 +5,7 @@ import type { FilePosition } from '../../../../base/findings/index.ts'
 import type { FileFacts, RequiredPath, Setting } from '../facts.ts'
 import { expandKnownVariables } from '../values.ts'
 import type { Tree } from './tree.ts'
+import { isPlenumEnvFile } from '../../../../sources/read/file-kind.ts'
 
 /**
  * Adds the compose file's services to `into`. `known` contains the variables from the `.env` file in the same folder as
@@ -36,7 +37,8 @@ export function readCompose(tree: Tree, known: ReadonlyMap<string, string>, into
       environment,
       envFiles: service
         .get('env_file')
-        .items.map((file) => posix.join(posix.dirname(tree.at.file), filled(file) || filled(file.get('path')))),
+        .items.map((file) => posix.join(posix.dirname(tree.at.file), filled(file) || filled(file.get('path'))))
+        .filter((path) => !isPlenumEnvFile(path)),
       needs: requiredPaths(service, filled),
       extendsAnother: service.get('extends').kind !== undefined,
       profiles: service.get('profiles').items.map(filled),
@@ -74,7 +76,8 @@ function requiredPaths(service: Tree, filled: (tree: Tree) => string): RequiredP
     ...service
       .get('env_file')
       .items.filter((file) => !/^false$/i.test(filled(file.get('required'))))
-      .flatMap((file) => needed('env_file', home, filled(file) || filled(file.get('path')), file.at)),
+      .flatMap((file) => needed('env_file', home, filled(file) || filled(file.get('path')), file.at))
+      .filter(({ path }) => !isPlenumEnvFile(path)),
   ]
 }
 

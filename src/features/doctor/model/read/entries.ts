@@ -9,6 +9,7 @@ import { loginOf } from '../values.ts'
 import { isSnowflakePasswordIn, recordsSnowflakePassword } from './snowflake-logins.ts'
 import type { Tree } from './tree.ts'
 import { objectOfName } from '../../../../sources/dags/index.ts'
+import { TO_AIRFLOW } from '../../../../hub/env-vars.ts'
 
 export function readExport(tree: Tree, into: FileFacts): void {
   const add = (kind: Definition['kind'], id: string, one: Tree, password: string): void => {
@@ -56,10 +57,12 @@ export function readHub(
     const file = project.get('file').text
     return file === '' ? project : (open(posix.join(posix.dirname(hub.at.file), file)) ?? [])
   })
-  for (const [name, { at }] of projects.flatMap((project) => project.get('env_vars').entries)) {
+  for (const [name, item] of projects.flatMap((project) => project.get('env_vars').entries)) {
+    const to = item.get('to')
+    if (to.kind !== undefined && !to.items.some(({ text }) => text === TO_AIRFLOW)) continue
     into.hubEnvVars.push(name)
     const object = objectOfName(name)
-    if (object !== undefined) into.definitions.push({ ...object, store: 'environment', at })
+    if (object !== undefined) into.definitions.push({ ...object, store: 'environment', at: item.at })
   }
   for (const kind of ['connection', 'variable'] as const) {
     const entries = projects.flatMap((project) => project.get(`${kind}s`).entries)
