@@ -8,13 +8,14 @@ import { VAULT_SERVICE } from '../../core/runtime/service/names.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { type EnvSource, parseDotenv } from '../../hub/index.ts'
 import { COMPOSE_NAMES } from '../../sources/read/compose/chosen-files.ts'
-import { decodeText, ENV_SECRET, type TextFile } from '../../sources/read/index.ts'
+import { type Container, decodeText, ENV_SECRET, type TextFile } from '../../sources/read/index.ts'
 import { diskFilesWith } from '../import/index.ts'
 import { hideFromCompose } from './model/astro.ts'
 import { airflowName, type Variables, type Wanted } from './model/given-values.ts'
 import type { Project } from './project.ts'
 import { writeFiles } from './journal.ts'
 import { variablesOf } from './model/env-entries.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -120,12 +121,17 @@ export function warnOfFallbacks(
   )
   const listed = hub.hub.entries
     .filter(({ kind, id }) => !missing.has(`${kind}:${id}`))
-    .flatMap((entry) => variablesOf(hub.hub, entry).map(({ name }) => name))
-  const others = project.containers().filter(({ isAirflow }) => !isAirflow)
+    .flatMap((entry) => variablesOf(hub.hub, entry))
+  const isServed = (service: Container, name: string): boolean =>
+    listed.some((one) => one.name === name && (service.isAirflow ? isForAirflow(one) : one.to?.includes(service.name)))
+  const all = project.containers()
+  const others = all.filter(({ isAirflow }) => !isAirflow)
   const needed = new Set(others.flatMap(({ takes }) => [...takes.values()].flat()))
   for (const { where, get } of envFilesOf(project)) {
-    const copies = listed.filter((name) => get(name) !== undefined && !needed.has(name))
-    const readers = others.filter(({ environment }) => copies.some((name) => environment.has(name)))
+    const copies = [...new Set(listed.map(({ name }) => name))].filter(
+      (name) => get(name) !== undefined && !needed.has(name),
+    )
+    const readers = all.filter((one) => copies.some((name) => one.environment.has(name) && !isServed(one, name)))
     const unless = readers.length === 0 ? '' : `, unless ${readers.map(({ name }) => name).join(' or ')} reads them`
     if (copies.length > 0)
       warn(

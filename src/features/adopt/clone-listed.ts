@@ -15,6 +15,8 @@ import { formatOf, settingsInText } from './model/settings.ts'
 import type { Project } from './project.ts'
 import { newKey } from './safe-edits.ts'
 import type { EnvVar } from '../../hub/hub.ts'
+import { TO_AIRFLOW } from '../../hub/env-vars.ts'
+import { reachesAirflow, recipientsOf } from './model/env-moves.ts'
 
 const HISTORY = 'the last git commit before `plenum adopt` ran'
 const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
@@ -24,22 +26,38 @@ const NEW_KEYS: Variables = {
   get: (name) => (name.startsWith('AIRFLOW__') && GENERATED.test(name) ? sensitive(newKey()) : undefined),
 }
 
-/** Returns what Airflow got from the `old` files, with this clone's `.env`, and then new keys for Airflow itself. */
+/** Returns what each service got from the `old` files, with this clone's `.env`, and then new keys for Airflow itself. */
 export function earlierVariables(project: Project, old: ReadonlyMap<string, TextFile>): Variables[] {
   const configs = [...old.values()].filter(({ shown }) => formatOf(shown) === 'cfg')
+  const containers = project.containers(old)
   const values = new Map([
     ...configs.flatMap((file) => settingsInText(file.shown, decodeLossy(file))),
-    ...project
-      .containers(old)
+    ...containers
       .flatMap(({ isAirflow, environment }) => (isAirflow ? [...environment] : []))
       .map(([name, value]) => [name, value.reveal()] as const),
   ])
-  const get = (name: string) => {
-    const text = values.get(name) ?? ''
+  const usable = (name: string, text = '') => {
     // A URL whose password came from an unset variable has no secret.
     return secretParts(name, text).length > 0 || text.startsWith('/') ? sensitive(text) : undefined
   }
-  return [{ where: HISTORY, get }, NEW_KEYS]
+  const ofServices = containers.map(
+    ({ name: recipient, environment }): Variables => ({
+      recipient,
+      where: `the env files of the service ${recipient}, or ${HISTORY}`,
+      get: (name) => usable(name, environment.get(name)?.reveal()),
+    }),
+  )
+  return [
+    { recipient: TO_AIRFLOW, where: HISTORY, get: (name) => usable(name, values.get(name)) },
+    ...ofServices,
+    NEW_KEYS,
+  ]
+}
+
+/** A name that several projects list means Airflow's variable, unless a service's own files set it. */
+export function ownsName({ entries }: Hub, variable: EnvVar): boolean {
+  const lists = entries.filter(({ envVars }) => envVars?.some(({ name }) => name === variable.name))
+  return reachesAirflow(variable) || lists.length === 1
 }
 
 export function lackingVariables(hub: Hub, entry: Wanted, stored: ImportedEntry['data'] | undefined): EnvVar[] {
@@ -56,8 +74,11 @@ export function listedSecret(
   sources: readonly Variables[],
   stored?: ImportedEntry['data'],
 ): { readonly entry: ImportedEntry; readonly from: string } | undefined {
-  const found = lackingVariables(hub, entry, stored).flatMap(({ name, field, isFile }) => {
-    for (const { where, get } of sources) {
+  const found = lackingVariables(hub, entry, stored).flatMap((variable) => {
+    const { name, field, isFile } = variable
+    const isOwnName = ownsName(hub, variable)
+    for (const { where, get, recipient } of sources) {
+      if (!(recipient === undefined ? isOwnName : recipientsOf(variable).includes(recipient))) continue
       const given = get(name)?.reveal()
       const text = given !== undefined && isFile ? keyFileAt(project, given) : given
       if (text !== undefined) return { name, where, text, field: splitFieldPath(field).join() }

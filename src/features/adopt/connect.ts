@@ -51,6 +51,7 @@ import { isInside } from '../../base/system/programs.ts'
 import { AIRFLOW_ENV_FILE, ENV_LINK } from '../../core/runtime/compose-links.ts'
 import { composeFolder } from '../../core/runtime/served.ts'
 import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
+import { wireListedServices } from './wire-containers.ts'
 
 export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
 
@@ -64,6 +65,8 @@ export interface Connection extends Pick<VaultRoute, 'declare' | 'write'> {
   readonly environment: string
   /** Whether Airflow uses the old `compose` environment, and that is already set up on this machine. */
   readonly isInUse: boolean
+  /** Whether this run writes the env files of other compose services. */
+  readonly writesEnvFiles?: boolean
   readonly steps?: readonly Item[]
 }
 
@@ -87,6 +90,7 @@ export async function connect(
   ])
   const compose = [...composeWords(deployment), ...envFiles].map(shellQuote).join(' ')
   const route = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
+  requireSameEnvironment(project, route)
   const way = withChosenLayout(project, route, options.vault !== undefined)
   const { keys, endpoint, hub } = way
   const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
@@ -97,7 +101,6 @@ export async function connect(
     requireUnmanaged(deployment, survey)
     if (isRun) requireRunnable(project, survey, place)
     requireWirable(project, survey, options, role)
-    requireSameEnvironment(project, way)
     const { pythonPath, ...reader } = readerOf(project, way, role)
     const wiring: Wiring = {
       ...reader,
@@ -147,6 +150,9 @@ export async function connect(
       )
   })
   if (refusal !== undefined) return refusal
+  if (project.hasContainers) wireListedServices(project, hub.hub)
+  const writesEnvFiles =
+    deployment.kind === 'compose' && hub.hub.airflow.compose === true && hub.served?.host === undefined
   const { kwargs } = airflowCredentialFiles(hub, role)
   // Evaluated lazily, because the env files are not final yet.
   const start = (): string[] => {
@@ -170,7 +176,7 @@ export async function connect(
     ...vault.flatMap((line) => fill(line, changed)),
     ...start(),
   ]
-  return { ...way, isInUse, environment: hub.environment, next }
+  return { ...way, isInUse, writesEnvFiles, environment: hub.environment, next }
 }
 
 function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {

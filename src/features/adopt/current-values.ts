@@ -21,11 +21,12 @@ import { readSecret, type VaultClient } from '../../vault/index.ts'
 import { connectionJson } from '../export/index.ts'
 import { textOf } from './model/compose.ts'
 import { someOf } from './model/step.ts'
-import { passVariable } from './pass-variable.ts'
+import { passToService, passVariable } from './pass-variable.ts'
 import { NO_STORES, type Process, processesOf } from './processes.ts'
 import { notedMoves, type Project } from './project.ts'
 import { variablesOf } from './model/env-entries.ts'
 import type { Draft } from './model/draft.ts'
+import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 
 interface Undo extends OperationOptions {
   readonly hub: OpenHub
@@ -57,17 +58,22 @@ export async function draftCurrentValues(
     const listed = variablesOf(hub.hub, entry)
     if (mayWrite && listed.length > 0 && isLive(entry.stored)) {
       const { current, adopted } = await readVersions(entry, since, undo)
+      let isKept = false
       const isDrafted = draft.attempt(entry.id, () => {
-        for (const { name, field, isFile } of listed) {
+        for (const variable of listed) {
+          const { name, field, isFile } = variable
           const [was, is] = [adopted, current].map((data) => data && flattenData(entry.kind, data).get(field)?.reveal())
           const text = textOf(is)
           if (is === undefined || text === textOf(was) || [...restored.values()].some((one) => one.includes(text)))
             continue
-          if (!isFile) passVariable(project, name, text)
-          else draft.write(restoredFileWith(draft, textOf(was)), text)
-          note('kept')
+          if (variable.to?.length === 0) throw new NotEditable(`only \`plenum exec\` gets ${name}`)
+          for (const service of containersOf(variable)) passToService(project, service, name, text)
+          if (isFile) draft.write(restoredFileWith(draft, textOf(was)), text)
+          else if (isForAirflow(variable)) passVariable(project, name, text)
+          isKept = true
         }
       })
+      if (isDrafted && isKept) note('kept')
       if (!isDrafted) note('replaced')
       else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
       if (entry.kind === 'secret' || names.length === 0) continue
@@ -102,7 +108,7 @@ function restoredFileWith(draft: Draft, text: string): string {
 
 const WARNINGS = {
   kept: (ids: string) =>
-    `Vault has a newer value for ${ids}; the undo writes it to an env file, so that Airflow keeps getting it`,
+    `Vault has a newer value for ${ids}; the undo writes it to an env file, so that the project keeps getting it`,
   replaced: (ids: string) =>
     `Vault has a newer value for ${ids}; after the undo, the project will use the value from before the adoption`,
   removed: (ids: string) => `the undo will restore values that were removed from Vault after the adoption: ${ids}`,

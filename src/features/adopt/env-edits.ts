@@ -17,7 +17,7 @@ import type { EnvReaders } from './env-readers.ts'
 import { environmentOf, setEnvironment, textOf } from './model/compose.ts'
 import { listItem, type PlacedMove } from './model/env-entries.ts'
 import { withoutVariables } from './model/env-lines.ts'
-import type { EnvMove } from './model/env-moves.ts'
+import { type EnvMove, reachesAirflow } from './model/env-moves.ts'
 import { setSetting } from './model/settings.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import { KWARGS } from './model/wiring.ts'
@@ -46,7 +46,7 @@ export function wireMoves(
     if (option !== undefined) setForServices(project, `${name}_SECRET`, () => optionKey(hub, at.id))
   if (variables.every(({ isListed }) => isListed) && (variables.length === 0 || services.every(hasModule))) return
   extendPythonPath(project, MOUNTED.target, pythonPathOf)
-  const listed = hub.entries.flatMap(({ envVars = [] }) => envVars.map(({ name }) => name))
+  const listed = hub.entries.flatMap(({ envVars = [] }) => envVars.filter(reachesAirflow).map(({ name }) => name))
   const skipped = new Map(
     services.map((service) => {
       const old = service.environment.get(SKIP_VARIABLE)?.reveal() ?? ''
@@ -130,33 +130,42 @@ function requireSame(
   }
 }
 
-/** Removes the variables from the files that set them for Airflow, and deletes their key files. @throws {NotEditable} */
+/** Removes the variables from the files that set them, and deletes their key files. @throws {NotEditable} */
 export function removeMoves(
   project: Project,
-  { envFiles, configs, needed }: EnvReaders,
+  { envFiles, containers, configs, needed }: EnvReaders,
   moves: readonly EnvMove[],
 ): void {
   const { draft } = project
-  const [before, services] = [project.containers(), project.airflow()]
+  const [before, services] = [project.containers(), [...project.airflow(), ...containers]]
+  const namesFor = (service: string): string[] => {
+    const isAirflow = services.some((one) => one.name === service && one.isAirflow)
+    return moves.flatMap((move) => ((isAirflow ? reachesAirflow(move) : move.to?.includes(service)) ? move.name : []))
+  }
   const names = new Set(moves.map(({ name }) => name))
   const keyFiles = moves.flatMap(({ keyFile }) => keyFile ?? [])
   for (const path of composeFilesOf(project)) {
     const yaml = new SharedYaml(draft.read(path))
-    for (const { name: service, mounts } of services) {
-      for (const name of environmentOf(yaml, service).keys())
-        if (names.has(name)) setEnvironment(yaml, service, name, undefined)
-      const gone = mounts.flatMap(({ source, target }) => (keyFiles.includes(project.pathOf(source)) ? target : []))
+    for (const { name: service, mounts, isAirflow } of services) {
+      for (const name of namesFor(service))
+        if (environmentOf(yaml, service).has(name)) setEnvironment(yaml, service, name, undefined)
+      const gone = mounts.flatMap(({ source, target }) =>
+        isAirflow && keyFiles.includes(project.pathOf(source)) ? target : [],
+      )
       yaml.drop(['services', service, 'volumes'], (one) =>
         gone.some((target) => (isMapping(one) ? one['target'] === target : textOf(one).split(':').includes(target))),
       )
     }
     draft.write(path, yaml.text)
   }
-  for (const path of envFiles)
+  const removeFrom = (path: string, gone: readonly string[]): void =>
     draft.write(
       path,
-      withoutVariables(draft.read(path), (name) => names.has(name)),
+      withoutVariables(draft.read(path), (name) => gone.includes(name)),
     )
+  const ofAirflow = moves.filter(reachesAirflow).map(({ name }) => name)
+  for (const path of envFiles) removeFrom(path, ofAirflow)
+  for (const one of containers) for (const file of one.envFiles) removeFrom(project.pathOf(file), namesFor(one.name))
   for (const path of configs)
     for (const { name, option } of moves) if (option !== undefined) setSetting(draft, path, name, undefined)
   for (const path of keyFiles) draft.write(path, '')
@@ -165,9 +174,9 @@ export function removeMoves(
     project,
     before,
     ({ name: service }, name, now) =>
-      names.has(name) && now === undefined && (services.some((one) => one.name === service) || !isNeeded(name)),
+      names.has(name) && now === undefined && (namesFor(service).includes(name) || !isNeeded(name)),
   )
-  const left = project.airflow().flatMap(({ environment }) => [...names].filter((name) => environment.has(name)))
+  const left = project.containers().flatMap((one) => namesFor(one.name).filter((name) => one.environment.has(name)))
   if (left.length > 0) throw new NotEditable(`a file that Plenum does not edit sets ${left[0]}`)
   const mounted = project.containers().flatMap(({ mounts }) => mounts.map(({ source }) => project.pathOf(source)))
   const kept = keyFiles.find((path) => mounted.includes(path))

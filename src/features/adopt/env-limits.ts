@@ -8,7 +8,7 @@ import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import type { CodeFile } from '../../sources/dags/index.ts'
 import { instructionsOf } from '../../sources/read/compose/dockerfile-lines.ts'
 import { decodeText } from '../../sources/read/index.ts'
-import { baseImage, type EnvReaders, filesIn, loadsDotenv } from './env-readers.ts'
+import { baseImage, type EnvReaders, filesIn, loadsDotenv, READS_FILE } from './env-readers.ts'
 import { KEEP, KEEP_OR_EXEC, type Reason } from './model/env-moves.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import type { Project } from './project.ts'
@@ -18,8 +18,6 @@ import { optionOf } from './model/file-secrets.ts'
 
 /** Base images whose entry point reads only `_AIRFLOW_*`. */
 const KNOWN_START = /apache\/airflow\b|astro|(?:^|\/)(?:python|uv|debian|ubuntu)\b/
-const READS_FILE =
-  /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b|--env-file\b|\bDockerOperator\b[^]*\benv_file=/
 const STARTS_COMPOSE = /\bdocker[ -]compose\b|DOCKER_COMPOSE|\bastro dev\b/
 
 const STARTS_CONTAINER = /(?:\bDockerOperator\b|\btask\.docker\b)[^]*\b(?:Mount\(|volumes=)/

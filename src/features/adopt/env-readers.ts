@@ -5,20 +5,25 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { isSampleFile, parseDotenv } from '../../hub/index.ts'
 import { readingCode } from '../../sources/clean-up/index.ts'
-import type { CodeFile } from '../../sources/dags/index.ts'
+import { type CodeFile, objectOfName } from '../../sources/dags/index.ts'
 import { buildSteps, type Container, copiesIn, decodeText, readContainers } from '../../sources/read/index.ts'
 import { diskFilesWith } from '../import/index.ts'
-import { readsVariable } from './model/container-reads.ts'
-import { type EnvReader, type HeldValue, KEEP } from './model/env-moves.ts'
-import { isKeyFile, optionOf, SECRET_OPTION } from './model/file-secrets.ts'
+import { isStockServer, readsVariable } from './model/container-reads.ts'
+import { type EnvReader, type HeldValue, KEEP, OWN_NAME } from './model/env-moves.ts'
+import { isKeyFile, optionOf, SECRET_OPTION, secretParts } from './model/file-secrets.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 import { matchesText } from '../../sources/read/patterns.ts'
 import { formatOf } from './model/settings.ts'
+import { fitsFormat } from '../../core/env-files/env-text.ts'
+import { TO_AIRFLOW } from '../../hub/env-vars.ts'
+import { isDevServer } from '../doctor/index.ts'
 
 export interface EnvReaders {
   readonly readers: readonly EnvReader[]
+  /** The project containers, each with only the secrets that Plenum can give it, and the env files that it may edit. */
+  readonly containers: readonly Container[]
   /** The env files from which Airflow's variables come, directly or through `${NAME}`. */
   readonly envFiles: readonly string[]
   /** The airflow.cfg files that Airflow's containers have. */
@@ -39,7 +44,10 @@ export function loadsDotenv({ text }: CodeFile): boolean {
 const LOADS_DOTENV =
   /\bload_dotenv\(|\bdecouple\b|\benv_file\b|\bread_env\(|["']dotenv\b|(?:\bsource|[;&'"] *\.) +\S*\.env\b/
 
-export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
+export const READS_FILE: RegExp =
+  /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b|--env-file\b|\bDockerOperator\b[^]*\benv_file=/
+
+export function findEnvReaders(project: Project, survey: Survey, writesEnvFiles = false): EnvReaders {
   const { facts } = survey
   const code = readingCode(survey.code)
   const filesOf = (source: string): string[] => [
@@ -92,14 +100,32 @@ export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
       }))
   if (project.deployment.kind === 'compose') envFiles.add(project.draft.dotenv)
 
-  const needed = otherContainers(project, survey, readers).flatMap(({ container, explicit }) => {
+  const isOwn = (path: string): boolean => existsSync(project.at(path)) && isInside(project.folder, project.at(path))
+  const all = project.containers()
+  const served = all.filter((one) => writesEnvFiles && isProjectContainer(project, one, all, code))
+  const rivalOf = ([name, value]: Variable) =>
+    [...readers, ...served].find(({ environment }) => (environment.get(name) ?? value).reveal() !== value.reveal())
+  const containers = served.map((one) => ({
+    ...one,
+    environment: new Map([...one.environment].filter((it) => isDeliverable(it) && rivalOf(it) === undefined)),
+    envFiles: one.envFiles.filter(isOwn),
+  }))
+  const clashes = served.flatMap(({ name: service, environment }) =>
+    [...environment].filter(isDeliverable).flatMap(([name, value]) => {
+      const rival = rivalOf([name, value])
+      const why = `the services ${service} and ${rival?.name} have different values for it`
+      return rival === undefined ? [] : { name, value, why, todo: OWN_NAME }
+    }),
+  )
+  const needed = otherContainers(project, survey, readers, all).flatMap(({ container, explicit }) => {
+    const delivered = containers[served.indexOf(container)]?.environment
     const has = filesIn(project, container)
     const texts = survey.code.flatMap(({ path, text }) => (has(path) ? text : []))
     const reads = readsVariable({ image: baseImage(container), text: [container.command, ...texts].join('\n') })
     const mounted = keyFiles.filter(({ path }) => has(path) && isNamedIn(container, path, texts))
     const values = [
       ...[...loadedBy(has).flatMap(valuesIn), ...container.environment].filter(
-        ([name]) => explicit.has(name) || reads(name),
+        ([name, value]) => delivered?.get(name)?.reveal() !== value.reveal() && (explicit.has(name) || reads(name)),
       ),
       ...mounted.map(({ path, text }) => [path, sensitive(text)] as const),
     ]
@@ -109,8 +135,43 @@ export function findEnvReaders(project: Project, survey: Survey): EnvReaders {
         : { name, value, why: `the service ${container.name} gets it too, and may read it`, todo: OWN_FILE },
     )
   })
-  const isOwn = (path: string): boolean => existsSync(project.at(path)) && isInside(project.folder, project.at(path))
-  return { readers, envFiles: [...envFiles].filter(isOwn), configs: [...configs], loaded: loadedNames, needed }
+  return {
+    readers,
+    containers,
+    envFiles: [...envFiles].filter(isOwn),
+    configs: [...configs],
+    loaded: loadedNames,
+    needed: [...clashes, ...needed],
+  }
+}
+
+type Variable = readonly [name: string, value: Sensitive<string>]
+
+/** Airflow's options, connections and variables move in their own ways. */
+function isDeliverable([name, value]: Variable): boolean {
+  const isAirflows = optionOf(name) !== undefined || objectOfName(name) !== undefined
+  return !isAirflows && secretParts(name, value.reveal()).length > 0 && fitsFormat(value, 'compose')
+}
+
+/** Whether a service outside Airflow runs the project's own code, and that code reads the environment, not an env file. */
+function isProjectContainer(
+  project: Project,
+  container: Container,
+  all: readonly Container[],
+  code: readonly CodeFile[],
+): boolean {
+  const { name, isAirflow, image, command, environment, build } = container
+  if (isAirflow || name === TO_AIRFLOW || isStockServer(name, baseImage(container))) return false
+  const isHostIn = ([setting, url]: Variable): boolean =>
+    /^AIRFLOW__.*(?:SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND)$/.test(setting) &&
+    /\/\/(?:.*@)?([\w.-]+)/.exec(url.reveal())?.[1] === name
+  if (all.some((one) => [...one.environment].some(isHostIn))) return false
+  if (isDevServer({ image, command, names: [...environment.keys()] })) return false
+  const has = filesIn(project, container)
+  const programs = code.filter(
+    ({ path }) => /\.(?:py|ipynb|[cm]?[jt]s|go|rb|R)$|dbt_project\.yml$/.test(path) && has(path),
+  )
+  return (build !== undefined || programs.length > 0) && !programs.some(({ text }) => READS_FILE.test(text))
 }
 
 /** Returns a test for the project's files that are mounted in the container, or copied into its image. */
@@ -165,13 +226,14 @@ function namedFiles(
 }
 
 /**
- * Returns the containers that do not get Vault's values. Other compose files count too, because they may share `.env`.
+ * Returns the containers that are not among `readers`. Other compose files count too, because they may share `.env`.
  * `explicit` has the variables that a service lists by name.
  */
 function otherContainers(
   project: Project,
   { facts }: Survey,
   readers: readonly EnvReader[],
+  all: readonly Container[],
 ): { container: Container; explicit: Set<string> }[] {
   const { files, included = [] } = project.deployment
   const own = [...files, ...included]
@@ -185,7 +247,7 @@ function otherContainers(
       (one) => !one.isAirflow && !names.has(one.name),
     )
   }
-  const others = project.containers().filter(({ name }) => !readers.some((one) => one.name === name))
+  const others = all.filter(({ name }) => !readers.some((one) => one.name === name))
   return [...others, ...foreign.flatMap(ofFile)].map((container) => {
     const listed = facts.services.filter(({ name }) => name === container.name).flatMap((one) => one.environment)
     const fromFiles = new Set(

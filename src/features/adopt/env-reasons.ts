@@ -6,7 +6,7 @@ import { objectOfName } from '../../sources/dags/index.ts'
 import { isSelected } from '../../sources/read/candidate.ts'
 import { replacerOfPythonPath } from './env-limits.ts'
 import { listedField, storedText } from './model/env-entries.ts'
-import { type EnvMove, KEEP, type Reason } from './model/env-moves.ts'
+import { type EnvMove, KEEP, reachesAirflow, type Reason } from './model/env-moves.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { objection } from './model/observed.ts'
 import type { Project } from './project.ts'
@@ -16,6 +16,7 @@ import type { Survey } from './survey.ts'
 export interface EnvOptions {
   /** Whether adopt itself connects this Airflow to Vault, and can therefore run the trial. */
   readonly isConnected: boolean
+  readonly writesEnvFiles?: boolean | undefined
   readonly overwrite?: boolean | undefined
 }
 
@@ -80,7 +81,7 @@ export function ownReasons(
     )
     if (fromShell !== undefined)
       return {
-        why: `its value depends on ${fromShell} in the shell that starts Airflow`,
+        why: `its value depends on ${fromShell} in the shell that starts ${reachesAirflow(move) ? 'Airflow' : 'the containers'}`,
         todo: `set ${fromShell} only in ${project.draft.dotenv}, ${AGAIN}`,
       }
     if (starter !== undefined && sources.length > 0)
@@ -96,6 +97,6 @@ export function ownReasons(
     const stored = listed && storedText(stores.vault, listed)?.reveal()
     if (stored !== undefined && stored !== value.reveal() && (overwrite !== true || listed?.kind !== 'secret'))
       return { why: 'Vault has another value for it', todo: 'delete it from the file, or pass --overwrite' }
-    return listed === undefined ? objection(survey.observed, move, services) : undefined
+    return listed === undefined && reachesAirflow(move) ? objection(survey.observed, move, services) : undefined
   }
 }

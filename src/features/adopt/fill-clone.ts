@@ -43,7 +43,7 @@ import { findUnmoved, hadOtherStore, projectOf, readOldStore } from './old-store
 import { processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 import { readEntryOrNothing, surveyProject } from './survey.ts'
-import { earlierVariables, lackingVariables, listedSecret } from './clone-listed.ts'
+import { earlierVariables, lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from './model/env-entries.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
@@ -350,8 +350,9 @@ function describeMissing(
   entry: DeclaredEntry,
   known: readonly Variables[],
 ): FilledClone['missing'][number] {
-  const listed = entry.kind === 'secret' ? variablesOf(hub.hub, entry).map(({ name }) => name) : []
-  const variables = (listed.length > 0 ? listed : namesToSet(entry, hub.hub.entries)).filter((name) =>
+  const listed = entry.kind === 'secret' ? variablesOf(hub.hub, entry) : []
+  const names = listed.flatMap((one) => (ownsName(hub.hub, one) ? one.name : []))
+  const variables = (listed.length > 0 ? names : namesToSet(entry, hub.hub.entries)).filter((name) =>
     known.every(({ get }) => get(name) === undefined),
   )
   const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``

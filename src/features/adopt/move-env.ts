@@ -1,7 +1,7 @@
-/** Plans how the secrets in Airflow's environment move to Vault, and drafts the edits in the order of an adoption. */
+/** Plans how the secrets in the containers' environment move to Vault, and drafts the edits in an adoption's order. */
 import { READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'
 import { parseEnvTemplates } from '../../sources/read/compose/env-file.ts'
-import { decodeText, type ImportedEntry, projectAssigner } from '../../sources/read/index.ts'
+import { type Container, decodeText, type ImportedEntry, projectAssigner } from '../../sources/read/index.ts'
 import { mentions } from '../../sources/clean-up/dotenv-edit.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type ChosenEntries, namesOf } from './entries.ts'
@@ -9,8 +9,16 @@ import { composeFilesOf, hasModule, referencedNames, removeMoves, removeSources,
 import { usesOutsideAirflow } from './env-limits.ts'
 import { filesIn, findEnvReaders } from './env-readers.ts'
 import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
-import { listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
-import { type EnvMove, type HeldValue, KEEP, KEEP_OR_EXEC, planEnvMoves, type Reason } from './model/env-moves.ts'
+import { isNameTaken, listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
+import {
+  type EnvMove,
+  type HeldValue,
+  KEEP,
+  KEEP_OR_EXEC,
+  planEnvMoves,
+  reachesAirflow,
+  type Reason,
+} from './model/env-moves.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { namesInCode } from './model/names-in-code.ts'
 import { pythonPathOf } from './model/observed.ts'
@@ -20,6 +28,9 @@ import { objectOfName } from '../../sources/dags/index.ts'
 import { environmentOf } from './model/compose.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import { isDistinctive } from './model/file-secrets.ts'
+import { envFileName, TO_AIRFLOW } from '../../hub/env-vars.ts'
+import { addEnvFile } from './wire-containers.ts'
+import { groupBy } from '../../base/collections/groups.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -53,51 +64,76 @@ export interface EnvInput {
 /** Libraries read such variables without the project's code naming them. */
 const FOR_LIBRARIES = /_(?:API_KEY|TOKEN)$/
 
+const NAME_TAKEN: Reason = {
+  why: 'env_vars already lists this name, but not for every service that gets it',
+  todo: 'add those services to its `to`, or rename the variable, then run adopt again',
+}
+
+const servicesOf = ({ to = [] }: EnvMove): string[] => to.filter((name) => name !== TO_AIRFLOW)
+
 /** Drafts the wiring at once, and leaves the values in place. */
 export function planEnv(project: Project, survey: Survey, input: EnvInput, options: EnvOptions): EnvPlan {
   const { chosen, refused } = input
   const { draft } = project
   const { early, stores, teams, observed } = survey
-  const found = findEnvReaders(project, survey)
-  const { envFiles } = found
+  const found = findEnvReaders(project, survey, options.writesEnvFiles)
+  const { readers, containers } = found
+  const envFiles = [
+    ...new Set(containers.flatMap((one) => one.envFiles.map((file) => project.pathOf(file)))),
+    ...found.envFiles,
+  ]
   const services = project.airflow()
   const outside = usesOutsideAirflow(project, survey, found)
-  const { sourcesOf, inFiles } = originsOf(project, envFiles)
+  const { sourcesOf, inFiles } = originsOf(project, envFiles, containers)
   const general = whyNoDelivery(project, survey, options)
   const own = ownReasons(project, survey, { held: input.held, sourcesOf, inFiles }, options)
   const reasonToStay = (move: EnvMove): Reason | undefined => {
     const { name, option } = move
     const isServed = listedField(early.hub, move) !== undefined && (option !== undefined || services.every(hasModule))
     const reason = refused.get(name) ?? own(move) ?? outside(name)
-    return reason ?? (isServed ? undefined : general)
+    return reason ?? (isServed || !reachesAirflow(move) ? undefined : general)
   }
   const leaving = new Set([...input.entries.flatMap(namesOf).filter(objectOfName), ...chosen.moved])
-  const names = new Set(found.readers.flatMap(({ environment }) => [...environment.keys()]))
+  const names = new Set(readers.flatMap(({ environment }) => [...environment.keys()]))
   const inCode = namesInCode(chosen.code)
   const inAirflow = services.map((service) => filesIn(project, service))
   const inOtherCode = namesInCode(chosen.code.filter(({ path }) => !inAirflow.some((has) => has(path))))
   const needed = [...inFiles].flatMap(([name, value]): HeldValue | [] => {
-    const isForOthers = !names.has(name) && inOtherCode(name) && !leaving.has(name)
+    const isGiven = [...readers, ...containers].some(({ environment }) => environment.has(name))
+    const isForOthers = !isGiven && inOtherCode(name) && !leaving.has(name)
     const reason =
       outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP_OR_EXEC } : undefined)
     return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
   })
   needed.unshift(...found.needed)
-  const { moves: all, held } = planEnvMoves({ readers: found.readers, needed, leaving, reasonToStay })
+  const { moves: all, held } = planEnvMoves({ readers, containers, needed, leaving, reasonToStay })
   // A variable that only builds another one, and that no code reads, need not arrive.
   const built = new Set(
-    [...leaving, ...all.map(({ name }) => name)].flatMap((name) => sourcesOf(name).filter((one) => one !== name)),
+    [...leaving, ...all.filter(reachesAirflow).map(({ name }) => name)].flatMap((name) =>
+      sourcesOf(name).filter((one) => one !== name),
+    ),
   )
-  const isSource = ({ name, option }: EnvMove): boolean =>
-    option === undefined && built.has(name) && !inCode(name) && !READ_BY_OTHERS.test(name) && !FOR_LIBRARIES.test(name)
+  const isSource = ({ name, option, to }: EnvMove): boolean =>
+    (option ?? to) === undefined &&
+    built.has(name) &&
+    !inCode(name) &&
+    !READ_BY_OTHERS.test(name) &&
+    !FOR_LIBRARIES.test(name)
   const assign = projectAssigner(teams.rules)
+  const projectOf = (move: EnvMove): string => {
+    const [first, ...others] = servicesOf(move).map((service) => assign(service, 'name'))
+    // With teams apart, the project also decides which of Airflow's workers get the variable.
+    const isFree = early.hub.teams !== 'apart' || !reachesAirflow(move)
+    const isNamed = isFree && first?.because === 'name' && others.every((one) => one.project === first.project)
+    return (isNamed ? first : assign(move.name, 'name')).project
+  }
   const { placed, entries } = placeMoves(
     all.filter((one) => !isSource(one)),
     {
       hub: early.hub,
       vault: stores.vault,
       entries: input.entries,
-      projectOf: (name) => assign(name, 'name').project,
+      projectOf,
       holding: teams.rules.holding,
       areLinked: (a, b) => [a, ...sourcesOf(a)].some((one) => one === b || sourcesOf(b).includes(one)),
     },
@@ -108,8 +144,15 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     if (refusal !== undefined) for (const { name } of moves) failed.set(name, { why: refusal.message, todo: KEEP })
     return refusal === undefined
   }
+  const forAirflow = placed.filter(reachesAirflow)
   if (project.hasContainers)
-    attempt(placed, () => wireMoves(project, early.hub, placed, (one) => pythonPathOf(observed, one, services)))
+    attempt(forAirflow, () => wireMoves(project, early.hub, forAirflow, (one) => pythonPathOf(observed, one, services)))
+  for (const { name: service } of containers) {
+    const given = placed.filter((move) => servicesOf(move).includes(service))
+    for (const [owner, moves] of groupBy(given, ({ at }) => at.project))
+      attempt(moves, () => addEnvFile(project, service, envFileName(owner, service)))
+  }
+  for (const move of placed) if (!move.isListed && isNameTaken(early.hub, move)) failed.set(move.name, NAME_TAKEN)
   const referenced = referencedNames(project, envFiles)
   return {
     moves: placed,
@@ -134,7 +177,9 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
           ? name
           : [],
       )
+      const kept = project.containers().filter(({ name }) => containers.some((one) => one.name === name))
       removeSources(project, envFiles, new Set([...referenced, ...repeats]), (name) => {
+        if (kept.some(({ environment }) => environment.has(name))) return false
         const value = inFiles.get(name) ?? ''
         const isSecret = survey.secrets.some((one) => one.name === name || sourcesOf(name).includes(one.name))
         return isSecret && !names.has(name) && !needed.some((one) => one.name === name && one.value.reveal() === value)
@@ -145,7 +190,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
 }
 
 /** Traces each variable to those that `${NAME}` puts into it, in compose files and env files. */
-function originsOf(project: Project, envFiles: readonly string[]) {
+function originsOf(project: Project, envFiles: readonly string[], containers: readonly Container[]) {
   const takes = new Map<string, string[]>()
   const add = (name: string, used: Iterable<string>): unknown => takes.set(name, [...(takes.get(name) ?? []), ...used])
   const inFiles = new Map<string, string>()
@@ -155,14 +200,16 @@ function originsOf(project: Project, envFiles: readonly string[]) {
   }
   const isSet = (name: string): boolean => inFiles.has(name) || project.env.get(name) !== undefined
   for (const [name, value] of inFiles) add(name, [...mentions([value])].filter(isSet))
-  for (const [name, used] of project.airflow().flatMap((one) => [...one.takes])) add(name, used)
+  const services = [...project.airflow(), ...containers]
+  const isTraced = (one: Container, name: string): boolean => one.isAirflow || one.environment.has(name)
+  for (const one of services) for (const [name, used] of one.takes) if (isTraced(one, name)) add(name, used)
   // `takes` omits a variable that is unset here and has a default.
-  const services = project.airflow().map(({ name }) => name)
   for (const path of composeFilesOf(project))
     project.draft.attempt(path, () => {
       const yaml = new SharedYaml(project.draft.read(path))
-      for (const [name, text] of services.flatMap((service) => [...environmentOf(yaml, service)]))
-        add(name, mentions([text.replaceAll('$$', '')]))
+      for (const one of services)
+        for (const [name, text] of environmentOf(yaml, one.name))
+          if (isTraced(one, name)) add(name, mentions([text.replaceAll('$$', '')]))
     })
   const sourcesOf = (name: string): string[] => {
     const all = new Set(takes.get(name))

@@ -15,7 +15,7 @@ import { lookupOf, lookupsOf } from '../../sources/clean-up/index.ts'
 import { ImportError } from '../../sources/read/index.ts'
 import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../import/index.ts'
 import { holdServer } from '../lifecycle/index.ts'
-import type { Reason } from './model/env-moves.ts'
+import { reachesAirflow, type Reason } from './model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from './model/file-secrets.ts'
 import { type Difference, differencesIn, idsOfMoves, type Observed } from './model/observed.ts'
 import type { Planned } from './plan.ts'
@@ -99,6 +99,7 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
   const { key, answers: before } = survey.observed
   const project = survey.open()
   const lookups = connectionsAndVariables(survey)
+  const moves = env.moves.filter(reachesAirflow)
   // Any lookup shows whether the login works.
   const login: ProbedId = { kind: 'variable', id: 'plenum-adopt-trial' }
   const stays = (service: string, name: string): boolean =>
@@ -114,7 +115,7 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
         return await withStep(observer, 'ask Airflow', () =>
           askServices(project, stack, ({ name: service, environment }) => ({
             key,
-            lookups: [login, ...lookups, ...idsOfMoves(env.moves)],
+            lookups: [login, ...lookups, ...idsOfMoves(moves)],
             trial: { unset: [...environment.keys()].filter((name) => !stays(service, name)) },
           })),
         )
@@ -123,7 +124,7 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
       }
     })
     return [...answers].flatMap(([service, answer]) =>
-      differencesIn({ service, key, before: before.get(service) ?? answer, after: answer, lookups, moves: env.moves }),
+      differencesIn({ service, key, before: before.get(service) ?? answer, after: answer, lookups, moves }),
     )
   } catch (error) {
     if (!(error instanceof ImportError)) throw error

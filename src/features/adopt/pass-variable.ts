@@ -1,4 +1,4 @@
-/** Gives Airflow an environment variable whose value is a secret. The value goes only into untracked env files. */
+/** Gives Airflow or a service a variable whose value is a secret. The value goes only into untracked env files. */
 import { mayBeTracked } from '../../core/entries/env-files.ts'
 import { NotEditable } from '../../hub/index.ts'
 import { setEnvironment } from './model/compose.ts'
@@ -42,4 +42,17 @@ export function passVariable(project: Project, name: string, value: string): voi
     draft.write(path, yaml.text)
   }
   if (!arrives()) throw new NotEditable(`Airflow does not get ${name} from an env file`)
+}
+
+/** Replaces the value in the env file that it comes from. @throws {NotEditable} unless the service then gets it. */
+export function passToService(project: Project, service: string, name: string, value: string): void {
+  const { draft } = project
+  const container = () => project.containers().find((one) => one.name === service)
+  const { envFiles = [], takes, environment } = container() ?? {}
+  const [old, names] = [environment?.get(name)?.reveal(), [name, ...(takes?.get(name) ?? [])]]
+  for (const file of [...envFiles, project.at(draft.dotenv)].filter((one) => !mayBeTracked(one, project.env.all())))
+    for (const [key, text] of settingsIn(draft, project.pathOf(file)))
+      if (names.includes(key) && text === old) setSetting(draft, project.pathOf(file), key, value)
+  if (container()?.environment.get(name)?.reveal() !== value)
+    throw new NotEditable(`the service ${service} does not get ${name} from an untracked env file`)
 }

@@ -198,7 +198,7 @@ async function attempt(
         project,
         survey,
         { chosen, entries: objects, held, refused: limits.refused },
-        { ...options, isConnected: first.connection !== undefined },
+        { ...options, isConnected: first.connection !== undefined, writesEnvFiles: first.connection?.writesEnvFiles },
       )
     : NO_ENV_PLAN
   const ofChart = wiresChart && moves ? planOptions(project, survey, options) : NO_OPTIONS

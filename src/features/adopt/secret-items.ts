@@ -7,6 +7,7 @@ import type { SecretCount } from './model/secret-count.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
+import { reachesAirflow } from './model/env-moves.ts'
 
 export function* secretItems(
   planned: Planned,
@@ -21,13 +22,24 @@ export function* secretItems(
   if (blocked !== undefined && moved.length === 0 && !isAdopted && !hasRows)
     yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
-  const delivered = env.moves.map(({ name }) => name)
+  const delivered = env.moves.filter(reachesAirflow).map(({ name }) => name)
   if (delivered.length > 0)
     yield [
       'notes',
       'value',
       `Airflow gets ${someOf(delivered)} from Vault when it starts, so restart it after you change a value`,
     ]
+  const served = project
+    .containers()
+    .filter((one) => !one.isAirflow && env.moves.some(({ to }) => to?.includes(one.name)))
+  for (const { name: service } of served) {
+    const names = someOf(env.moves.flatMap(({ name, to }) => (to?.includes(service) ? name : [])))
+    yield [
+      'notes',
+      'value',
+      `The service ${service} gets ${names} from an env file that Plenum keeps current, so recreate it after you change a value`,
+    ]
+  }
   const copies = survey.early.hub.entries.filter(isEnvCopy).map(({ id }) => id)
   if (delivered.length > 0 && copies.length > 0)
     yield ['notes', 'value', `${someOf(copies)} may hold old copies of these secrets. Airflow does not read them`]
@@ -45,7 +57,7 @@ export function* secretItems(
       'value',
       `No code names ${someOf(unnamed.map(({ id }) => id))}. Vault is case-sensitive, so look it up with this spelling`,
     ]
-  const inAirflow = project.airflow().map((service) => filesIn(project, service))
+  const inAirflow = [...project.airflow(), ...served].map((service) => filesIn(project, service))
   const owner = hub.hub.projects.length > 1 ? ` --project ${env.moves[0]?.at.project}` : ''
   yield* followUps({
     code: survey.code,

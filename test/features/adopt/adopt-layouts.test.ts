@@ -115,7 +115,7 @@ it('finds Airflow from the root of a monorepo, and points a user in the subfolde
   const done = await adopt(folder, QUICK)
   expect([done.adopted, done.next]).toEqual([true, ['cd docker', 'plenum up --detach', 'docker compose up -d --build']])
   expect(filesOf(folder)['docker/.env']).not.toContain('kanary')
-  expect(filesOf(folder)['docker/compose.yaml']).toContain('"../.plenum/credentials/dev/airflow/container"')
+  expect(filesOf(folder)['docker/compose.yaml']).toContain('"../.plenum/compose/airflow"')
   expect((await adopt(join(folder, 'docker'), QUICK)).status).toBe('unchanged')
   await undoAdoption(join(folder, 'docker'), YES)
   expect(filesOf(folder)).toEqual(IN_DOCKER)
@@ -206,7 +206,7 @@ it('treats an included compose file as part of the file that includes it', async
     false,
     'include: [airflow/compose.yaml]\n',
   ])
-  expect(after['infra/airflow/compose.yaml']).toContain('"../../.plenum/credentials/dev/airflow/container"')
+  expect(after['infra/airflow/compose.yaml']).toContain('"../../.plenum/compose/airflow"')
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
 })
 

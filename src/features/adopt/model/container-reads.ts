@@ -34,8 +34,18 @@ const RUNTIME = /^(?:python|uv|node|golang|alpine|busybox|debian|ubuntu)$/
 
 const READS_ALL = /env_prefix|environ\.(?:items|keys|copy)\b|(?:\bin |dict\(|\*\*)os\.environ|process\.env(?![.\w])/
 
+const SERVER = /^(?:postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|db|database|redis|valkey|rabbitmq|kafka|vault|openbao)$/
+
+const programOf = (image: string): string => image.replace(/[:@][^/]*$/, '').replace(/.*\//, '')
+
+/** Whether a service is a database, a broker or another common server, even if the project builds its image. */
+export function isStockServer(service: string, image: string): boolean {
+  const program = programOf(image)
+  return SERVER.test(service) || SERVER.test(program) || IMAGES.some(([pattern]) => pattern.test(program))
+}
+
 export function readsVariable({ image, text }: OtherProgram): (name: string) => boolean {
-  const program = image.replace(/[:@][^/]*$/, '').replace(/.*\//, '')
+  const program = programOf(image)
   const prefix = IMAGES.find(([pattern]) => pattern.test(program))?.[1]
   if (prefix !== undefined) return (name) => prefix.test(name) || text.includes(name)
   if (!RUNTIME.test(program) || READS_ALL.test(text)) return () => true

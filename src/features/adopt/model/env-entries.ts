@@ -6,7 +6,7 @@ import { type DeclaredEntry, flattenData, type Hub } from '../../../hub/index.ts
 import type { Store } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
-import type { EnvMove } from './env-moves.ts'
+import { type EnvMove, reachesAirflow, recipientsOf } from './env-moves.ts'
 import { isDistinctive } from './file-secrets.ts'
 import { environmentName } from '../../../airflow/index.ts'
 import type { EnvVar } from '../../../hub/hub.ts'
@@ -27,7 +27,7 @@ export interface Placing {
   readonly vault: Store
   /** The connections and variables that this run imports. */
   readonly entries: readonly ImportedEntry[]
-  readonly projectOf: (name: string) => string
+  readonly projectOf: (move: EnvMove) => string
   /** The project for Airflow's own keys. */
   readonly holding: string
   /** Checks whether the variable is built from another one, or the other way round. */
@@ -35,17 +35,29 @@ export interface Placing {
 }
 
 const ENV_SECRET = 'airflow_env'
+/** For the secrets that Airflow does not get. */
+const CONTAINER_SECRET = 'container_env'
 
-/** Returns where plenum.yaml says that the variable or option has its value. */
-export function listedField(hub: Hub, { name, option }: Pick<EnvMove, 'name' | 'option'>): Field | undefined {
+/** Returns where plenum.yaml says that the variable or option has its value, for all who get it today. */
+export function listedField(hub: Hub, move: EnvMove): Field | undefined {
+  const { name, option } = move
+  const servesAll = (one: EnvVar): boolean => recipientsOf(move).every((it) => recipientsOf(one).includes(it))
   for (const { kind, id, project, envVars = [] } of hub.entries) {
     if (option !== undefined && kind === 'secret' && hub.airflow.options.get(option) === id)
       return { kind, id, project, field: 'value' }
-    const field = envVars.find((one) => one.name === name)?.field
+    const field = envVars.find((one) => one.name === name && servesAll(one))?.field
     if (field !== undefined)
       return { kind, id, project, field: kind === 'secret' ? splitFieldPath(field).join() : field }
   }
   return undefined
+}
+
+/** Whether a new item for `env_vars` would replace another one, or give someone the name twice. */
+export function isNameTaken({ entries }: Hub, move: PlacedMove): boolean {
+  const overlaps = (one: EnvVar): boolean => recipientsOf(move).some((it) => recipientsOf(one).includes(it))
+  return entries.some(({ project, envVars = [] }) =>
+    envVars.some((one) => one.name === move.name && (project === move.at.project || overlaps(one))),
+  )
 }
 
 /** Returns the environment variables that the entry replaces. */
@@ -81,9 +93,11 @@ export function placeMoves(
         : [],
     ),
   )
-  // Keys first, because an option can read only a field called `value`.
+  // Keys first, because an option can read only a field called `value`. Then Airflow's variables, so that none
+  // of them refers to the containers' secret.
+  const rank = (move: EnvMove): number => Number(move.option === undefined) + Number(!reachesAirflow(move))
   const placed = moves
-    .toSorted((a, b) => Number(a.option === undefined) - Number(b.option === undefined))
+    .toSorted((a, b) => rank(a) - rank(b))
     .map((move): PlacedMove => {
       const text = move.value.reveal()
       const listed = listedField(hub, move)
@@ -108,7 +122,7 @@ export function placeMoves(
       project: own[0].at.project,
       data: sensitive(Object.fromEntries(own.map(({ at, value }) => [at.field, value.reveal()]))),
       because: 'source',
-      reason: "it is in Airflow's environment",
+      reason: `it is in ${reachesAirflow(own[0]) ? 'Airflow' : 'a container'}'s environment`,
       metadata: {},
       origins: [],
       notes: [],
@@ -122,16 +136,19 @@ function isVariableOf({ name }: EnvMove, { kind, id }: Field): boolean {
   return kind === 'variable' && objectOfName(name)?.id === id.toLowerCase()
 }
 
-/** Never reuses a secret that Airflow cannot read yet, because its role would get all of that secret. */
+/** Never mixes what Airflow gets with what it does not, because its role can read all of a secret or none of it. */
 function newField(
-  { name, option }: EnvMove,
+  move: EnvMove,
   { hub, projectOf, holding }: Placing,
   known: readonly { readonly at: Field }[],
 ): Field {
-  const project = option === undefined ? projectOf(name) : holding
-  const stem = `${project}/${option?.replace(/.*\./, '') ?? ENV_SECRET}`
+  const { name, option } = move
+  const project = option === undefined ? projectOf(move) : holding
+  const stem = `${project}/${option?.replace(/.*\./, '') ?? (reachesAirflow(move) ? ENV_SECRET : CONTAINER_SECRET)}`
+  const fits = (one: DeclaredEntry): boolean =>
+    one.external && one.envVars !== undefined && variablesOf(hub, one).some(reachesAirflow) === reachesAirflow(move)
   const isTaken = (id: string): boolean =>
-    hub.entries.some((one) => one.id === id && (option !== undefined || one.envVars === undefined || !one.external)) ||
+    hub.entries.some((one) => one.id === id && (option !== undefined || !fits(one))) ||
     (option !== undefined && known.some(({ at }) => at.id === id))
   let id = stem
   for (let count = 2; isTaken(id); count += 1) id = `${stem}_${count}`
@@ -139,11 +156,12 @@ function newField(
 }
 
 /** Returns the item for `env_vars` in plenum.yaml. */
-export function listItem({ name, at, keyFile }: PlacedMove): Json {
+export function listItem({ name, at, keyFile, to }: PlacedMove): Json {
   const { kind, id, project, field } = at
   return {
     [kind]: kind === 'secret' ? id.slice(project.length + 1) : id,
     ...(field !== (kind === 'secret' ? name : 'value') && { field }),
     ...(keyFile !== undefined && { as: 'file' }),
+    ...(to !== undefined && { to }),
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Decides which secrets in Airflow's environment move to Vault and arrive under the same name. Pure.
+ * Decides which secrets of Airflow and the project containers move to Vault and arrive under the same name. Pure.
  *
  * Invariant: a secret moves only if it then leaves the files. A copy in Vault beside one in a file would go stale.
  */
@@ -7,6 +7,7 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { isReservedName } from '../../../base/text/reserved-variables.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { holds, optionOf, SECRET_OPTION, secretParts } from './file-secrets.ts'
+import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 
 /** Why a secret stays in its file, and what the user can do. */
 export interface Reason {
@@ -39,10 +40,18 @@ export interface EnvMove {
   readonly option: string | undefined
   /** The readers that have the variable. */
   readonly readers: readonly string[]
+  /** As in `env_vars`. Set only if a project container has the variable. */
+  readonly to?: readonly string[] | undefined
 }
+
+export const recipientsOf = ({ to = [TO_AIRFLOW] }: Pick<EnvMove, 'to'>): readonly string[] => to
+
+export const reachesAirflow = (move: Pick<EnvMove, 'to'>): boolean => recipientsOf(move).includes(TO_AIRFLOW)
 
 export interface EnvSituation {
   readonly readers: readonly EnvReader[]
+  /** The project containers. Their values never differ from another reader's. */
+  readonly containers: readonly Omit<EnvReader, 'keyFiles'>[]
   /** The variables that leave as connections, Airflow variables or their parts. */
   readonly leaving: ReadonlySet<string>
   /** The values that other containers, or compose itself, take from the files. */
@@ -52,10 +61,11 @@ export interface EnvSituation {
 
 export const KEEP = 'keep it in a file that git ignores'
 export const KEEP_OR_EXEC: string = `${KEEP}, or list it under env_vars and start its reader with \`plenum exec\``
+export const OWN_NAME = 'give each value its own name, then run adopt again'
 
 const DIFFERS: Reason = {
   why: "Airflow's services have different values for it",
-  todo: 'give each value its own name, then run adopt again',
+  todo: OWN_NAME,
 }
 const RESERVED: Reason = {
   why: 'its name affects how programs start, so Plenum does not set it',
@@ -67,8 +77,8 @@ const STARTUP: Reason = {
 }
 
 export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held: HeldValue[] } {
-  const { readers, leaving, needed, reasonToStay } = situation
-  const names = new Set(readers.flatMap(({ environment }) => [...environment.keys()]))
+  const { readers, containers, leaving, needed, reasonToStay } = situation
+  const names = new Set([...readers, ...containers].flatMap(({ environment }) => [...environment.keys()]))
   const held: HeldValue[] = []
   // These are held back last, so that a reason that the user cannot remove is the one reported.
   const blocked = new Map<string, HeldValue>()
@@ -77,12 +87,16 @@ export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held:
     const values = having.map(
       ({ environment, keyFiles }) => keyFiles.get(name)?.text ?? environment.get(name)?.reveal(),
     )
+    const others = containers.filter(({ environment }) => environment.has(name))
+    values.push(...others.map(({ environment }) => environment.get(name)?.reveal()))
     const secrets = [...new Set(values)].flatMap((text = '') => (secretParts(name, text).length > 0 ? text : []))
     const [first] = secrets
     if (first === undefined || leaving.has(name)) return []
     const option = optionOf(name)
     const keyFile = having[0]?.keyFiles.get(name)?.path
-    const move = { name, value: sensitive(first), keyFile, option, readers: having.map((one) => one.name) }
+    const to =
+      others.length === 0 ? undefined : [...(having.length > 0 ? [TO_AIRFLOW] : []), ...others.map((one) => one.name)]
+    const move = { name, value: sensitive(first), keyFile, option, to, readers: having.map((one) => one.name) }
     const reason = new Set(values).size > 1 ? DIFFERS : (reasonInName(move) ?? reasonToStay(move))
     if (reason?.couldMove) blocked.set(name, { name, value: move.value, ...reason })
     if (reason === undefined || reason.couldMove) return move

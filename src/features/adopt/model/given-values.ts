@@ -15,6 +15,8 @@ export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape' | '
 
 /** A file's variables, or those of the process. */
 export interface Variables {
+  /** Set if these are the variables of one name under `to`. */
+  readonly recipient?: string
   readonly where: string
   readonly get: (name: string) => Sensitive<string> | undefined
 }
