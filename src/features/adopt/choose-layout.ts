@@ -1,8 +1,9 @@
 /** Decides whether the compose file leaves the environment to each machine, as `airflow.compose` says. */
+import { CommandError } from '../../base/findings/failure.ts'
 import { MOUNTED } from '../../core/runtime/credential-files.ts'
 import { roleFoldersIn } from '../../core/workloads/role-folders.ts'
 import { accessOf, centralReader, roleOf, setValue } from '../../hub/index.ts'
-import { inEnvironment, NotWirable } from './model/step.ts'
+import { OLD_ENVIRONMENT } from './model/environments.ts'
 import type { Project } from './project.ts'
 import type { VaultRoute } from './reach-vault.ts'
 import { keepsOldStart } from './waiting.ts'
@@ -20,14 +21,27 @@ export function withChosenLayout(project: Project, route: VaultRoute, isChosen: 
   }
 }
 
-/** @throws {NotWirable} if the edits would point the containers at another environment */
+/**
+ * Fails instead of only leaving the wiring alone: the values would leave the files for a Vault that the containers do
+ * not read.
+ * @throws {CommandError} if the containers read another environment
+ */
 export function requireSameEnvironment(project: Project, { hub: open }: VaultRoute): void {
-  const mounts = project.airflow().flatMap((one) => one.mounts.filter(({ target }) => target === MOUNTED.target))
-  const named = roleFoldersIn(mounts.map(({ source }) => source))[0]?.environment
-  const environment = named ?? (open.served ?? open).environment
-  if (mounts.length === 0 || environment === open.environment || !open.hub.environments.has(environment)) return
-  throw new NotWirable(`this folder's containers read ${environment}, and adopt does not change that`, [
-    ...(named === undefined ? [] : [inEnvironment('plenum adopt --allow-dirty', { ...open, environment })]),
-    inEnvironment('plenum up --switch', open),
-  ])
+  const { hub, target, served } = open
+  const mounts = project.airflow().flatMap((one) => one.mounts.filter((mount) => mount.target === MOUNTED.target))
+  const [named] = roleFoldersIn(mounts.map(({ source }) => source))
+  // A clone that has not chosen yet is a developer's.
+  const [local] = [...hub.environments].find(([, one]) => one.kind !== 'remote' && one.containers === true) ?? []
+  const isOpen = target.kind === 'remote' && hub.airflow.compose === true
+  const environment = (named ?? served)?.environment ?? (isOpen ? local : undefined) ?? open.environment
+  const isLeavingOld = environment === OLD_ENVIRONMENT && target.kind !== 'remote'
+  if (mounts.length === 0 || environment === open.environment || isLeavingOld || !hub.environments.has(environment))
+    return
+  throw new CommandError('folder-environment', `this folder's containers read ${environment}; nothing was changed`, {
+    hint: [
+      `run \`plenum adopt -e ${environment}\`, whose compose file serves every environment`,
+      `to copy the values, run \`plenum promote --from ${environment} --to ${open.environment}\``,
+      `to make the containers read ${open.environment}, then run \`plenum up -e ${open.environment} --switch\``,
+    ].join('\n'),
+  })
 }

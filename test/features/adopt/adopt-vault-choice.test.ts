@@ -1,7 +1,7 @@
 /** Tests which Vault `plenum adopt` and `plenum init` choose where Docker is unavailable. */
 import { chmodSync, readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { serviceFileName } from '../../../src/core/runtime/service/names.ts'
+import { COMPOSE_SERVICE_FILE, serviceFileName } from '../../../src/core/runtime/service/names.ts'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
 
@@ -34,11 +34,16 @@ it.each([
   expect([filesOf(folder), readdirSync(folder).includes('.plenum')]).toEqual([SMALL, false])
 })
 
-it.each([true, false])('reports nothing about the Vault service (its file exists: %s)', async (exists) => {
-  const file = `.plenum/${serviceFileName('dev')}`
+it.each(
+  [serviceFileName('dev'), `compose/${COMPOSE_SERVICE_FILE}`].flatMap((name) => [
+    [name, true],
+    [name, false],
+  ]),
+)('reports nothing about the Vault service (%s exists: %s)', async (name, exists) => {
+  const file = `.plenum/${name}`
   const folder = project({
     ...SMALL,
-    'compose.yaml': `${SMALL['compose.yaml']}  openbao:\n    extends: { file: ./${file}, service: openbao }\n`,
+    'compose.yaml': `${SMALL['compose.yaml']}  openbao:\n    extends: { file: "./${file}", service: openbao }\n`,
     ...(exists && { [file]: 'services:\n  openbao: { image: openbao/openbao, user: "0:0" }\n' }),
   })
   for (const line of ['doctor --no-tools', 'import folder . --dry-run'])

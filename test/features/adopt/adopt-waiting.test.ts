@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { withoutGate } from '../../../src/features/adopt/model/gate.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
+import { asReleased } from './projects.helper.ts'
 
 useProjects()
 
@@ -15,7 +16,9 @@ it("raises no alarm in an earlier release's project, and upgrades it only with -
   const folder = project(SMALL)
   await adopt(folder, EMBEDDED)
   const current = filesOf(folder)['compose.yaml']
-  writeFileSync(join(folder, 'compose.yaml'), withoutGate(current).replace(/python3 -IS \S+/, 'cat'))
+  const released = asReleased(filesOf(folder))
+  writeFileSync(join(folder, 'plenum.yaml'), released['plenum.yaml'])
+  writeFileSync(join(folder, 'compose.yaml'), withoutGate(released['compose.yaml']).replace(/python3 -IS \S+/, 'cat'))
   await plenumIn(folder, 'up', '--detach', '--port', '0')
   try {
     rmSync(join(folder, '.plenum/credentials/dev/airflow/container/wait_for_vault.py'))

@@ -136,3 +136,13 @@ volumes:
 `,
   }
 }
+
+/** Returns an adopted project as earlier releases wrote it, whose compose file named the environment. */
+export function asReleased(files: Record<string, string>): Record<string, string> {
+  const { 'compose.yaml': compose = '', 'plenum.yaml': hub = '' } = files
+  return {
+    ...files,
+    'compose.yaml': compose.replaceAll('.plenum/compose/airflow', '.plenum/credentials/dev/airflow/container'),
+    'plenum.yaml': hub.replace('  compose: true\n', ''),
+  }
+}

@@ -18,6 +18,7 @@ export interface Gate {
 }
 
 const GATE = ['services', GATE_SERVICE]
+const VOLUMES = [...GATE, 'volumes']
 /** The gate has the image and the route of an Airflow service, and none of its secrets. */
 const COPIED = ['image', 'build', 'platform', 'pull_policy', 'network_mode', 'extra_hosts']
 
@@ -57,12 +58,18 @@ function addService(files: readonly SharedYaml[], { airflow, command, folder }: 
   // Each file gets a copy of its own part, so that the parts merge in the same way.
   for (const [index, yaml] of files.filter((one) => one.at(['services', model]) !== undefined).entries()) {
     const at = (key: string): string[] => ['services', model, key]
+    const volumes = yaml.listAt(at('volumes')).filter((one) => isMapping(one) && one['target'] === folder)
     const part: Readonly<Record<string, Json | undefined>> = {
       ...Object.fromEntries(COPIED.map((key) => [key, yaml.at(at(key))])),
       // Without the aliases and fixed addresses.
       networks: yaml.namesAt(at('networks')),
-      volumes: yaml.listAt(at('volumes')).filter((one) => isMapping(one) && one['target'] === folder),
+      volumes,
       ...(index === 0 && own),
+    }
+    // Replacing the whole list of an earlier gate would lose its layout.
+    if (yaml.at(VOLUMES) !== undefined && volumes.length > 0) {
+      for (const one of volumes) yaml.add(VOLUMES, one)
+      yaml.drop(VOLUMES, (old) => !volumes.some((one) => isSameJson(one, old)))
     }
     for (const [key, value = []] of Object.entries(part)) if (!isSameJson(value, [])) yaml.set([...GATE, key], value)
   }

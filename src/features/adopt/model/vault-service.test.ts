@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { serviceFileName } from '../../../core/runtime/service/names.ts'
+import { COMPOSE_SERVICE_FILE, serviceFileName } from '../../../core/runtime/service/names.ts'
 import { readContainers } from '../../../sources/read/index.ts'
 import { type ComposeWiring, wireCompose } from './compose.ts'
 import { withService } from './environments.ts'
 import { ServiceUnfit } from './vault-service.ts'
 
-const file = `./.plenum/${serviceFileName('dev')}`
+const file = `./.plenum/compose/${COMPOSE_SERVICE_FILE}`
 const OPENBAO = { extends: { file, service: 'openbao' } }
 const HEALTHY = { openbao: { condition: 'service_healthy' } }
 const AIRFLOW = 'services:\n  scheduler:\n    image: apache/airflow:3.3.2\n'
@@ -48,6 +48,14 @@ it.each([
   expect(services.scheduler.depends_on).toEqual({ db: { condition: 'service_started' }, ...HEALTHY })
   expect(services.shop?.depends_on ?? ['db']).toEqual(['db'])
   expect(services.openbao).toEqual(OPENBAO)
+})
+
+it("explains the service once, also in an earlier release's file", () => {
+  const [text = ''] = wireOnce(wireOnce([AIRFLOW], {}), {})
+  expect(text.match(/# The Vault that/g)).toHaveLength(1)
+  expect(text).toMatch(/# .*`plenum up`.*\n {2}# .*\n {2}openbao:/)
+  const released = text.replaceAll(/^ *#.*\n/gm, '').replace(file, `./.plenum/${serviceFileName('dev')}`)
+  expect(wireOnce([released], {})).toEqual([text])
 })
 
 it('accepts an empty depends_on list', () => {

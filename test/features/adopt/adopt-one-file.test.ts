@@ -1,0 +1,63 @@
+/** Tests that the adopted compose file serves every environment. */
+import { readFileSync, readlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { adopt } from '../../../src/features/adopt/adopt.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { startTestServer } from '../../../src/testing/index.ts'
+import { filesOf, project, SMALL, useProjects, work, YES } from '../../support/adopt.helper.ts'
+import { runPlenum } from '../../support/plenum.helper.ts'
+import { asReleased } from './projects.helper.ts'
+
+useProjects()
+
+const QUICK = { ...YES, skip: ['proof'] } as const
+
+async function adopted({ airflow = '', environments = '' } = {}): Promise<string> {
+  const hub = `version: 1
+hub: quay
+airflow:
+  version: "3.3"
+  provider: "4.8"
+${airflow}environments:
+  dev: { vault: embedded }
+${environments}projects:
+  pit: {}
+`
+  const folder = project({ ...SMALL, 'plenum.yaml': hub })
+  await adopt(folder, QUICK)
+  return folder
+}
+
+it.each([false, true])('names no environment (page: %s)', async (page) => {
+  const folder = await adopted({ airflow: `  page: ${page}\n` })
+  const text = filesOf(folder)['compose.yaml']
+  expect(text).toContain('./.plenum/compose/airflow')
+  expect(text).not.toMatch(/\bdev\b/)
+  const settings = readFileSync(join(folder, '.plenum/compose/env/airflow.env'), 'utf8')
+  expect([text.includes('env/airflow.env'), settings.includes('AIRFLOW__PLENUM__PAGE')]).toEqual([page, page])
+  expect((await adopt(folder, QUICK)).status).toBe('unchanged')
+})
+
+it("updates an earlier release's file with its gate, and undoes that", async () => {
+  const current = filesOf(await adopted())
+  const folder = project(asReleased(current))
+  await adopt(folder, QUICK)
+  expect(filesOf(folder)).toEqual(current)
+  await undoAdoption(folder, YES)
+  expect(filesOf(folder)).toEqual(asReleased(current))
+})
+
+it("changes nothing for -e prod in a developer's folder", async () => {
+  await using prod = await startTestServer()
+  const own = await adopted({ environments: `  prod: { vault: { address: "${prod.address}" } }\n` })
+  const files = { ...filesOf(own), '.env': SMALL['.env'] }
+  const env = { HOME: work, VAULT_ADDR: prod.address, VAULT_TOKEN: prod.rootToken.reveal() }
+  for (const cwd of [own, project(files), project(asReleased(files))]) {
+    const before = filesOf(cwd)
+    const { status, stderr } = await runPlenum(['adopt', '-e', 'prod', '--yes'], { cwd, env })
+    expect(stderr).toMatch(/containers read dev[^]*plenum up -e prod --switch/)
+    expect([status, filesOf(cwd)]).toEqual([1, before])
+  }
+  expect(readlinkSync(join(own, '.plenum/compose/airflow'))).toContain('/dev/')
+})
