@@ -122,7 +122,6 @@ const TABLE = parseTable({
   'features/doctor/model':
     'airflow airflow/db airflow/detect core/kubernetes hub sources/dags sources/read node:path zod',
   'features/entries': 'features/revoke features/rotate',
-  'features/export': 'features/services',
   'features/import': 'features/doctor',
   'features/init': 'features/adopt features/doctor features/import',
   'features/init/cli': 'features/adopt features/adopt/cli',

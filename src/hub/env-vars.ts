@@ -4,7 +4,6 @@
  * Invariant: a variable takes its value from an entry of its own project. With `teams: apart`, it reaches other teams
  * and the shared processes only if that entry is shared with all, and plenum.yaml itself declares the project.
  */
-import { groupBy } from '../base/collections/groups.ts'
 import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import { findProject } from './layout.ts'
 import { pathForReader } from './readers.ts'
@@ -30,9 +29,10 @@ export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
 
 export const TO_AIRFLOW = 'airflow'
 
-export const isForAirflow = ({ to }: EnvVar): boolean => to?.includes(TO_AIRFLOW) ?? true
+export const isForAirflow = ({ to }: Pick<EnvVar, 'to'>): boolean => to?.includes(TO_AIRFLOW) ?? true
 
-export const containersOf = ({ to = [] }: EnvVar): string[] => [...new Set(to)].filter((name) => name !== TO_AIRFLOW)
+export const containersOf = ({ to = [] }: Pick<EnvVar, 'to'>): string[] =>
+  [...new Set(to)].filter((name) => name !== TO_AIRFLOW)
 
 /** The variables that one project gives one compose service. */
 export interface ContainerEnv<Variable = DeliveredVar> {
@@ -45,18 +45,18 @@ export interface ContainerEnv<Variable = DeliveredVar> {
 
 export const envFileName = (project: string, service: string): string => `${service}@${project}.env`
 
-export function containerEnvsOf({ entries }: Hub): ContainerEnv[] {
-  const all = entriesWithEnvVars(entries).flatMap((entry) =>
-    (entry.envVars ?? []).flatMap((one) =>
-      containersOf(one).map((service) => ({ ...one, entry, path: entry.path, service })),
-    ),
-  )
-  return [...groupBy(all, ({ entry, service }) => envFileName(entry.project, service))].map(([file, variables]) => ({
-    project: variables[0].entry.project,
-    service: variables[0].service,
-    file,
-    variables,
-  }))
+/** A service has its file even in an environment that leaves out all of its entries, because Compose requires it. */
+export function containerEnvsOf(hub: Hub): ContainerEnv[] {
+  const broken = new Set(hub.broken?.map(({ entry }) => entry.project))
+  return hub.projects.flatMap(({ name: project, services = [] }) => {
+    const listed = services.length === 0 ? [] : envVarsOf(hub, { kind: 'project', project })
+    return (broken.has(project) ? [] : services).map((service) => ({
+      project,
+      service,
+      file: envFileName(project, service),
+      variables: listed.filter(({ to }) => to?.includes(service)),
+    }))
+  })
 }
 
 function reaches(hub: Hub, entry: DeclaredEntry, purpose: RolePurpose): boolean {

@@ -131,6 +131,8 @@ export type SharedWith = 'all' | readonly string[]
 
 export interface Project {
   readonly name: string
+  /** The compose services that its `env_vars` name. */
+  readonly services?: readonly string[]
   readonly owner: string | undefined
   /** The absolute path of the project file. Absent if the project is declared in plenum.yaml. */
   readonly file?: string

@@ -42,6 +42,7 @@ import type {
 } from './written.ts'
 import { locationUnder, prefixOf, translatePath } from './prefix.ts'
 import { parseShapeComment } from './shape-comment.ts'
+import { containersOf } from './env-vars.ts'
 
 export interface DraftField {
   readonly name: string
@@ -111,16 +112,20 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
     ...(otherEnvFiles.length === 0 ? {} : { otherEnvFiles }),
     environments: new Map(environments),
     ...(overrides.length === 0 ? {} : { overrides: new Map(overrides), leftOut: document.leftOut ?? new Set() }),
-    projects: Object.entries(written.projects).map(([name, { owner, vault_name: vaultName, allow }]): Project => {
-      const own = document.projectFiles.get(name)
-      return {
-        name,
-        owner,
-        ...(own === undefined ? {} : { file: own }),
-        ...(vaultName === undefined ? {} : { vaultName }),
-        ...(allow === undefined ? {} : { allow }),
-      }
-    }),
+    projects: Object.entries(written.projects).map(
+      ([name, { owner, vault_name: vaultName, allow, env_vars: listed = {} }]): Project => {
+        const services = [...new Set(Object.values(listed).flatMap(containersOf))]
+        const own = document.projectFiles.get(name)
+        return {
+          name,
+          owner,
+          ...(own === undefined ? {} : { file: own }),
+          ...(vaultName === undefined ? {} : { vaultName }),
+          ...(allow === undefined ? {} : { allow }),
+          ...(services.length === 0 ? {} : { services }),
+        }
+      },
+    ),
   }
   const fernetKey = hub.airflow.options.get('core.fernet_key')
   const read = new EntryReader(hub, document, folder).read(written).map((one): DraftEntry => {

@@ -31,6 +31,8 @@ export function readEnvVars(
   for (const { project, name, written } of listed) {
     const fail = (problem: Complaint): void =>
       findings.error({ path: ['projects', project, 'env_vars', name], on: 'key' }, problem)
+    const unfit = problemOfContainers(written, hub)
+    if (unfit !== undefined) fail(unfit)
     const [kind, other] = KINDS.filter((one) => written[one] !== undefined)
     if (kind === undefined || other !== undefined) {
       fail(complaint('expected exactly one of secret, connection and variable', 'for example { secret: airflow_env }'))
@@ -51,7 +53,7 @@ export function readEnvVars(
       ...(written.to && { to: written.to }),
     }
     const rival = isForAirflow(one) ? byName.get(name)?.find((first) => mayMeet(hub, first, entry)) : undefined
-    const problem = rival === undefined ? (problemOf(one, entry) ?? problemOfContainers(one, hub)) : listedTwice(rival)
+    const problem = rival === undefined ? problemOf(one, entry) : listedTwice(rival)
     if (problem !== undefined) fail(problem)
     if (isForAirflow(one)) append(byName, name, entry)
     append(result, entry, one)
@@ -82,12 +84,12 @@ function listedTwice({ project }: DeclaredEntry): Complaint {
   return complaint(`project ${project} lists this variable too, and one process would get both`, 'rename one of them')
 }
 
-function problemOfContainers(one: EnvVar, { airflow }: Hub): Complaint | undefined {
+function problemOfContainers(one: WrittenEnvVar, { airflow }: Hub): Complaint | undefined {
   const services = containersOf(one)
   if (services.length === 0) return undefined
   if (!services.every((name) => /^\w[\w.-]{0,127}$/.test(name)))
     return complaint('invalid service name in `to`', 'use the names from the compose file')
-  if (one.isFile) return complaint('a compose service cannot get a file', 'remove `as` to give it the content')
+  if (one.as === 'file') return complaint('a compose service cannot get a file', 'remove `as` to give it the content')
   if (airflow.compose !== true)
     return complaint('a compose service in `to` needs `airflow.compose: true`', 'add that key, then run `plenum adopt`')
   return undefined

@@ -37,21 +37,19 @@ const NAME = `plenum-test-${random(4)}`
 /** A service that runs the project's own code. */
 const LEDGER_SERVICE = `
   ledger:
-    image: redis:7.2-bookworm
-    entrypoint: [sh, /app/serve.sh]
+    build: ledger
+    image: plenum-test-ledger
     init: true
-    volumes: [./ledger:/app]
     env_file: ledger.env`
 
 /** The developer, and later the user of the production host. */
 let user: User
 let developer: User
 let vault: Awaited<ReturnType<typeof startTlsVault>>
-let ledgerSecret: string
 
 const inProd = (line: string) => `VAULT_ADDR=${vault.address} VAULT_TOKEN=${vault.token} plenum ${line} --trust`
 const setInProd = (value: string) =>
-  ['warehouse password', `${ledgerSecret} LEDGER_TOKEN`]
+  ['warehouse password', `${NAME}/container_env LEDGER_TOKEN`]
     .map((field) => `printf %s ${value} | ${inProd(`set ${field} -e prod --yes`)}`)
     .join('\n')
 
@@ -94,7 +92,7 @@ beforeAll(async () => {
   user = developer
   await user.run(`
     mkdir config ledger logs plugins
-    echo 'exec sleep infinity' >ledger/serve.sh
+    printf '%s\\n' 'FROM redis:7.2-bookworm AS system' 'FROM system' 'ENTRYPOINT ["sleep", "infinity"]' >ledger/Dockerfile
     echo LEDGER_TOKEN=${LEDGER} >ledger.env
     echo '${LEDGER_SERVICE}' | sed -i '/^services:/r /dev/stdin' docker-compose.yaml
     printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${JWT_SECRET} \\
@@ -203,8 +201,6 @@ it('the task fails when the Vault settings are taken out of the compose file', a
 it("promoting to production leaves the developer's containers with dev", async () => {
   await user.run('mv docker-compose.yaml.before docker-compose.yaml')
   vault = await startTlsVault()
-  const entry = /(?<=LEDGER_TOKEN: \{ secret: )\w+/.exec(await output('cat plenum.yaml'))[0]
-  ledgerSecret = await output(`plenum list --json | grep -om1 '[a-z0-9-]*/${entry}"' | tr -d '"'`)
   await user.run(`echo '${vault.ca}' >prod-ca.pem
     sed -i '/^environments:/a\\  prod: { vault: { address: "${vault.address}", ca_cert: prod-ca.pem } }' plenum.yaml
     ${COMMIT}

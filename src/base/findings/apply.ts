@@ -79,11 +79,11 @@ export const APPLY = {
     happened: "this folder's containers read another environment, or the record of that choice is damaged",
     fix: 'pass `-e` with their environment, or change it with `plenum up -e ENV --switch`',
   },
-  'env-files': {
+  'service-env': {
     happened: "a compose service's env file, or a file from `plenum env --out`, lacks a current value",
     fix: 'run the command in the hint, then restart what reads the file',
   },
-  containers: {
+  'container-state': {
     happened: 'a running container has an old value, or reads another environment',
     fix: 'recreate it with `docker compose up -d`',
   },

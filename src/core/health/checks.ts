@@ -47,8 +47,8 @@ export type CheckName =
   | 'role-logins'
   | 'airflow'
   | 'airflow-address'
-  | 'env-files'
-  | 'containers'
+  | 'service-env'
+  | 'container-state'
   | 'masking'
   | 'backend'
   | 'rotations'
@@ -93,12 +93,16 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     run: (context, [probe]) => checkAirflowAddress(context, probe?.findings.some(isPassedProbe) === true),
     after: ['airflow'],
   },
-  'env-files': {
+  'service-env': {
     title: 'env files',
     run: checkEnvFiles,
     appliesTo: (open) => open.served?.environment === open.environment || hasExports(open),
   },
-  containers: { title: 'running containers', run: checkContainers, appliesTo: ({ served }) => served !== undefined },
+  'container-state': {
+    title: 'running containers',
+    run: checkContainers,
+    appliesTo: ({ served }) => served !== undefined,
+  },
   masking: { title: 'log masking', run: checkMasking },
   backend: {
     title: 'the secrets backend',

@@ -64,7 +64,7 @@ export function isLinked(open: OpenHub): boolean {
 }
 
 export function isRelinkedSince({ hub }: OpenHub, time: number): boolean {
-  return (lstatSync(join(composeFolder(hub.folder), ENV_LINK), { throwIfNoEntry: false })?.mtimeMs ?? Infinity) > time
+  return (lstatSync(join(composeFolder(hub.folder), ENV_LINK), { throwIfNoEntry: false })?.mtimeMs ?? 0) > time
 }
 
 /** Leaves a correct link alone: its age tells which containers started before it. */

@@ -135,11 +135,11 @@ describe.each([OLD, NEW])('a container that mounts %s', (folder) => {
   })
 })
 
-it("keeps Vault logins from an import's Compose, and Compose's messages from the user", async () => {
+it("gives an import's Compose the user's variables, and keeps Compose's messages from the user", async () => {
   writeFileSync(at('compose.yaml'), 'services: {}')
   engineWith(worker(OPAQUE), 'echo "token:$VAULT_TOKEN"; echo canary >&2; exit $2')
   const stack = await findStack(at('.'), { processEnv: hub.env.all(), signal })
-  expect(await runInStack(stack, ['compose', '0'])).toEqual(['token:'])
+  expect(await runInStack(stack, ['compose', '0'])).toEqual(['token:canary'])
   await expect(runInStack(stack, ['compose', '1'])).rejects.toThrow(/^`docker compose 1` exited with status 1$/)
 })
 

@@ -33,7 +33,7 @@ export function requireSameEnvironment(project: Project, { hub: open }: VaultRou
   // A clone that has not chosen yet is a developer's.
   const [local] = [...hub.environments].find(([, one]) => one.kind !== 'remote' && one.containers === true) ?? []
   const isOpen = target.kind === 'remote' && hub.airflow.compose === true
-  const environment = (named ?? served)?.environment ?? (isOpen ? local : undefined) ?? open.environment
+  const environment = named?.environment ?? served?.environment ?? (isOpen ? local : undefined) ?? open.environment
   const isLeavingOld = environment === OLD_ENVIRONMENT && target.kind !== 'remote'
   if (mounts.length === 0 || environment === open.environment || isLeavingOld || !hub.environments.has(environment))
     return

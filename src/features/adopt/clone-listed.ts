@@ -15,8 +15,8 @@ import { formatOf, settingsInText } from './model/settings.ts'
 import type { Project } from './project.ts'
 import { newKey } from './safe-edits.ts'
 import type { EnvVar } from '../../hub/hub.ts'
-import { TO_AIRFLOW } from '../../hub/env-vars.ts'
-import { reachesAirflow, recipientsOf } from './model/env-moves.ts'
+import { TO_AIRFLOW, isForAirflow } from '../../hub/env-vars.ts'
+import { recipientsOf } from './model/env-moves.ts'
 
 const HISTORY = 'the last git commit before `plenum adopt` ran'
 const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
@@ -57,7 +57,7 @@ export function earlierVariables(project: Project, old: ReadonlyMap<string, Text
 /** A name that several projects list means Airflow's variable, unless a service's own files set it. */
 export function ownsName({ entries }: Hub, variable: EnvVar): boolean {
   const lists = entries.filter(({ envVars }) => envVars?.some(({ name }) => name === variable.name))
-  return reachesAirflow(variable) || lists.length === 1
+  return isForAirflow(variable) || lists.length === 1
 }
 
 export function lackingVariables(hub: Hub, entry: Wanted, stored: ImportedEntry['data'] | undefined): EnvVar[] {

@@ -17,11 +17,12 @@ import type { EnvReaders } from './env-readers.ts'
 import { environmentOf, setEnvironment, textOf } from './model/compose.ts'
 import { listItem, type PlacedMove } from './model/env-entries.ts'
 import { withoutVariables } from './model/env-lines.ts'
-import { type EnvMove, reachesAirflow } from './model/env-moves.ts'
+import { type EnvMove } from './model/env-moves.ts'
 import { setSetting } from './model/settings.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import { KWARGS } from './model/wiring.ts'
 import type { Project } from './project.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 export const composeFilesOf = ({ deployment, hasContainers }: Project): string[] =>
   hasContainers ? [...deployment.files, ...(deployment.included ?? [])] : []
@@ -46,7 +47,7 @@ export function wireMoves(
     if (option !== undefined) setForServices(project, `${name}_SECRET`, () => optionKey(hub, at.id))
   if (variables.every(({ isListed }) => isListed) && (variables.length === 0 || services.every(hasModule))) return
   extendPythonPath(project, MOUNTED.target, pythonPathOf)
-  const listed = hub.entries.flatMap(({ envVars = [] }) => envVars.filter(reachesAirflow).map(({ name }) => name))
+  const listed = hub.entries.flatMap(({ envVars = [] }) => envVars.filter(isForAirflow).map(({ name }) => name))
   const skipped = new Map(
     services.map((service) => {
       const old = service.environment.get(SKIP_VARIABLE)?.reveal() ?? ''
@@ -140,7 +141,7 @@ export function removeMoves(
   const [before, services] = [project.containers(), [...project.airflow(), ...containers]]
   const namesFor = (service: string): string[] => {
     const isAirflow = services.some((one) => one.name === service && one.isAirflow)
-    return moves.flatMap((move) => ((isAirflow ? reachesAirflow(move) : move.to?.includes(service)) ? move.name : []))
+    return moves.flatMap((move) => ((isAirflow ? isForAirflow(move) : move.to?.includes(service)) ? move.name : []))
   }
   const names = new Set(moves.map(({ name }) => name))
   const keyFiles = moves.flatMap(({ keyFile }) => keyFile ?? [])
@@ -163,7 +164,7 @@ export function removeMoves(
       path,
       withoutVariables(draft.read(path), (name) => gone.includes(name)),
     )
-  const ofAirflow = moves.filter(reachesAirflow).map(({ name }) => name)
+  const ofAirflow = moves.filter(isForAirflow).map(({ name }) => name)
   for (const path of envFiles) removeFrom(path, ofAirflow)
   for (const one of containers) for (const file of one.envFiles) removeFrom(project.pathOf(file), namesFor(one.name))
   for (const path of configs)

@@ -6,12 +6,13 @@ import { objectOfName } from '../../sources/dags/index.ts'
 import { isSelected } from '../../sources/read/candidate.ts'
 import { replacerOfPythonPath } from './env-limits.ts'
 import { listedField, storedText } from './model/env-entries.ts'
-import { type EnvMove, KEEP, reachesAirflow, type Reason } from './model/env-moves.ts'
+import { type EnvMove, KEEP, type Reason } from './model/env-moves.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { objection } from './model/observed.ts'
 import type { Project } from './project.ts'
 import { hasOtherEnvFile } from './safe-edits.ts'
 import type { Survey } from './survey.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 export interface EnvOptions {
   /** Whether adopt itself connects this Airflow to Vault, and can therefore run the trial. */
@@ -81,7 +82,7 @@ export function ownReasons(
     )
     if (fromShell !== undefined)
       return {
-        why: `its value depends on ${fromShell} in the shell that starts ${reachesAirflow(move) ? 'Airflow' : 'the containers'}`,
+        why: `its value depends on ${fromShell} in the shell that starts ${isForAirflow(move) ? 'Airflow' : 'the containers'}`,
         todo: `set ${fromShell} only in ${project.draft.dotenv}, ${AGAIN}`,
       }
     if (starter !== undefined && sources.length > 0)
@@ -97,6 +98,6 @@ export function ownReasons(
     const stored = listed && storedText(stores.vault, listed)?.reveal()
     if (stored !== undefined && stored !== value.reveal() && (overwrite !== true || listed?.kind !== 'secret'))
       return { why: 'Vault has another value for it', todo: 'delete it from the file, or pass --overwrite' }
-    return listed === undefined && reachesAirflow(move) ? objection(survey.observed, move, services) : undefined
+    return listed === undefined && isForAirflow(move) ? objection(survey.observed, move, services) : undefined
   }
 }

@@ -10,15 +10,7 @@ import { usesOutsideAirflow } from './env-limits.ts'
 import { filesIn, findEnvReaders } from './env-readers.ts'
 import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
 import { isNameTaken, listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
-import {
-  type EnvMove,
-  type HeldValue,
-  KEEP,
-  KEEP_OR_EXEC,
-  planEnvMoves,
-  reachesAirflow,
-  type Reason,
-} from './model/env-moves.ts'
+import { type EnvMove, type HeldValue, KEEP, KEEP_OR_EXEC, planEnvMoves, type Reason } from './model/env-moves.ts'
 import type { UnmovedEntry } from './model/movable.ts'
 import { namesInCode } from './model/names-in-code.ts'
 import { pythonPathOf } from './model/observed.ts'
@@ -28,7 +20,7 @@ import { objectOfName } from '../../sources/dags/index.ts'
 import { environmentOf } from './model/compose.ts'
 import { SharedYaml } from './model/shared-yaml.ts'
 import { isDistinctive } from './model/file-secrets.ts'
-import { envFileName, TO_AIRFLOW } from '../../hub/env-vars.ts'
+import { envFileName, containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { addEnvFile } from './wire-containers.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
@@ -69,8 +61,6 @@ const NAME_TAKEN: Reason = {
   todo: 'add those services to its `to`, or rename the variable, then run adopt again',
 }
 
-const servicesOf = ({ to = [] }: EnvMove): string[] => to.filter((name) => name !== TO_AIRFLOW)
-
 /** Drafts the wiring at once, and leaves the values in place. */
 export function planEnv(project: Project, survey: Survey, input: EnvInput, options: EnvOptions): EnvPlan {
   const { chosen, refused } = input
@@ -91,7 +81,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     const { name, option } = move
     const isServed = listedField(early.hub, move) !== undefined && (option !== undefined || services.every(hasModule))
     const reason = refused.get(name) ?? own(move) ?? outside(name)
-    return reason ?? (isServed || !reachesAirflow(move) ? undefined : general)
+    return reason ?? (isServed || !isForAirflow(move) ? undefined : general)
   }
   const leaving = new Set([...input.entries.flatMap(namesOf).filter(objectOfName), ...chosen.moved])
   const names = new Set(readers.flatMap(({ environment }) => [...environment.keys()]))
@@ -109,7 +99,7 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
   const { moves: all, held } = planEnvMoves({ readers, containers, needed, leaving, reasonToStay })
   // A variable that only builds another one, and that no code reads, need not arrive.
   const built = new Set(
-    [...leaving, ...all.filter(reachesAirflow).map(({ name }) => name)].flatMap((name) =>
+    [...leaving, ...all.filter(isForAirflow).map(({ name }) => name)].flatMap((name) =>
       sourcesOf(name).filter((one) => one !== name),
     ),
   )
@@ -121,9 +111,9 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     !FOR_LIBRARIES.test(name)
   const assign = projectAssigner(teams.rules)
   const projectOf = (move: EnvMove): string => {
-    const [first, ...others] = servicesOf(move).map((service) => assign(service, 'name'))
+    const [first, ...others] = containersOf(move).map((service) => assign(service, 'name'))
     // With teams apart, the project also decides which of Airflow's workers get the variable.
-    const isFree = early.hub.teams !== 'apart' || !reachesAirflow(move)
+    const isFree = early.hub.teams !== 'apart' || !isForAirflow(move)
     const isNamed = isFree && first?.because === 'name' && others.every((one) => one.project === first.project)
     return (isNamed ? first : assign(move.name, 'name')).project
   }
@@ -144,11 +134,11 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput, optio
     if (refusal !== undefined) for (const { name } of moves) failed.set(name, { why: refusal.message, todo: KEEP })
     return refusal === undefined
   }
-  const forAirflow = placed.filter(reachesAirflow)
+  const forAirflow = placed.filter(isForAirflow)
   if (project.hasContainers)
     attempt(forAirflow, () => wireMoves(project, early.hub, forAirflow, (one) => pythonPathOf(observed, one, services)))
   for (const { name: service } of containers) {
-    const given = placed.filter((move) => servicesOf(move).includes(service))
+    const given = placed.filter((move) => containersOf(move).includes(service))
     for (const [owner, moves] of groupBy(given, ({ at }) => at.project))
       attempt(moves, () => addEnvFile(project, service, envFileName(owner, service)))
   }

@@ -15,12 +15,13 @@ import { lookupOf, lookupsOf } from '../../sources/clean-up/index.ts'
 import { ImportError } from '../../sources/read/index.ts'
 import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../import/index.ts'
 import { holdServer } from '../lifecycle/index.ts'
-import { reachesAirflow, type Reason } from './model/env-moves.ts'
+import { type Reason } from './model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from './model/file-secrets.ts'
 import { type Difference, differencesIn, idsOfMoves, type Observed } from './model/observed.ts'
 import type { Planned } from './plan.ts'
 import type { Survey } from './survey.ts'
 import { askServices, withTrialStack } from './trial-stack.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 const AGAIN = 'then run adopt again'
 const INSTALLS_AT_START = /\bpip3? +install\b/
@@ -99,7 +100,7 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
   const { key, answers: before } = survey.observed
   const project = survey.open()
   const lookups = connectionsAndVariables(survey)
-  const moves = env.moves.filter(reachesAirflow)
+  const moves = env.moves.filter(isForAirflow)
   // Any lookup shows whether the login works.
   const login: ProbedId = { kind: 'variable', id: 'plenum-adopt-trial' }
   const stays = (service: string, name: string): boolean =>

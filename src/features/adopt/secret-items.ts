@@ -7,7 +7,7 @@ import type { SecretCount } from './model/secret-count.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
-import { reachesAirflow } from './model/env-moves.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 
 export function* secretItems(
   planned: Planned,
@@ -22,7 +22,7 @@ export function* secretItems(
   if (blocked !== undefined && moved.length === 0 && !isAdopted && !hasRows)
     yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
-  const delivered = env.moves.filter(reachesAirflow).map(({ name }) => name)
+  const delivered = env.moves.filter(isForAirflow).map(({ name }) => name)
   if (delivered.length > 0)
     yield [
       'notes',

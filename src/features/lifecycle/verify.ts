@@ -197,8 +197,8 @@ async function runListed(
   { project, asksAirflow }: VerifyHubOptions,
   roles: readonly HubRole[],
 ): Promise<CheckResult[]> {
-  const local: CheckName[] = ['masking', 'env-files']
-  if (asksAirflow !== false && session.onlyToken === undefined) local.push('containers')
+  const local: CheckName[] = ['masking', 'service-env']
+  if (asksAirflow !== false && session.onlyToken === undefined) local.push('container-state')
   if (!(user instanceof Error))
     return runChecks(session, {
       checks: [...NEED_LOGIN, ...local],

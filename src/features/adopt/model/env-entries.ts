@@ -6,10 +6,11 @@ import { type DeclaredEntry, flattenData, type Hub } from '../../../hub/index.ts
 import type { Store } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
-import { type EnvMove, reachesAirflow, recipientsOf } from './env-moves.ts'
+import { type EnvMove, recipientsOf } from './env-moves.ts'
 import { isDistinctive } from './file-secrets.ts'
 import { environmentName } from '../../../airflow/index.ts'
 import type { EnvVar } from '../../../hub/hub.ts'
+import { isForAirflow } from '../../../hub/env-vars.ts'
 
 export interface Field extends Pick<DeclaredEntry, 'kind' | 'id' | 'project'> {
   /** A field of a secret, or a dotted field of a connection. */
@@ -95,7 +96,7 @@ export function placeMoves(
   )
   // Keys first, because an option can read only a field called `value`. Then Airflow's variables, so that none
   // of them refers to the containers' secret.
-  const rank = (move: EnvMove): number => Number(move.option === undefined) + Number(!reachesAirflow(move))
+  const rank = (move: EnvMove): number => Number(move.option === undefined) + Number(!isForAirflow(move))
   const placed = moves
     .toSorted((a, b) => rank(a) - rank(b))
     .map((move): PlacedMove => {
@@ -122,7 +123,7 @@ export function placeMoves(
       project: own[0].at.project,
       data: sensitive(Object.fromEntries(own.map(({ at, value }) => [at.field, value.reveal()]))),
       because: 'source',
-      reason: `it is in ${reachesAirflow(own[0]) ? 'Airflow' : 'a container'}'s environment`,
+      reason: `it is in ${isForAirflow(own[0]) ? 'Airflow' : 'a container'}'s environment`,
       metadata: {},
       origins: [],
       notes: [],
@@ -144,9 +145,9 @@ function newField(
 ): Field {
   const { name, option } = move
   const project = option === undefined ? projectOf(move) : holding
-  const stem = `${project}/${option?.replace(/.*\./, '') ?? (reachesAirflow(move) ? ENV_SECRET : CONTAINER_SECRET)}`
+  const stem = `${project}/${option?.replace(/.*\./, '') ?? (isForAirflow(move) ? ENV_SECRET : CONTAINER_SECRET)}`
   const fits = (one: DeclaredEntry): boolean =>
-    one.external && one.envVars !== undefined && variablesOf(hub, one).some(reachesAirflow) === reachesAirflow(move)
+    one.external && one.envVars !== undefined && variablesOf(hub, one).some(isForAirflow) === isForAirflow(move)
   const isTaken = (id: string): boolean =>
     hub.entries.some((one) => one.id === id && (option !== undefined || !fits(one))) ||
     (option !== undefined && known.some(({ at }) => at.id === id))

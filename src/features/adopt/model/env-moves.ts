@@ -46,8 +46,6 @@ export interface EnvMove {
 
 export const recipientsOf = ({ to = [TO_AIRFLOW] }: Pick<EnvMove, 'to'>): readonly string[] => to
 
-export const reachesAirflow = (move: Pick<EnvMove, 'to'>): boolean => recipientsOf(move).includes(TO_AIRFLOW)
-
 export interface EnvSituation {
   readonly readers: readonly EnvReader[]
   /** The project containers. Their values never differ from another reader's. */

@@ -118,7 +118,7 @@ export async function renewOnHost(
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
   const { updated, problems } = await interruptible((signal) => refreshHostEnvs(resolve(loginFile), renewed, signal))
   for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)
-  for (const problem of problems) screen.fail(problem, undefined, 'env-files')
+  for (const problem of problems) screen.fail(problem, undefined, 'service-env')
   if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
   screen.document({ ...renewed, expiresAt: isoOrNull(expiresAt), denied: denied.map(({ role }) => role) })
   return denied.length + problems.length === 0 ? 0 : 1

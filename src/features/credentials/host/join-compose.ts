@@ -61,7 +61,7 @@ export async function planComposeJoin(
   const [hub = ''] = invitation.hub.split('.')
   if (writtenAt(text, ['hub']) !== hub)
     throw unfit(`${file} is not the hub ${hub}`, "pass the folder of that hub's clone")
-  if (String(writtenAt(text, ['airflow', 'compose'])) !== 'true')
+  if (writtenAt(text, ['airflow', 'compose']) !== true)
     throw unfit(
       `${file} lacks \`airflow.compose: true\``,
       "run `plenum adopt` on a developer's machine, and pull the result",
