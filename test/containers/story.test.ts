@@ -104,7 +104,7 @@ beforeAll(async () => {
     printf %s '${KEY_FILE}' >config/gcp.json
 ${copyOf('tides.py', 'dags')}
 ${copyOf('harbour.py', 'plugins')}
-    printf '%s\\n' '*.env' config logs >.gitignore
+    printf '%s\\n' '*.env' __pycache__ config logs >.gitignore
     git init -q && ${COMMIT}`)
   await openWarehouse(FIRST)
 

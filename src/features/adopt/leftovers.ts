@@ -46,7 +46,11 @@ export function removeLeftovers(
     code,
     moved,
     superseded,
-  }: Pick<ChosenEntries, 'code' | 'moved'> & { readonly superseded: readonly ImportedEntry[] },
+    leaving,
+  }: Pick<ChosenEntries, 'code' | 'moved'> & {
+    readonly superseded: readonly ImportedEntry[]
+    readonly leaving: readonly string[]
+  },
 ): string[] {
   const { draft } = project
   const shared = project.deployment.chart?.shared.map((path) => project.at(path)) ?? []
@@ -80,10 +84,11 @@ export function removeLeftovers(
       services: readServices(composeFiles, { env: project.env, files: disk }),
       code: variablesIn(reading),
       podFiles: podFilesIn(code.filter(({ path }) => !project.deployment.files.includes(path))),
-      moved,
+      moved: [...moved, ...leaving],
     },
     texts: {
       mode: 'remove',
+      leaving,
       files: new Map(paths.map((path) => [path, drafted(path)])),
       readers: project.settings.filter((path) => formatOf(path) !== undefined).map((path) => project.draftedFile(path)),
       reread: opened.reread,

@@ -237,7 +237,8 @@ async function attempt(
     ? removeLeftovers(project, opened, declared.hub, {
         ...chosen,
         superseded,
-        moved: [...moved, ...recovered.moved, ...env.moves.map(({ name }) => name)],
+        moved: [...moved, ...recovered.moved],
+        leaving: env.moves.map(({ name }) => name),
       })
     : []
   const failed = env.remove()

@@ -8,6 +8,7 @@ import { inEnvironment, type Item, RERUN_ADOPT, someOf } from './model/step.ts'
 import type { Planned, PlanOptions } from './plan.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
+import { isDistinctive } from './model/file-secrets.ts'
 
 export function* secretItems(
   planned: Planned,
@@ -39,6 +40,16 @@ export function* secretItems(
       'value',
       `The service ${service} gets ${names} from an env file that Plenum keeps current, so recreate it after you change a value`,
     ]
+  }
+  for (const { name, value } of env.moves.filter((one) => isDistinctive(one.value.reveal()))) {
+    const part = value.reveal()
+    const wholes = env.moves.filter((one) => one.value.reveal() !== part && one.value.reveal().includes(part))
+    if (wholes.length > 0)
+      yield [
+        'notes',
+        'value',
+        `${name} is also inside ${someOf(wholes.map((one) => one.name))}, so change them together`,
+      ]
   }
   const copies = survey.early.hub.entries.filter(isEnvCopy).map(({ id }) => id)
   if (delivered.length > 0 && copies.length > 0)

@@ -33,6 +33,8 @@ export interface FinishInput {
 }
 
 export interface FinishTexts {
+  /** The variables that the caller removes afterwards, so that no note says they remain. */
+  readonly leaving?: readonly string[]
   readonly mode: TextMode
   /** The current content of the files returned by `filesToEdit`, by absolute path. */
   readonly files: ReadonlyMap<string, TextFile>

@@ -61,11 +61,12 @@ export function planTexts(
   }
   const kept = [...planned].flatMap(([file, { result }]) => keptPlaces(file.path, result, goals))
   const setters = settersOf(planned, texts)
+  for (const name of texts.leaving ?? []) setters.delete(name)
   const files = [...planned]
     .filter(([, { hunks }]) => hunks.length > 0)
     .map(([file, one]) => fileEdit(file, one, setters))
     .sort((a, b) => (a.path < b.path ? -1 : 1))
-  return { files, left: [...left, ...kept], copies: copiesOf(planned) }
+  return { files, left: [...left, ...kept], copies: copiesOf(planned, texts) }
 }
 
 /** A location to clean up, with its current line numbers. */
@@ -316,8 +317,10 @@ const MIN_COPY_LENGTH = 8
  * Finds leftover copies of the removed values, such as an old password in a comment or another variable with the same
  * value.
  */
-function copiesOf(planned: PlannedFiles): ManualStep[] {
-  const values = [...planned.values()].flatMap(({ result }) => [...result.values])
+function copiesOf(planned: PlannedFiles, { leaving = [] }: FinishTexts): ManualStep[] {
+  const values = [...planned.values()]
+    .flatMap(({ result }) => [...result.values])
+    .filter(([, value]) => ![...mentions([value.reveal()])].some((name) => leaving.includes(name)))
   return [...planned.values()].flatMap(({ after }) => {
     const { text } = decodeText(after)
     const lineOf = lineCounter(text)

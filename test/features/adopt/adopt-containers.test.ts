@@ -204,3 +204,13 @@ it.each([
     })),
   )
 })
+
+it('says which URL contains a moved secret, and not that the secret is still in a file', async () => {
+  const done = await plan([
+    '  environment: { AIRFLOW_VAR_GATE_TOKEN: "${API_TOKEN}" }',
+    'app: { build: app, environment: { API_TOKEN: "${API_TOKEN}", DB_URL: "postgres://u:${API_TOKEN}@db/x" } }',
+  ])
+  expect(done.secrets.stayed).toEqual([])
+  expect(JSON.stringify(done)).toContain('API_TOKEN is also inside DB_URL')
+  expect(JSON.stringify(done)).not.toMatch(/still set|contains a copy/)
+})

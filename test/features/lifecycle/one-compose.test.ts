@@ -176,3 +176,11 @@ it.each([
   const { run } = await newHub((text) => text.replace(old, now))
   expect(await run('plan', 1)).toContain(message)
 })
+
+it('keeps an empty env file in an environment that leaves out the entry', async () => {
+  const { run, read } = await newHub((text) =>
+    text.replace('prod: { ', '$&overrides: { shop: { secrets: { api: null } } }, '),
+  )
+  await run(PROD)
+  expect(read(TILL)).toBe('')
+})
