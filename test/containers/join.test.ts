@@ -137,6 +137,7 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await inClone('ls -A')).stdout).toBe('plenum.yaml\n')
   expect((await inClone('plenum up -e dev')).status).toBe(0)
   expect(await envOf('till@shop')).toBe('API_KEY="made-up-key"\n')
+  expect((await inClone('plenum verify --trust')).stderr).toContain('plenum login')
   expect(await host.journal(UNIT)).not.toContain('made-up-key')
 
   expect((await join('')).stderr).toMatch(/take away.*role project-shop/)

@@ -211,10 +211,25 @@ it("promoting to production leaves the developer's containers with dev", async (
   expect(await ledgerToken()).toBe(LEDGER)
   expect(await output('cat .plenum/compose/airflow/backend_kwargs.json | grep url')).toContain('//openbao:')
   expect(await output('cat docker-compose.yaml')).not.toMatch(/\b(?:dev|prod)\b/)
-  await user.run('docker compose down -v -t 0; git clone -q . ../clone')
+})
+
+it('a switch names the containers that still have the other environment, until they follow', async () => {
+  await user.run('docker compose stop -t 0 airflow-triggerer airflow-dag-processor airflow-worker airflow-apiserver')
+  const reads = () => output('docker compose exec -T airflow-scheduler cat /run/plenum/environment')
+  // Without Docker, `up` cannot restart anything.
+  await user.run(`DOCKER_HOST=unix://$HOME/none ${inProd('up -e prod --switch --yes')}`)
+  expect(await reads()).toBe('dev')
+  await expect(user.run(inProd('verify -e prod'))).rejects.toMatchObject(
+    failure(/airflow-scheduler reads dev, not prod/),
+  )
+  expect((await user.run(inProd('up -e prod --yes'))).stderr).toMatch(
+    /ledger runs with an old value[^]*restarted airflow-scheduler/,
+  )
+  expect(await reads()).toBe('prod')
 })
 
 it("in a production clone, the same file serves production's values without a development Vault", async () => {
+  await user.run('docker compose down -v -t 0; git clone -q . ../clone')
   user = userWith(await output('realpath ../clone'), `${NAME}-live`)
   await user.run(`mkdir config logs; echo AIRFLOW_UID=${user.uid} >.env; touch ledger.env
     ${inProd('up -e prod --yes')}`)
@@ -234,7 +249,10 @@ it('a new password reaches the next task, and verify names the container that st
 
   await user.run(setInProd(NEXT))
   await expectLogin()
-  await expect(user.run(inProd('verify -e prod'))).rejects.toMatchObject(failure(/ledger.*old value.*LEDGER_TOKEN/))
+  for (const command of ['verify', 'status'])
+    await expect(user.run(inProd(`${command} -e prod --json`))).rejects.toMatchObject(
+      failure(/ledger.*old value.*LEDGER_TOKEN/),
+    )
   await user.run('docker compose up -d ledger')
   expect(await ledgerToken()).toBe(NEXT)
 })

@@ -160,7 +160,7 @@ export async function changeFields(
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
-        ...restartNotes(session.hub, entry.declared, content === undefined ? [] : changed),
+        ...restartNotes(session, entry.declared, content === undefined ? [] : changed),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),

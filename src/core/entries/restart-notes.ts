@@ -1,23 +1,24 @@
 /** Says that a changed value reaches an environment variable or an option only after a restart. Pure. */
-import type { DeclaredEntry, Hub } from '../../hub/index.ts'
+import type { DeclaredEntry } from '../../hub/index.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { servesContainers } from '../runtime/served.ts'
 
 /** Returns the names under `env_vars` that carry one of the fields. */
 export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
   return declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
 }
 
-export function restartNotes(
-  { airflow }: Hub,
-  declared: DeclaredEntry | undefined,
-  fields: readonly string[],
-): string[] {
+export function restartNotes(open: OpenHub, declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
   const isValue = declared?.kind === 'secret' && fields.includes('value')
-  const options = [...airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
+  const options = [...open.hub.airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
   const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
   const names = [...changed.filter(isForAirflow).map(({ name }) => name), ...options]
   const services = [...new Set(changed.flatMap(containersOf))]
+  const first = servesContainers(open)
+    ? ''
+    : ` on their host, after its timer (every 10 minutes) or \`up\` has updated the env file`
   const reader = declared?.envVars?.some(isForAirflow) === true ? 'Airflow' : 'a container'
   const isUnlisted = (field: string): boolean =>
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
@@ -28,7 +29,7 @@ export function restartNotes(
       : [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]),
     ...(services.length === 0
       ? []
-      : [`running containers keep the old value until you run \`docker compose up -d ${services.join(' ')}\``]),
+      : [`running containers keep the old value until you run \`docker compose up -d ${services.join(' ')}\`${first}`]),
     ...(unlisted.length === 0
       ? []
       : [`${reader} does not get ${visible(unlisted.join(', '))} until you list it under env_vars in plenum.yaml`]),

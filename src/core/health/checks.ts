@@ -101,7 +101,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   'container-state': {
     title: 'running containers',
     run: checkContainers,
-    appliesTo: ({ served }) => served !== undefined,
+    appliesTo: ({ hub, served }) => served !== undefined || hub.projects.some(({ services }) => services !== undefined),
   },
   masking: { title: 'log masking', run: checkMasking },
   backend: {

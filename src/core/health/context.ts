@@ -8,6 +8,7 @@ import type { Survey } from '../entries/inventory.ts'
 import { type Rotation, rotationsIn } from '../rotation/list.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type EntryScope, type EntryStates, readEntryStates } from './entry-states.ts'
+import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
 
 /** An id that DAG code needs, and that no file other than plenum.yaml defines. */
 export type DagId = Pick<Entry, 'kind' | 'id'>
@@ -37,6 +38,7 @@ export interface CheckContext extends CheckOptions {
   readonly states: () => Promise<EntryStates>
   readonly rotations: () => Promise<Rotation[]>
   readonly backup: () => Promise<BackupStatus>
+  readonly containers: () => ReturnType<typeof findCheckoutContainers>
 }
 
 export function createContext(session: Session, options: CheckOptions): CheckContext {
@@ -46,6 +48,7 @@ export function createContext(session: Session, options: CheckOptions): CheckCon
     values: new Map(),
     states: once(() => readEntryStates(session, options, options.survey)),
     rotations: once(() => rotationsIn(session)),
+    containers: once(() => findCheckoutContainers(session, session.signal)),
     backup: once(() => readBackupStatus(session.client, session)),
   }
 }

@@ -13,7 +13,7 @@ import { spanText } from '../../base/text/span.ts'
 import { type Finding, findingsOf, note, notChecked, type Outcome, problem } from './outcome.ts'
 import { checkRoleFiles } from './role-files.ts'
 import { checkSecretIds } from './secret-ids.ts'
-import { findStaleContainers } from '../workloads/stale-mounts.ts'
+import { staleContainers } from '../workloads/stale-mounts.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
 
@@ -78,10 +78,10 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   }
 }
 
-export async function checkFiles({ session, roles }: CheckContext): Promise<Outcome> {
-  const results = await checkRoleFiles(session, roles)
+export async function checkFiles({ session, roles, containers }: CheckContext): Promise<Outcome> {
   const isService = session.endpoint.kind === 'service'
-  const stale = (isService ? await findStaleContainers(session, session.signal) : []).map(({ service }) =>
+  const [results, found] = await Promise.all([checkRoleFiles(session, roles), isService ? containers() : []])
+  const stale = staleContainers(session, found).map(({ service }) =>
     problem(
       `container ${service} mounts a credential folder that was deleted or replaced`,
       `run \`${commandLineFor('up', session)}\` to restart it`,

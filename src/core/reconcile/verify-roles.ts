@@ -135,6 +135,8 @@ export function elsewhereOf(
 export function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoint): Elsewhere | undefined {
   const files = roleFiles(hub, role, endpoint.storeId)
   if (files === undefined || readCredentials(files) !== undefined) return undefined
+  if (hub.served?.host?.environment === hub.environment)
+    return new Elsewhere("only this host's timer has the login", 'the running containers are checked instead')
   return new Elsewhere(
     `no credentials in ${shown(dirname(files.folder))}`,
     'verify this role on the machine where `plenum up` wrote its credentials',

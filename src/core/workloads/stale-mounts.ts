@@ -8,11 +8,11 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { type InspectedContainer, isReplacedSince } from '../docker/inspect.ts'
-import { type Docker, dockerProblem, runDocker, SLOW_MS } from '../docker/run.ts'
+import { type Docker, type DockerProblem, dockerProblem, runDocker, SLOW_MS } from '../docker/run.ts'
 import { MOUNTED } from '../runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { dockerOf } from '../runtime/service/docker.ts'
+import { dockerOf, orUnavailable } from '../runtime/service/docker.ts'
 import { findCheckoutContainers, isInRunFolder } from './checkout-containers.ts'
 import { roleFoldersOf } from './containers.ts'
 import { launchEnv } from './launch-env.ts'
@@ -20,6 +20,9 @@ import { repositoryRoot } from './launcher.ts'
 import { ownerOf } from './owner.ts'
 import { isOfOtherEnvironment } from './role-folders.ts'
 import { isRelinkedSince } from '../runtime/compose-links.ts'
+import { servesContainers } from '../runtime/served.ts'
+import { containerEnvsOf } from '../../hub/env-vars.ts'
+import { outdatedValues } from './outdated-values.ts'
 
 export interface StaleContainer {
   readonly id: string
@@ -35,8 +38,7 @@ export interface StaleContainer {
 }
 
 /** @throws {CommandError} 'service-unavailable' if Docker cannot be asked */
-export async function findStaleContainers(open: OpenHub, signal: AbortSignal): Promise<StaleContainer[]> {
-  const containers = await findCheckoutContainers(open, signal)
+export function staleContainers(open: OpenHub, containers: InspectedContainer[] | DockerProblem): StaleContainer[] {
   if ('cause' in containers)
     throw new CommandError('service-unavailable', containers.message, { hint: containers.hint })
   const root = repositoryRoot(open)
@@ -56,12 +58,18 @@ export async function findStaleContainers(open: OpenHub, signal: AbortSignal): P
     .sort((a, b) => a.service.localeCompare(b.service))
 }
 
-/** Call it after the credential folders are written. @throws {CommandError} as `findStaleContainers` does */
+/**
+ * Call it after the files are written. Only warns of old variables, which a restart would keep.
+ * @throws {CommandError} as `staleContainers` does
+ */
 export async function restartStaleContainers(
   open: OpenHub,
   { observer, signal }: OperationOptions,
 ): Promise<{ restarted: string[]; leftAlone: Record<'address' | 'text' | 'hint', string>[] }> {
-  const stale = await findStaleContainers(open, signal)
+  const containers = await findCheckoutContainers(open, signal)
+  const stale = staleContainers(open, containers)
+  for (const env of servesContainers(open) ? containerEnvsOf(open.hub) : [])
+    for (const { message, hint } of outdatedValues(open, env, orUnavailable(containers))) warn(observer, message, hint)
   const docker = { ...dockerOf(open, signal), env: launchEnv(open) }
   const results = await Promise.all(stale.map(async (one) => ({ ...one, failure: await releaseMounts(docker, one) })))
   const done = results.filter(({ failure }) => failure === undefined)

@@ -177,7 +177,8 @@ function requireSomeLogin(session: Session, user: UserLogin, readers: readonly H
         hint: 'the token may have expired: run `plenum whoami` to check it, and use one with the `ci` or `operator` role',
       },
     )
-  if (user.code !== 'token-missing') throw user
+  // A joined host never has the roles' folders, so the remedy there is a login.
+  if (user.code !== 'token-missing' || session.served?.host !== undefined) throw user
   for (const role of readers) if (role.login === undefined) requireCredentials(session, role, session.endpoint.storeId)
 }
 
@@ -198,7 +199,7 @@ async function runListed(
   roles: readonly HubRole[],
 ): Promise<CheckResult[]> {
   const local: CheckName[] = ['masking', 'service-env']
-  if (asksAirflow !== false && session.onlyToken === undefined) local.push('container-state')
+  if (asksAirflow !== false) local.push('container-state')
   if (!(user instanceof Error))
     return runChecks(session, {
       checks: [...NEED_LOGIN, ...local],
@@ -211,7 +212,13 @@ async function runListed(
   const message = `revocations, unfinished operations and ids in DAGs were not checked: ${user.message}`
   return [
     ...(await checkRoleFiles({ ...session, client: undefined }, roles)),
-    ...(await runChecks(session, { checks: local, project, own: [...OWN, ...NEED_LOGIN] })),
+    ...(await runChecks(session, {
+      checks: local,
+      project,
+      readsValues: true,
+      comparesValues: false,
+      own: [...OWN, ...NEED_LOGIN],
+    })),
     { code: user.code, state: 'not-checked', subject: null, evidence: null, message, hint: user.hint ?? null },
   ]
 }

@@ -99,7 +99,7 @@ export class Stages {
     const shared = await requireOwnUser(this.#session, subject, this.#options.revokedProject)
     const { login, notes = [], policy } = await this.#check(subject, rotator)
     const restart = restartNotes(
-      this.#session.hub,
+      this.#session,
       subject.entry.declared,
       subject.entry.kind === 'secret' ? rotatedFields(subject) : [...rotatedFields(subject), 'login'],
     )

@@ -70,7 +70,7 @@ it('the first `up` chooses production, and no command starts a development Vault
   expect(served()).toBe('prod')
   rmSync(at('.plenum'), { recursive: true })
   for (const line of [DEV, 'apply --yes', 'list', 'run -- true', 'verify', 'status'])
-    expect(await run(line, 1), line).toMatch(/read prod, so no Vault for dev runs here/)
+    expect(await run(line, 1), line).toMatch(/read prod, so no Vault for dev runs/)
   expect(existsSync(at('.plenum'))).toBe(false)
 })
 

@@ -138,7 +138,7 @@ it('runs the shell and JavaScript examples in the guide', async () => {
   })
   expect(stdout.match(/signed/g)).toHaveLength(4)
   expect(stdout + stderr).not.toContain(CANARY)
-  expect(statSync(join(place.run, 'trading.env')).mode & 0o777).toBe(0o600)
+  expect(statSync(join(place.run, 'trading.systemd')).mode & 0o777).toBe(0o600)
   const ran = await run(process.execPath, ['--input-type=module', '-e', `${blocks('js')}console.log(key)`], {
     cwd: root,
     env: { PLENUM_CREDENTIALS: credentials },

@@ -33,7 +33,7 @@ export interface ComposePlan {
   readonly invitation: Invitation
   readonly account: Account
   readonly host: JoinedHost
-  /** Whether containers may be running with other credentials. */
+  /** Whether containers may be running with another folder than the host's. */
   readonly wasInUse: boolean
   readonly changes: readonly string[]
 }
@@ -92,7 +92,13 @@ export async function planComposeJoin(
     `enable and start ${layout.unit}.timer`,
   ]
   const host = { hub, environment, folder, role: roles[0]?.short ?? '', mounted, envFolder }
-  return { invitation, account, host, wasInUse: existsSync(layout.loginFile) || served !== undefined, changes }
+  return {
+    invitation,
+    account,
+    host,
+    wasInUse: served !== undefined && (served.environment !== environment || !existsSync(layout.servedFile)),
+    changes,
+  }
 }
 
 function lostByJoin({ loginFile }: HostLayout, account: Account, { roles }: Invitation): string[] {

@@ -3,7 +3,7 @@
  * lookups. If the environment uses the embedded server, the command starts that server first and keeps it running.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
-import { commandLineFor, type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, findHub, type OpenHub, openHub, peekHub } from '../../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
@@ -35,16 +35,19 @@ import { warnOfReplacedBackend } from '../replaced-backend.ts'
 import { bringUpService } from '../up-service.ts'
 import { claimServiceStore } from '../../../core/runtime/service/claim.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
-import { findStaleContainers } from '../../../core/workloads/stale-mounts.ts'
+import { staleContainers } from '../../../core/workloads/stale-mounts.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
 import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { chooseServed, withContainers } from '../choose-served.ts'
+import { findCheckoutContainers } from '../../../core/workloads/checkout-containers.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   // Before the references are checked: a production host has none of their values.
-  const { served } = chooseServed(openHub(options, silent, 'unchecked'), options.switch === true)
-  if (served?.host?.environment === options.environment) return upJoined(options, screen)
+  if (peekHub(findHub(options.hub), options)?.airflow.compose === true) {
+    const { served } = chooseServed(openHub(options, silent, 'unchecked'), options.switch === true)
+    if (served?.host?.environment === options.environment) return upJoined(options, screen)
+  }
   const hub = chooseServed(openHub(options, screen, 'by-project'), options.switch === true)
   // Resolve the value references in plenum.yaml (`env`, `file` and so on) first, so that a broken one fails before the
   // server starts.
@@ -80,8 +83,11 @@ function upJoined(options: UpFlags, screen: Screen): number {
   const { environment } = hub
   if (options.dryRun === true) return concludeDryRun(screen, linkChanges(hub))
   linkCompose(hub)
-  screen.say(`this host has joined ${environment}, and its compose file is ready: run \`docker compose up -d\``)
-  screen.warn('plenum.yaml was not applied', `run \`${commandLineFor('apply', hub)}\` where you have a login`)
+  screen.say(`this host has joined ${environment}: .plenum/compose links to the files that its timer writes`)
+  screen.warn(
+    'plenum.yaml was not applied, and nothing was checked',
+    `run \`${commandLineFor('apply', hub)}\` where you have a login. If env_vars has changed, join again`,
+  )
   screen.document({ hub: hub.hub.name, environment, compose: { environment } })
   return 0
 }
@@ -104,7 +110,10 @@ async function upDryRun(
   const preview = await interruptible((signal) =>
     previewUp(hub, place, { overwrite, atOnce, observer: screen, signal }),
   )
-  const stale = place.kind === 'service' ? await interruptible((signal) => findStaleContainers(hub, signal)) : []
+  const stale =
+    place.kind === 'service'
+      ? staleContainers(hub, await interruptible((signal) => findCheckoutContainers(hub, signal)))
+      : []
   const changes = [
     ...fills,
     ...showPreparation(hub, preview, await describeStart(hub, place, options), screen),

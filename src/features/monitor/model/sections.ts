@@ -19,7 +19,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   rotations: ['rotations'],
   backup: ['backup'],
   maintenance: ['maintenance'],
-  airflow: ['airflow', 'airflow-address', 'masking', 'backend'],
+  airflow: ['airflow', 'airflow-address', 'container-state', 'masking', 'backend'],
 }
 
 const isUnchecked = ({ state }: Finding): boolean => state === 'not-checked'
