@@ -27,6 +27,9 @@ export function restartNotes(open: OpenHub, declared: DeclaredEntry | undefined,
     ...(names.length === 0
       ? []
       : [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]),
+    ...(changed.some(({ to }) => to?.length === 0)
+      ? ['what `plenum exec` started keeps the old value until you start it again']
+      : []),
     ...(services.length === 0
       ? []
       : [`running containers keep the old value until you run \`docker compose up -d ${services.join(' ')}\`${first}`]),

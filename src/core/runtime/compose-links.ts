@@ -12,12 +12,15 @@ import { existsSync, lstatSync, readdirSync, readlinkSync, rmSync, symlinkSync }
 import { dirname, join, relative } from 'node:path'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { containerEnvsOf } from '../../hub/env-vars.ts'
-import { accessOf, projectsLeftOut, readersOf, shortRoleName } from '../../hub/index.ts'
+import { accessOf, readersOf, shortRoleName } from '../../hub/index.ts'
 import { OPENBAO_IMAGE } from '../../vault/server-hcl.ts'
 import type { OpenHub } from './open-hub.ts'
 import { prepareRunFolder } from './run-folder.ts'
 import { composeFolder, type JoinedHost, outsideFolder, SERVED_FILE, servedText } from './served.ts'
 import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from './service/names.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { realPath } from '../../base/system/programs.ts'
+import { readStoredFile } from '../../base/text/index.ts'
 
 export const ENV_LINK = 'env'
 
@@ -83,27 +86,37 @@ export function writeLinks(hubFolder: string, environment: string, links: Links)
   if (!links.has(COMPOSE_SERVICE_FILE)) writePrivateFile(join(folder, COMPOSE_SERVICE_FILE), NO_SERVICE)
 }
 
-/** Points the compose file at the selected environment, and deletes the env files that it no longer needs. */
+/** Points the compose file at the selected environment, and deletes the env files of the earlier one. */
 export function linkCompose(open: OpenHub): void {
   const { hub, config, environment, served } = open
   writeLinks(hub.folder, environment, linksOf(open))
   if (served?.host !== undefined) return
   const folder = envFolderOf(open)
   makePrivateFolder(folder)
-  writePrivateFile(join(outsideFolder(config, hub.folder), SERVED_FILE), servedText({ environment }))
-  const files = containerEnvsOf(hub).map(({ file }) => file)
-  keepOnly(dirname(folder), [environment])
-  // A project that failed to load keeps its files.
-  if (hub.onlyFor === undefined && projectsLeftOut(hub).size === 0) keepOnly(folder, [...files, AIRFLOW_ENV_FILE])
+  const outside = outsideFolder(config, hub.folder)
+  writePrivateFile(join(outside, SERVED_FILE), servedText({ environment, folder: realPath(hub.folder) }))
+  for (const name of readdirSync(dirname(folder)))
+    if (name !== environment) rmSync(join(dirname(folder), name), { recursive: true })
+  for (const name of readdirSync(dirname(outside))) removeIfOrphaned(join(dirname(outside), name))
   // Compose starts no service, not even Vault, while an env file is missing.
-  for (const name of files) if (!existsSync(join(folder, name))) writePrivateFile(join(folder, name), '')
+  for (const { file } of containerEnvsOf(hub))
+    if (!existsSync(join(folder, file))) writePrivateFile(join(folder, file), '')
+}
+
+/** Deletes the env files of a checkout that was moved or deleted. Another checkout's damaged record is not an error here. */
+function removeIfOrphaned(outside: string): void {
+  const file = join(outside, SERVED_FILE)
+  const owner = existsSync(file) ? parseRecord(readStoredFile(file).toString())?.['folder'] : undefined
+  if (typeof owner === 'string' && !existsSync(owner)) rmSync(join(outside, ENV_LINK), { recursive: true, force: true })
 }
 
 /** Airflow's settings that differ between environments. It has no secrets. */
 export const AIRFLOW_ENV_FILE = 'airflow.env'
 
-function keepOnly(folder: string, names: readonly string[]): void {
-  for (const name of readdirSync(folder)) if (!names.includes(name)) rmSync(join(folder, name), { recursive: true })
+/** Returns the names of the files on disk. */
+export function serviceEnvFiles(open: OpenHub): string[] {
+  const folder = envFolderOf(open)
+  return existsSync(folder) ? readdirSync(folder).filter((name) => name !== AIRFLOW_ENV_FILE) : []
 }
 
 /** Deletes the links, the choice and the services' env files. */

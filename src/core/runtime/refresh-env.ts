@@ -3,12 +3,14 @@ import { join } from 'node:path'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
 import { type VaultClient, VaultError } from '../../vault/index.ts'
-import { envFolderOf } from './compose-links.ts'
+import { envFolderOf, serviceEnvFiles } from './compose-links.ts'
 import { type Observer, warn } from './observer.ts'
 import { commandLineFor, type OpenHub, peekHub } from './open-hub.ts'
 import { servesContainers } from './served.ts'
 import { listedEnvs, readContainerEnv } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf, hasExports } from './exported-env.ts'
+import { readStoredFile } from '../../base/text/index.ts'
+import { projectsLeftOut } from '../../hub/index.ts'
 
 const TIMEOUT_MS = 30_000
 
@@ -32,6 +34,29 @@ export async function writeContainerEnvs(
     }
   }
   return found
+}
+
+/** Names the variables that plenum.yaml no longer gives a service. Empties an unused file, which Compose may still require. */
+export function withdrawVariables(open: OpenHub, observer: Observer): void {
+  const { hub } = open
+  // A project that failed to load keeps its files.
+  if (!servesContainers(open) || hub.onlyFor !== undefined || projectsLeftOut(hub).size > 0) return
+  const listed = new Map(listedEnvs(hub).map(({ file, variables }) => [file, variables.map(({ name }) => name)]))
+  for (const file of serviceEnvFiles(open)) {
+    const path = join(envFolderOf(open), file)
+    const names = readStoredFile(path)
+      .toString()
+      .split('\n')
+      .flatMap((line) => /^\w+(?==")/.exec(line)?.[0] ?? [])
+    const gone = names.filter((name) => listed.get(file)?.includes(name) !== true)
+    if (gone.length > 0)
+      warn(
+        observer,
+        `${file} no longer has ${gone.join(', ')}`,
+        'a running container keeps the value until `docker compose up -d`',
+      )
+    if (!listed.has(file)) writePrivateFile(path, '')
+  }
 }
 
 /** Runs after a command has changed entries. Only warns, because the change itself has succeeded. */

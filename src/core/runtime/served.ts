@@ -35,6 +35,8 @@ export interface Served {
   readonly host?: JoinedHost | undefined
 }
 
+type ServedRecord = Partial<JoinedHost> & Pick<Served, 'environment'>
+
 interface Folder {
   readonly hub: Hub
   readonly config: ConfigFolder
@@ -57,12 +59,12 @@ export function outsideFolder(config: ConfigFolder, hubFolder: string): string {
   return join(dirname(config.serviceData), 'folders', digest.slice(0, 32))
 }
 
-export function servedText(record: JoinedHost | Pick<Served, 'environment'>): string {
+export function servedText(record: ServedRecord): string {
   return `${JSON.stringify({ version: 1, ...record }, undefined, 2)}\n`
 }
 
 /** @throws {CommandError} if the record is damaged: a guess could start a development Vault in production */
-export function readServed(folder: string): (Partial<JoinedHost> & Pick<Served, 'environment'>) | undefined {
+export function readServed(folder: string): ServedRecord | undefined {
   const file = join(folder, SERVED_FILE)
   if (!existsSync(file)) return undefined
   const { version, environment, ...rest } = parseRecord(readStoredFile(file, MAX_RECORD_SIZE).toString()) ?? {}
@@ -126,12 +128,15 @@ export function serving<Open extends Selected>(open: Open, host?: JoinedHost): O
 
 /** Returns the error for a command that would start a development Vault where the containers read an external one. */
 export function refusalOfLocalVault({ hub, served, environment, target }: Selected): CommandError | undefined {
-  if (served === undefined || target.kind === 'remote') return undefined
-  if ((hub.environments.get(served.environment)?.kind ?? 'remote') !== 'remote') return undefined
-  const change = `\nto make the containers read ${environment}, run \`plenum up -e ${environment} --switch\``
+  if (target.kind === 'remote') return undefined
+  // A commit from before `airflow.compose` may be checked out.
+  const chosen = (served ?? readServed(composeFolder(hub.folder)))?.environment
+  if (chosen === undefined || (hub.environments.get(chosen)?.kind ?? 'remote') !== 'remote') return undefined
+  const how = served === undefined ? 'delete .plenum/compose' : `run \`plenum up -e ${environment} --switch\``
+  const change = served?.host === undefined ? `\nto make the containers read ${environment}, ${how}` : ''
   return new CommandError(
     'folder-environment',
-    `this folder's containers read ${served.environment}, so no Vault for ${environment} runs here; nothing was changed`,
-    { hint: `pass -e ${served.environment}${served.host === undefined ? change : ''}` },
+    `this folder's containers read ${chosen}, so no Vault for ${environment} runs here; nothing was changed`,
+    { hint: `pass -e ${chosen}${change}` },
   )
 }

@@ -161,7 +161,7 @@ function isProjectContainer(
   code: readonly CodeFile[],
 ): boolean {
   const { name, isAirflow, image, command, environment, build } = container
-  if (isAirflow || name === TO_AIRFLOW || isStockServer(name, baseImage(container))) return false
+  if (isAirflow || name === TO_AIRFLOW) return false
   const isHostIn = ([setting, url]: Variable): boolean =>
     /^AIRFLOW__.*(?:SQL_ALCHEMY_CONN|BROKER_URL|RESULT_BACKEND)$/.test(setting) &&
     /\/\/(?:.*@)?([\w.-]+)/.exec(url.reveal())?.[1] === name
@@ -171,6 +171,8 @@ function isProjectContainer(
   const programs = code.filter(
     ({ path }) => /\.(?:py|ipynb|[cm]?[jt]s|go|rb|R)$|dbt_project\.yml$/.test(path) && has(path),
   )
+  // An image that is built with the project's programs may run them, whatever its base.
+  if (isStockServer(name, build !== undefined && programs.length > 0 ? '' : baseImage(container))) return false
   return (build !== undefined || programs.length > 0) && !programs.some(({ text }) => READS_FILE.test(text))
 }
 

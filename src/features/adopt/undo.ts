@@ -42,6 +42,7 @@ import { deletedRows, restoreRows } from './restore-rows.ts'
 import { relocator, restoredProject } from './restored-project.ts'
 import { requireOwnVault } from './survey.ts'
 import { conflictsInValues, switchedOptions } from './undo-chart.ts'
+import { warnOfLostVariables } from './unwired-services.ts'
 
 export interface UndoAdoptionOptions extends EnvironmentOptions, OperationOptions {
   readonly approve: (files: readonly string[], rows: readonly string[]) => Promise<boolean>
@@ -168,6 +169,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
           `after the undo, pods will read ${option} from the chart's Secret again`,
           "if the value in Vault changed after the adoption, copy it to the chart's Secret before you upgrade the release. Airflow can decrypt its database only with the Fernet key that encrypted it",
         )
+      warnOfLostVariables(hub, project, observer)
       if (!(await approve(files, rows))) return { isApproved: false, files, left: [] }
       // The rows come first, so that Airflow always has either them or Vault.
       await undoRows()

@@ -30,7 +30,7 @@ import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
-import { writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
+import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
 
 export interface ReadyOptions extends OperationOptions {
   readonly resolved: readonly ResolvedEntry[]
@@ -118,6 +118,7 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
   requireRoles(hub, plan)
 
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
+  withdrawVariables(hub, observer)
   const undelivered = await writeContainerEnvs(hub, client, signal)
   const skipped = options.skipsAdvice === true ? versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider) : []
   for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)

@@ -214,3 +214,17 @@ it('says which URL contains a moved secret, and not that the secret is still in 
   expect(JSON.stringify(done)).toContain('API_TOKEN is also inside DB_URL')
   expect(JSON.stringify(done)).not.toMatch(/still set|contains a copy/)
 })
+
+it("serves the project's program even if its image is based on a server's", async () => {
+  const { diff } = await plan([APP], { 'app/Dockerfile': 'FROM redis:7\nCOPY main.py .\n' })
+  expect(diff).toContain('env/app@')
+})
+
+it('warns before an undo takes away a variable that was listed by hand', async () => {
+  const folder = project({
+    'compose.yaml': compose('app: { image: shop }'),
+    'plenum.yaml': hub(listing('tugs', 'app')),
+  })
+  await adopt(folder, QUICK)
+  expect((await plenumIn(folder, 'adopt', '--undo', '--yes')).text).toContain('service app does not get API_TOKEN')
+})

@@ -5,6 +5,7 @@ import {
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -126,8 +127,8 @@ it("a service's values are private, outside the checkout, and closed to Airflow 
   await run('rename shop/api shop/desk -e prod --yes')
   expect(read(TILL)).toContain('made-up')
   writeFileSync(at('plenum.yaml'), read('plenum.yaml').replace('[till]', '[]'))
-  await run(PROD)
-  expect(existsSync(at(TILL))).toBe(false)
+  expect(await run(PROD)).toContain('till@shop.env no longer has KEY')
+  expect(read(TILL)).toBe('')
 })
 
 it('verify reports the env files that a change from elsewhere left behind', async () => {
@@ -183,4 +184,30 @@ it('keeps an empty env file in an environment that leaves out the entry', async 
   )
   await run(PROD)
   expect(read(TILL)).toBe('')
+})
+
+it('says where plenum.yaml and the compose file disagree', async () => {
+  const { at, run } = await newHub((text) => text.replace('[till]', '[til]'))
+  writeFileSync(
+    at('compose.yaml'),
+    `services:
+  scheduler: { image: "apache/airflow:3.3.2", command: scheduler }
+  till: { image: shop, env_file: ./${TILL} }
+  teller: { image: bank }
+`,
+  )
+  for (const line of [PROD, 'verify -e prod'])
+    expect(await run(line)).toMatch(/to til, but[^]*teller does not read[^]*till reads till@shop.env/)
+})
+
+it('a moved folder keeps its environment, also on an older commit, and leaves no values behind', async () => {
+  const { place, at, run, read } = await newHub()
+  await run(PROD)
+  const old = realpathSync(at(TILL))
+  renameSync(place.hub, `${place.hub}-moved`)
+  Object.assign(place, { hub: `${place.hub}-moved` })
+  await run(PROD)
+  expect([existsSync(old), existsSync(at(TILL))]).toEqual([false, true])
+  writeFileSync(at('plenum.yaml'), read('plenum.yaml').replaceAll(/, compose: true|till|, teller/g, ''))
+  expect(await run(DEV, 1)).toContain('containers read prod')
 })

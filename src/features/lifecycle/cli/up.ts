@@ -41,6 +41,7 @@ import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { chooseServed, withContainers } from '../choose-served.ts'
 import { findCheckoutContainers } from '../../../core/workloads/checkout-containers.ts'
+import { fillClone, warnOfUnwiredServices } from '../../adopt/index.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
   // Before the references are checked: a production host has none of their values.
@@ -54,6 +55,7 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   resolveIncluded(hub)
   screen.say(`plenum up: ${hub.hub.name}, environment ${hub.environment}\n`)
   if (options.reportToParent !== true) warnOfReplacedBackend(hub, screen)
+  if (options.reportToParent !== true) warnOfUnwiredServices(hub, screen)
   if (hub.target.kind === 'service') return upService(hub, options, screen)
   if (options.from !== undefined)
     throw usageError('--from requires `vault: service`', 'use `plenum promote` or `plenum import env-file` instead')
@@ -147,7 +149,6 @@ async function upService(hub: OpenHub, options: UpFlags, screen: Screen): Promis
       ["give this folder the OpenBao service's store, start the service and apply plenum.yaml"],
       {},
     )
-  const { fillClone } = await import('../../adopt/index.ts')
   const clone = await interruptible((signal) => fillClone(hub, { from, port, dryRun, observer: screen, signal }))
   if (dryRun === true) return upDryRun(hub, { kind: 'service' }, options, screen, plannedFills(clone))
   if (clone.filled.length > 0) screen.say(`${filledLines(clone).join('\n')}\n`)

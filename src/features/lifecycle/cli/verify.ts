@@ -22,10 +22,12 @@ import { verifyUndeclared } from '../verify-undeclared.ts'
 import { offerKubectl } from './offer-kubectl.ts'
 import { table } from '../../../base/text/table.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
+import { warnOfUnwiredServices } from '../../adopt/index.ts'
 
 export async function verify(options: VerifyFlags, screen: Screen): Promise<number> {
   return reportingToCi(options.sarif, screen, async (observer) => {
     const hub = openHub(options, observer, 'unchecked')
+    warnOfUnwiredServices(hub, observer)
     const { airflow, project } = options
     const python = typeof airflow === 'string' ? airflow : undefined
     const place = { release: options.release, namespace: options.namespace }

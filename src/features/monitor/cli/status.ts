@@ -8,9 +8,11 @@ import type { Screen } from '../../../terminal/screen.ts'
 import type { STRICT } from '../../../terminal/shared-options.ts'
 import { readStatus } from '../status.ts'
 import { statusLines } from './status-lines.ts'
+import { requireLocalAllowed } from '../../../core/runtime/local-vault.ts'
 
 export async function status(options: Flags<typeof STRICT>, screen: Screen): Promise<number> {
   const open = openHub(options, screen, 'unchecked')
+  if (!open.env.get('VAULT_ADDR')) requireLocalAllowed(open)
   const { sections, checks } = await interruptible((signal) => readStatus(open, { signal }))
   const { hub, environment } = open
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
