@@ -1,4 +1,4 @@
-/** Formats the health checks for `verify` and `why`. Of those that passed, only Airflow's answer is shown. Pure. */
+/** Formats the health checks for `verify` and `why`. Of those that passed, only what containers and Airflow answered is shown. Pure. */
 import { groupBy } from '../base/collections/groups.ts'
 import { visible } from '../base/sensitive/index.ts'
 import type { Paint } from '../core/plan/index.ts'
@@ -12,7 +12,9 @@ export function checkLines(checks: readonly CheckResult[], paint: Paint): string
     problem: `${paint.bad('x')} `,
     'not-checked': `${paint.warn('?')} `,
   }
-  const shown = checks.filter(({ code, state, omitted }) => !omitted && (state !== 'ok' || code === VERDICT))
+  const shown = checks.filter(
+    ({ code, state, omitted }) => !omitted && (state !== 'ok' || code === VERDICT || code === 'container-state'),
+  )
   // A token that lacks one permission lacks it for every role.
   const groups = groupBy(shown, (one) =>
     one.state === 'not-checked' && one.code.startsWith('role-') ? `${one.code} ${one.hint}` : one,

@@ -18,7 +18,7 @@ export function restartNotes(open: OpenHub, declared: DeclaredEntry | undefined,
   const services = [...new Set(changed.flatMap(containersOf))]
   const first = servesContainers(open)
     ? ''
-    : ` on their host, after its timer (every 10 minutes) or \`up\` has updated the env file`
+    : ` on their host, once the env file there is current: within 10 minutes if the host has joined, otherwise after \`up\``
   const reader = declared?.envVars?.some(isForAirflow) === true ? 'Airflow' : 'a container'
   const isUnlisted = (field: string): boolean =>
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true

@@ -30,7 +30,12 @@ export async function checkContainers(context: CheckContext): Promise<Outcome> {
     ...running.map((one) => checkEnvironment(session, one)),
     ...started.map((env) => checkValues(context, env, running)),
   ])
-  const summary = `no running container reads another environment; values compared in: ${namesOf(started) || 'none'}`
+  const stopped = envs.filter((one) => !started.includes(one))
+  const summary = [
+    `no running container reads another environment than ${environment}`,
+    ...(started.length === 0 ? [] : [`current values in ${namesOf(started)}`]),
+    ...(stopped.length === 0 ? [] : [`not running: ${namesOf(stopped)}`]),
+  ].join('; ')
   return { summary, findings: findings.flat() }
 }
 

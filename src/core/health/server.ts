@@ -12,6 +12,7 @@ import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
 import { type Finding, note, type Outcome, problem } from './outcome.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { refusalOfLocalVault } from '../runtime/served.ts'
 
 interface ServerOutcome extends Outcome {
   /** 0 if the embedded server or the OpenBao service is stopped. */
@@ -85,6 +86,8 @@ function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: read
 }
 
 function stoppedFinding(hub: OpenHub): Finding {
+  const refusal = refusalOfLocalVault(hub)
+  if (refusal !== undefined) return note("stopped, because this folder's containers do not read it", refusal.hint)
   if (hub.target.kind === 'service')
     return problem('OpenBao service, stopped; Airflow cannot read from it', `run \`${commandLineFor('up', hub)}\``)
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')

@@ -58,7 +58,8 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
   const route =
     "check that Vault (or `plenum agent`) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network"
-  const renew = "run `plenum up`, deliver the role's credential folder to Airflow or its agent, and restart Airflow"
+  const renew =
+    "run `plenum up`, deliver the role's credential folder to Airflow or its agent, and restart Airflow; a host that has joined needs a new invitation instead"
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
     dns: [`the host name of ${vault} does not resolve`, route],

@@ -147,7 +147,7 @@ function notRunning(name: string, { id, status }: InspectedContainer): Obstacle 
   const state = status === 'paused' || status === 'restarting' ? status : 'stopped'
   const hints = {
     paused: `resume it with \`docker unpause ${short}\``,
-    restarting: `see why with \`docker logs ${short}\``,
+    restarting: `see why with \`docker logs ${short}\`. If it has recovered, check again in two minutes`,
     stopped: `${START}, or remove the container if it is no longer used`,
   }
   return { cause: 'not-running', message: `${name} is ${state}`, hint: hints[state] }
