@@ -228,6 +228,14 @@ it('a switch names the containers that still have the other environment, until t
   expect(await reads()).toBe('prod')
 })
 
+it('status fails in a moved folder, whose containers are left running', async () => {
+  const moved = `here=$PWD; mv $here ../moved; cd ../moved; trap 'mv $PWD $here' EXIT`
+  await expect(
+    user.run(`${moved}; ${inProd('up -e prod --yes')}; ${inProd('status -e prod --json')}`),
+  ).rejects.toMatchObject(failure(new RegExp(`COMPOSE_PROJECT_NAME=${NAME}`)))
+  await user.run(`docker stop -t 0 ${NAME}-airflow-scheduler-1; ${inProd('up -e prod --yes')}`)
+})
+
 it("in a production clone, the same file serves production's values without a development Vault", async () => {
   await user.run('docker compose down -v -t 0; git clone -q . ../clone')
   user = userWith(await output('realpath ../clone'), `${NAME}-live`)

@@ -16,6 +16,7 @@ import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
 import { deployedLocation } from '../workloads/location.ts'
 import { outdatedValues } from '../workloads/outdated-values.ts'
+import { describeLeftBehind } from '../workloads/checkout-containers.ts'
 
 export async function checkContainers(context: CheckContext): Promise<Outcome> {
   const { session, project } = context
@@ -24,6 +25,8 @@ export async function checkContainers(context: CheckContext): Promise<Outcome> {
   if (served?.environment !== environment) return ofOtherMachine(context, envs)
   const all = await context.containers()
   if ('cause' in all) return { findings: [notChecked(`running containers: ${all.message}`, all.hint)] }
+  const moved = describeLeftBehind(session, all)
+  if (moved !== undefined) return { findings: [problem(moved.message, moved.hint)] }
   const running = all.filter(({ isRunning }) => isRunning)
   const started = envs.filter(({ service }) => running.some((one) => one.service === service))
   const findings = await Promise.all([

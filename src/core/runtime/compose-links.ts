@@ -16,7 +16,7 @@ import { accessOf, readersOf, shortRoleName } from '../../hub/index.ts'
 import { OPENBAO_IMAGE } from '../../vault/server-hcl.ts'
 import type { OpenHub } from './open-hub.ts'
 import { prepareRunFolder } from './run-folder.ts'
-import { composeFolder, type JoinedHost, outsideFolder, SERVED_FILE, servedText } from './served.ts'
+import { composeFolder, formerFolder, type JoinedHost, outsideFolder, SERVED_FILE, servedText } from './served.ts'
 import { COMPOSE_SERVICE_FILE, serviceFileName, VAULT_SERVICE } from './service/names.ts'
 import { parseRecord } from '../../base/json/record.ts'
 import { realPath } from '../../base/system/programs.ts'
@@ -76,7 +76,8 @@ export function writeLinks(hubFolder: string, environment: string, links: Links)
   prepareRunFolder({ path: dirname(folder) })
   if (targetOf(folder) !== undefined) rmSync(folder)
   makePrivateFolder(folder)
-  writePrivateFile(join(folder, SERVED_FILE), servedText({ environment }))
+  const record = { environment, folder: realPath(hubFolder), movedFrom: formerFolder(hubFolder) }
+  writePrivateFile(join(folder, SERVED_FILE), servedText(record))
   for (const name of new Set([...readdirSync(folder), ...links.keys()])) {
     const [path, target] = [join(folder, name), links.get(name)]
     if (targetOf(path) === target) continue

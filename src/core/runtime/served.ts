@@ -35,7 +35,7 @@ export interface Served {
   readonly host?: JoinedHost | undefined
 }
 
-type ServedRecord = Partial<JoinedHost> & Pick<Served, 'environment'>
+type ServedRecord = Partial<JoinedHost> & Pick<Served, 'environment'> & { readonly movedFrom?: string | undefined }
 
 interface Folder {
   readonly hub: Hub
@@ -73,6 +73,12 @@ export function readServed(folder: string): ServedRecord | undefined {
   throw new CommandError('folder-environment', `${file} is damaged or was written by a newer version of Plenum`, {
     hint: 'upgrade Plenum, or delete the file and choose the environment again',
   })
+}
+
+/** Returns where the checkout was before it was last moved. */
+export function formerFolder(hubFolder: string): string | undefined {
+  const { folder, movedFrom } = readServed(composeFolder(hubFolder)) ?? {}
+  return [folder, movedFrom].find((path) => typeof path === 'string' && !existsSync(path))
 }
 
 /** The latest comes first. */

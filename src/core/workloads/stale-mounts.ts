@@ -13,7 +13,7 @@ import { MOUNTED } from '../runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { dockerOf, orUnavailable } from '../runtime/service/docker.ts'
-import { findCheckoutContainers, isInRunFolder } from './checkout-containers.ts'
+import { describeLeftBehind, findCheckoutContainers, isInRunFolder, isLeftBehind } from './checkout-containers.ts'
 import { roleFoldersOf } from './containers.ts'
 import { launchEnv } from './launch-env.ts'
 import { repositoryRoot } from './launcher.ts'
@@ -43,7 +43,9 @@ export function staleContainers(open: OpenHub, containers: InspectedContainer[] 
     throw new CommandError('service-unavailable', containers.message, { hint: containers.hint })
   const root = repositoryRoot(open)
   return containers
-    .filter((one) => one.isRunning && !isOfOtherEnvironment(roleFoldersOf(one), ownerOf(open)))
+    .filter(
+      (one) => one.isRunning && !isLeftBehind(open, one) && !isOfOtherEnvironment(roleFoldersOf(one), ownerOf(open)),
+    )
     .flatMap(({ id, service, project, mounts, startedAt }): StaleContainer[] => {
       const paths = mounts.map((mount) => hostPath(open, mount))
       const own = paths.filter((path) => isInRunFolder(open, path))
@@ -68,7 +70,10 @@ export async function restartStaleContainers(
 ): Promise<{ restarted: string[]; leftAlone: Record<'address' | 'text' | 'hint', string>[] }> {
   const containers = await findCheckoutContainers(open, signal)
   const stale = staleContainers(open, containers)
-  for (const env of servesContainers(open) ? containerEnvsOf(open.hub) : [])
+  const moved = describeLeftBehind(open, orUnavailable(containers))
+  // The service says this when the folder takes over its store.
+  if (moved !== undefined && open.target.kind !== 'service') warn(observer, moved.message, moved.hint)
+  for (const env of servesContainers(open) && moved === undefined ? containerEnvsOf(open.hub) : [])
     for (const { message, hint } of outdatedValues(open, env, orUnavailable(containers))) warn(observer, message, hint)
   const docker = { ...dockerOf(open, signal), env: launchEnv(open) }
   const results = await Promise.all(stale.map(async (one) => ({ ...one, failure: await releaseMounts(docker, one) })))

@@ -28,7 +28,7 @@ const SERVICE = ['services', VAULT_SERVICE]
 const EXPLANATION = [
   'The Vault that holds the secrets during development. Plenum (see plenum.yaml) writes its file on each machine.',
   'Install Plenum and run `plenum up` before `docker compose`.',
-  'On a server, run `plenum credentials join --compose .` instead: this service then starts no container.',
+  'On a server, run `plenum credentials join --compose .` or `plenum up -e ENV`: this service then stays off.',
 ]
 
 /**
