@@ -1,12 +1,12 @@
 /** Compares `show` and `status` for `vault: service` with `vault kv get` on the same OpenBao container. */
 import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { tokensFor } from '../dist/core/runtime/connect.js'
 import { endpointOf, openClient } from '../dist/core/runtime/endpoint.js'
 import { silent } from '../dist/core/runtime/observer.js'
 import { openHub } from '../dist/core/runtime/open-hub.js'
-import { serviceFileName, VAULT_SERVICE } from '../dist/core/runtime/service/names.js'
+import { COMPOSE_SERVICE_FILE, VAULT_SERVICE } from '../dist/core/runtime/service/names.js'
 import { OPENBAO_IMAGE } from '../dist/vault/server-hcl.js'
 import { withClient } from '../dist/vault/with-client.js'
 import { generatedHub, mediansInTurn, ms, PLENUM } from './generated-hub.mjs'
@@ -25,8 +25,10 @@ export async function service({ quick, print, note }) {
   const [missing] = NEEDS.find(([, program, ...args]) => spawnSync(program, args).status !== 0) ?? []
   if (missing !== undefined) return note(`service: skipped, because it needs ${missing}`)
   const hub = generatedHub({}, ENTRIES, { projectCount: 1, environment: '{ vault: service }' })
+  const declaration = join(hub.folder, 'plenum.yaml')
+  writeFileSync(declaration, readFileSync(declaration, 'utf8').replace('airflow: {', '$& compose: true,'))
   const name = basename(dirname(hub.folder)).toLowerCase()
-  const vault = { extends: { file: `.plenum/${serviceFileName('dev')}`, service: VAULT_SERVICE } }
+  const vault = { extends: { file: `.plenum/compose/${COMPOSE_SERVICE_FILE}`, service: VAULT_SERVICE } }
   writeFileSync(join(hub.folder, 'compose.yaml'), JSON.stringify({ name, services: { [VAULT_SERVICE]: vault } }))
   const builds = Object.entries({ this: PLENUM, other: process.env.PLENUM_BENCH_BASELINE }).filter(([, file]) => file)
   try {
