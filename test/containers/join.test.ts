@@ -140,8 +140,8 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await inClone('plenum verify --trust')).stderr).toContain('plenum login')
   expect(await host.journal(UNIT)).not.toContain('made-up-key')
 
-  expect((await host.run('plenum revoke host:airflow.example.com --drill')).stderr).toContain(
-    'every entry of role project-shop',
+  expect((await host.run('plenum revoke host:airflow.example.com --drill')).stderr).toMatch(
+    /env files keep their values[^]*every entry of role project-shop/,
   )
   expect((await join('')).stderr).toMatch(/take away.*role project-shop/)
   expect((await join('', '--compose /srv/hub --overwrite')).status).toBe(0)

@@ -195,6 +195,11 @@ function gapsOf(logins: readonly HostName[], ended: readonly HubSecretId[]): str
       (role) =>
         `the host's batch tokens of role ${role} cannot be revoked, and work until they expire: \`plenum revoke role:${role}\` blocks them at once, on all hosts`,
     ),
+    ...(ended.some(({ role }) => role.startsWith('project-'))
+      ? [
+          "the host's containers and env files keep their values: run `docker compose down` there, and delete this hub's folder /etc/plenum-credentials-*",
+        ]
+      : []),
     ...rolesOf(ended)
       .filter((role) => READS_VALUES.test(role))
       .map(

@@ -31,6 +31,7 @@ import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { withLease } from '../../core/lease/lease.ts'
+import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 
 export interface RevokeOptions extends Omit<AccessOptions, 'url'>, PreviewOptions {
   /** Performs a dry run, with no changes and no confirmation prompt. Default false. */
@@ -253,11 +254,18 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
 
 function stepsOf(session: Session, scope: Scope): string[] {
   const { reach } = scope
-  const names = reach.flatMap(({ declared }) => declared?.envVars?.map(({ name }) => name) ?? [])
+  const listed = reach.flatMap(({ declared }) => declared?.envVars ?? [])
+  const names = listed.filter(isForAirflow).map(({ name }) => name)
+  const services = [...new Set(listed.flatMap(containersOf))]
   const rotating = reach.filter(rotatesAutomatically)
   return [
     ...blockingStepsOf(session, scope),
     ...(names.length === 0 ? [] : [`leave ${abridged(names, 8)} set in running programs: restart Airflow to end that`]),
+    ...(services.length === 0
+      ? []
+      : [
+          `leave the values in the env files and containers of ${abridged(services, 8)}: replace the values to end that`,
+        ]),
     ...(rotating.length === 0
       ? []
       : [`rotate ${abridged(rotating.map(titleOf), 8)}: anything that still uses an old value will fail`]),

@@ -211,3 +211,10 @@ it('a moved folder keeps its environment, also on an older commit, and leaves no
   writeFileSync(at('plenum.yaml'), read('plenum.yaml').replaceAll(/, compose: true|till|, teller/g, ''))
   expect(await run(DEV, 1)).toContain('containers read prod')
 })
+
+it('a revocation names the containers that keep a value, and not Airflow', async () => {
+  const { run } = await newHub()
+  await run(PROD)
+  const said = await run('revoke role:project-shop -e prod --drill')
+  expect([said.includes('containers of till'), said.includes('restart Airflow to')]).toEqual([true, false])
+})
