@@ -218,3 +218,12 @@ it('a revocation names the containers that keep a value, and not Airflow', async
   const said = await run('revoke role:project-shop -e prod --drill')
   expect([said.includes('containers of till'), said.includes('restart Airflow to')]).toEqual([true, false])
 })
+
+it('exports a file even if the data folder cannot be written', async () => {
+  const { place, run, read } = await newHub()
+  await run(PROD)
+  rmSync(join(place.home, '.local'), { recursive: true })
+  writeFileSync(join(place.home, '.local'), '')
+  expect(await run('env -e prod --project shop --format shell --out shop.env')).toContain('will not notice')
+  expect(read('shop.env')).toContain('export KEY=')
+})

@@ -3,7 +3,7 @@
  * prints them.
  */
 import { resolve } from 'node:path'
-import { usageError } from '../../../base/findings/failure.ts'
+import { describeFailure, usageError } from '../../../base/findings/failure.ts'
 import { envText } from '../../../core/env-files/env-text.ts'
 import { checkEnvFile, readVariables, writeEnvFile } from '../env.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -33,12 +33,7 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
   const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
   if (out !== undefined) {
     writeEnvFile(out, envText(variables, format))
-    if (!options.credentials) {
-      const open = openHub(options, silent, 'unchecked')
-      const { environment, prefix, secret: secrets } = options
-      const project = chooseProject(open.hub, options.project)
-      rememberExport(open, { path: resolve(out), environment, project, format, prefix, secrets })
-    }
+    if (!options.credentials) remember(resolve(out), options, screen)
     screen.say(`Wrote ${out} in ${format} format. The file contains secrets, so do not commit it.`)
   } else if (!reveal) {
     for (const { name } of variables) screen.print(name)
@@ -54,6 +49,24 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
     })),
   })
   return 0
+}
+
+/** Only warns, because the export has succeeded, and a pipeline's home folder may be read-only. */
+function remember(path: string, options: EnvFlags, screen: Screen): void {
+  const { environment, format = 'shell', prefix, secret: secrets } = options
+  try {
+    const open = openHub(options, silent, 'unchecked')
+    rememberExport(open, {
+      path,
+      environment,
+      project: chooseProject(open.hub, options.project),
+      format,
+      prefix,
+      secrets,
+    })
+  } catch (error) {
+    screen.warn(`Plenum will not notice when this file is outdated: ${describeFailure(error).problems[0]?.message}`)
+  }
 }
 
 async function previewEnv(options: EnvFlags, screen: Screen): Promise<number> {
