@@ -229,12 +229,17 @@ export function composePaths(open: OpenHub, role: HubRole): { readonly mounted: 
 /** The page's setting names the environment, so it cannot be in the compose file. */
 export const isOfEnvironment = ({ section, key }: AirflowSetting): boolean => section === 'plenum' && key === 'page'
 
-/** Returns the text of `AIRFLOW_ENV_FILE`. Compose reads a single-quoted value literally, and these are JSON. */
+/** Returns the text of `AIRFLOW_ENV_FILE`. */
 export function environmentSettingsText(hub: OpenHub, role: HubRole, endpoint: AirflowEndpoint): string {
   return mountedSettings(hub, role, endpoint)
     .settings.filter(isOfEnvironment)
-    .map((one) => `${environmentName(one)}='${one.value.replaceAll("'", String.raw`\u0027`)}'\n`)
+    .map((one) => jsonEnvLine(environmentName(one), one.value))
     .join('')
+}
+
+/** Compose reads a single-quoted value literally. `json` must be one line. */
+export function jsonEnvLine(name: string, json: string): string {
+  return `${name}='${json.replaceAll("'", String.raw`\u0027`)}'\n`
 }
 
 /**

@@ -21,7 +21,7 @@ import { type HubRole, shortRoleName, type VaultTarget } from '../../hub/index.t
 import { type FolderVault, SERVICE_FILE, type ServiceFile } from '../../vault/service-folder.ts'
 import { type CredentialFiles, credentialFiles, type Credentials, MOUNTED } from '../runtime/credential-files.ts'
 import { AGENT_FILE, type AgentFile } from './agent-file.ts'
-import { type AirflowEndpoint, listensForContainers } from './airflow-files.ts'
+import { type AirflowEndpoint, jsonEnvLine, listensForContainers } from './airflow-files.ts'
 import { caCopy } from './ca-copies.ts'
 import type { ClientFile } from './client-file.ts'
 import { managedFiles } from './managed-files.ts'
@@ -211,10 +211,8 @@ function mountedFiles(folder: RoleFolder, options: SettingsOptions): ClientFile[
   ]
 }
 
-/** Compose reads a single-quoted value literally. */
 function asEnvFile(kwargs: string): string {
-  const line = JSON.stringify(JSON.parse(kwargs)).replaceAll("'", String.raw`\u0027`)
-  return `AIRFLOW__SECRETS__BACKEND_KWARGS='${line}'\n`
+  return jsonEnvLine('AIRFLOW__SECRETS__BACKEND_KWARGS', JSON.stringify(JSON.parse(kwargs)))
 }
 
 /** Returns the options with the certificate paths changed to their locations in a pod, which has no copy of the package. */

@@ -4,7 +4,7 @@ import { realPath } from '../../base/system/programs.ts'
 import type { InspectedContainer } from '../docker/inspect.ts'
 import { runDocker } from '../docker/run.ts'
 import type { Session } from '../entries/find.ts'
-import { type ListedEnv, listedEnvs, readContainerEnv } from '../env-files/container-env.ts'
+import { type ListedEnv, listedEnvs } from '../env-files/container-env.ts'
 import { isRelinkedSince } from '../runtime/compose-links.ts'
 import { MOUNTED } from '../runtime/credential-files.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
@@ -89,12 +89,12 @@ async function checkEnvironment(session: Session, container: InspectedContainer)
 }
 
 async function checkValues(
-  { session, comparesValues, readsValues }: CheckContext,
+  { session, comparesValues, readsValues, envContent }: CheckContext,
   env: ListedEnv,
   running: readonly InspectedContainer[],
 ): Promise<Finding[]> {
   // Without Vault's values, the env file still shows whether the container is behind.
-  const inVault = (comparesValues ?? readsValues) ? await readContainerEnv(session, env).catch(ifDenied) : undefined
+  const inVault = (comparesValues ?? readsValues) ? await envContent(env).catch(ifDenied) : undefined
   const evidence = `container ${env.service}`
   const found = outdatedValues(session, env, running, inVault?.text)
   if (found.length === 0 && inVault === undefined)

@@ -9,6 +9,7 @@ import { type Rotation, rotationsIn } from '../rotation/list.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type EntryScope, type EntryStates, readEntryStates } from './entry-states.ts'
 import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
+import { type EnvContent, type ListedEnv, readContainerEnv } from '../env-files/container-env.ts'
 
 /** An id that DAG code needs, and that no file other than plenum.yaml defines. */
 export type DagId = Pick<Entry, 'kind' | 'id'>
@@ -38,16 +39,24 @@ export interface CheckContext extends CheckOptions {
   readonly states: () => Promise<EntryStates>
   readonly rotations: () => Promise<Rotation[]>
   readonly backup: () => Promise<BackupStatus>
+  /** What a service's env file should have. */
+  readonly envContent: (env: ListedEnv) => Promise<EnvContent>
   readonly containers: () => ReturnType<typeof findCheckoutContainers>
 }
 
 export function createContext(session: Session, options: CheckOptions): CheckContext {
+  const contents = new Map<string, Promise<EnvContent>>()
   return {
     ...options,
     session,
     values: new Map(),
     states: once(() => readEntryStates(session, options, options.survey)),
     rotations: once(() => rotationsIn(session)),
+    envContent(env) {
+      const content = contents.get(env.file) ?? readContainerEnv(session, env)
+      contents.set(env.file, content)
+      return content
+    },
     containers: once(() => findCheckoutContainers(session, session.signal)),
     backup: once(() => readBackupStatus(session.client, session)),
   }

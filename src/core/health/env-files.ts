@@ -1,8 +1,7 @@
 /** Checks what a container would get from this folder at its next start, and the files of `plenum env --out`. */
 import { join } from 'node:path'
 import { readClientFile } from '../credentials/compare-files.ts'
-import type { Session } from '../entries/find.ts'
-import { type ListedEnv, listedEnvs, NOT_INVITED, readContainerEnv } from '../env-files/container-env.ts'
+import { type ListedEnv, listedEnvs, NOT_INVITED } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf } from '../runtime/exported-env.ts'
 import { envFolderOf, isLinked } from '../runtime/compose-links.ts'
 import { commandLineFor, shown } from '../runtime/open-hub.ts'
@@ -27,7 +26,7 @@ export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
       problem('the links in .plenum/compose are missing or wrong', `run \`${commandLineFor('up', session)}\``),
     )
   for (const env of isServed ? listedEnvs(session.hub).filter(isWanted) : [])
-    await compare(`the env file of service ${env.service}`, () => checkContainerEnv(session, env))
+    await compare(`the env file of service ${env.service}`, () => checkContainerEnv(context, env))
   for (const file of exportsOf(session).filter(isWanted))
     await compare(shown(file.path), async () => {
       const outdated = await describeOutdated(session, file)
@@ -37,13 +36,13 @@ export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   return { findings }
 }
 
-async function checkContainerEnv(session: Session, env: ListedEnv): Promise<Finding[]> {
+async function checkContainerEnv({ session, envContent }: CheckContext, env: ListedEnv): Promise<Finding[]> {
   const { hub, environment, served } = session
   const what = `the env file of service ${env.service}`
   const found = readClientFile(join(envFolderOf(session), env.file))
   if (found === 'unreadable') return [notChecked(`${what} (this user cannot read it)`)]
   if (found !== 'missing' && found.reveal() === NOT_INVITED) return []
-  const { text, problems } = await readContainerEnv(session, env)
+  const { text, problems } = await envContent(env)
   if (problems.length > 0) return problems.map((one) => problem(one, 'set the value with `plenum set`'))
   if (found !== 'missing' && found.reveal() === text.reveal()) return []
   const hint =

@@ -1,4 +1,4 @@
-/** Keeps this folder's env files in step with Vault. */
+/** Updates this folder's env files from Vault. */
 import { join } from 'node:path'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'

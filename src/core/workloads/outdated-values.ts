@@ -12,7 +12,7 @@ import { isReadable } from '../runtime/role-files.ts'
 type Env = ContainerEnv<{ readonly name: string }>
 
 /** Returns undefined if the file is missing or another user's. */
-export function readEnvFile(open: OpenHub, { file }: Env): Sensitive<string> | undefined {
+function readEnvFile(open: OpenHub, { file }: Env): Sensitive<string> | undefined {
   const path = join(envFolderOf(open), file)
   return isReadable(path) ? sensitive(readStoredFile(path).toString()) : undefined
 }

@@ -41,11 +41,9 @@ export interface StaleContainer {
 export function staleContainers(open: OpenHub, containers: InspectedContainer[] | DockerProblem): StaleContainer[] {
   if ('cause' in containers)
     throw new CommandError('service-unavailable', containers.message, { hint: containers.hint })
-  const root = repositoryRoot(open)
+  const [root, owner] = [repositoryRoot(open), ownerOf(open)]
   return containers
-    .filter(
-      (one) => one.isRunning && !isLeftBehind(open, one) && !isOfOtherEnvironment(roleFoldersOf(one), ownerOf(open)),
-    )
+    .filter((one) => one.isRunning && !isLeftBehind(open, one) && !isOfOtherEnvironment(roleFoldersOf(one), owner))
     .flatMap(({ id, service, project, mounts, startedAt }): StaleContainer[] => {
       const paths = mounts.map((mount) => hostPath(open, mount))
       const own = paths.filter((path) => isInRunFolder(open, path))
@@ -97,7 +95,7 @@ async function releaseMounts(docker: Docker, { id, action, lacksFolder }: StaleC
   return result.failure && visible(dockerProblem(`docker ${action}`, result).message)
 }
 
-/** If the engine's name for the credential folder does not say which role's it is, the roles' parent stands in. */
+/** If the engine's name for the credential folder does not say which role's it is, returns the roles' parent folder. */
 function hostPath(open: OpenHub, { source, target }: InspectedContainer['mounts'][number]): string {
   if (target !== MOUNTED.target || existsSync(source)) return source
   const below = /.*\/\.plenum\/(.+)/.exec(source)?.[1]

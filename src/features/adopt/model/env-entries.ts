@@ -94,8 +94,8 @@ export function placeMoves(
         : [],
     ),
   )
-  // Keys first, because an option can read only a field called `value`. Then Airflow's variables, so that none
-  // of them refers to the containers' secret.
+  // Keys first, because an option can read only a field called `value`. Then Airflow's variables, so that
+  // they never use the containers' secret.
   const rank = (move: EnvMove): number => Number(move.option === undefined) + Number(!isForAirflow(move))
   const placed = moves
     .toSorted((a, b) => rank(a) - rank(b))
