@@ -85,7 +85,7 @@ const TABLE = parseTable({
     'base/system core/apply core/credentials core/records core/runtime hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib yaml zod',
-  'core/lease': 'core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
+  'core/lease': 'base/system core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/records core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
@@ -93,7 +93,8 @@ const TABLE = parseTable({
     'airflow core/probe core/workloads base/system core/admin core/apply core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
   'core/records': 'hub vault',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
-  'core/rotation': 'core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
+  'core/rotation':
+    'base/system core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
     'base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':

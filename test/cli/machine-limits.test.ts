@@ -127,7 +127,11 @@ describe('a full disk', () => {
     why = mountDisk()
   })
   afterAll(() => {
-    if (why === undefined) spawnSync('umount', [disk])
+    if (why !== undefined) return
+    const { status, stderr } = spawnSync('umount', [disk], { encoding: 'utf8' })
+    // Later test files share `work`, and could not delete it with the disk attached.
+    if (status !== 0) spawnSync('umount', ['--lazy', disk])
+    expect(status, `files are still open after \`plenum down\`: ${stderr}`).toBe(0)
   })
 
   it.for([2044, 2000, 1700, 1450])(

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { requireUnix } from './platform.ts'
 import { CommandError } from '../findings/failure.ts'
 import { run } from './run.ts'
-import { readProcFile } from './proc.ts'
+import { readProcessStatus, readProcFile } from './proc.ts'
 
 export interface RunningProcess {
   readonly pid: number
@@ -14,8 +14,6 @@ export interface RunningProcess {
   readonly session?: number
 }
 
-const PF_KTHREAD = 0x200000
-
 /**
  * Lists running processes. Omits zombies, which no longer hold ports or files, and kernel threads, which have no command
  * line and so look like a process in the middle of execve.
@@ -24,15 +22,9 @@ const PF_KTHREAD = 0x200000
 export async function listProcesses(): Promise<RunningProcess[]> {
   if (!existsSync('/proc/self/stat')) return listWithPs()
   return readdirSync('/proc').flatMap((name) => {
-    const stat = /^\d+$/.test(name) ? readProcFile(Number(name), 'stat') : ''
-    // The second field is the program name in parentheses, and may contain spaces (see proc(5)). Split only the text
-    // after it, so `fields[0]` is the third field.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    const field = (number: number): string => fields[number - 3] ?? ''
-    const hasEnded = stat === '' || (['Z', 'X'].includes(field(3)) && Number(field(20)) <= 1)
-    return hasEnded || (Number(field(9)) & PF_KTHREAD) !== 0
-      ? []
-      : { pid: Number(name), parent: Number(field(4)), session: Number(field(6)), started: field(22) }
+    const status = /^\d+$/.test(name) ? readProcessStatus(Number(name)) : undefined
+    if (status === undefined || status.hasEnded || status.isKernelThread) return []
+    return { pid: Number(name), parent: status.parent, session: status.session, started: status.started }
   })
 }
 

@@ -14,7 +14,7 @@ import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { isLostRace, isWithoutMount } from '../records/vault-record.ts'
 import { authorOf } from '../runtime/author.ts'
 import { warn } from '../runtime/observer.ts'
-import { isAlive } from '../runtime/server-file.ts'
+import { isAlive } from '../../base/system/proc.ts'
 import { EXPIRY_MS, HeldLease } from './held.ts'
 import {
   type Holder,

@@ -17,7 +17,7 @@ import { type Entry, KINDS, titleOf } from '../entries/entry.ts'
 import { nameOf, type Session } from '../entries/find.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
-import { isAlive } from '../runtime/server-file.ts'
+import { isAlive } from '../../base/system/proc.ts'
 import {
   type Holder,
   NEVER_ROTATED,

@@ -11,7 +11,7 @@ import { checkEmbeddedStore, findEmbeddedLoss } from './missing-store.ts'
 import { findRun, type OpenHub, shown } from './open-hub.ts'
 import { addressAt, atAnyPort, settlePort } from './ports.ts'
 import { findMoved, findRunning } from './running.ts'
-import { isAlive } from './server-file.ts'
+import { isAlive } from '../../base/system/proc.ts'
 import { asTemporary } from './temporary-server.ts'
 import { inTurn, isOthersTurn } from './turn.ts'
 

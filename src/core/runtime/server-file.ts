@@ -8,6 +8,7 @@
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import type { ContainerEndpoint } from './container-listener.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
+import { isAlive } from '../../base/system/proc.ts'
 import { isLoopbackHost } from '../../base/text/index.ts'
 import type { RunFolder } from './run-folder.ts'
 import { parseRecord } from '../../base/json/record.ts'
@@ -75,29 +76,4 @@ function isContainerEndpoint(value: unknown): value is ContainerEndpoint {
   if (typeof value !== 'object' || value === null) return false
   const { address, authority } = value as Partial<Record<keyof ContainerEndpoint, unknown>>
   return typeof address === 'string' && typeof authority === 'string'
-}
-
-/**
- * Returns whether a process is running. Signal 0 only tests for existence, and EPERM means that the process exists but
- * belongs to another user.
- */
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return !isZombie(pid)
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM'
-  }
-}
-
-/**
- * Returns whether a process has exited but has not been reaped by its parent. A zombie still accepts signals, and it
- * stays forever in a container whose PID 1 does not reap children. Returns false on systems without /proc.
- */
-function isZombie(pid: number): boolean {
-  const file = `/proc/${pid}/stat`
-  if (!existsSync(file)) return false
-  const stat = readStoredFile(file, MAX_RECORD_SIZE).toString()
-  // The state follows the command name, which is in parentheses and may contain any character.
-  return stat.slice(stat.lastIndexOf(')') + 2).startsWith('Z')
 }

@@ -4,7 +4,7 @@
  * configuration file.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
 import { CommandError, describeFailure, ProblemsError, usageError } from '../../base/findings/failure.ts'
@@ -27,6 +27,7 @@ import { configFlag, startNode } from './node-process.ts'
 import { previewDownload } from './openbao-wheel.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
+import { isAlive, readProcFile } from '../../base/system/proc.ts'
 
 const FIRST_PORT = 8210
 const TIMEOUT_MS = 60_000
@@ -127,7 +128,8 @@ export async function stopRehearsal(options: LocalClusterOptions): Promise<Local
     choose(folder, options).map(async (node) => {
       const pid = runningPid(folder, node)
       if (pid !== undefined) process.kill(pid, 'SIGTERM')
-      if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => runningPid(folder, node) === undefined)))
+      // Not `runningPid`: a process loses its command line before it closes its files and ports.
+      if (!(await waitUntil({ waitMs: TIMEOUT_MS, intervalMs: 50 }, () => pid === undefined || !isAlive(pid))))
         throw new CommandError('down-timeout', `${node.name} did not stop within ${TIMEOUT_MS / 1000} s`, {
           hint: `force it to stop with \`kill -9 ${pid}\`; no acknowledged write will be lost`,
         })
@@ -152,12 +154,7 @@ export function runningPid(folder: ClusterFolder, node: ClusterNode): number | u
 
 function commandLineOf(pid: number): string {
   if (!existsSync('/proc/self')) return String(spawnSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)]).stdout)
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && ['ENOENT', 'ESRCH'].includes(String(error.code))) return ''
-    throw error
-  }
+  return readProcFile(pid, 'cmdline')
 }
 
 function homeOf({ path }: ClusterFolder, { name }: ClusterNode): string {

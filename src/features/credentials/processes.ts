@@ -5,7 +5,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { sep } from 'node:path'
-import { readProcFile } from '../../base/system/proc.ts'
+import { readProcessStatus, readProcFile } from '../../base/system/proc.ts'
 
 export interface AirflowProcess {
   readonly pid: number
@@ -26,8 +26,7 @@ export function airflowProcesses(pids: readonly number[] = allPids()): AirflowPr
     const command = readProcFile(pid, 'cmdline').replaceAll('\0', ' ')
     const isPython = /^(?:\S*\/)?\[?(?:python|airflow|gunicorn|celery)/.test(command)
     if (!isPython || !/airflow|celery/.test(command)) return []
-    const stat = readProcFile(pid, 'stat')
-    const ticks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]
+    const ticks = readProcessStatus(pid)?.started
     if (ticks === undefined) return []
     const reads = (folder: string): boolean =>
       readProcFile(pid, 'environ')

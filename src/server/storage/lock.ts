@@ -14,6 +14,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, unlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { flush } from '../../base/system/flush.ts'
+import { isAlive, readProcessStatus } from '../../base/system/proc.ts'
 import { StoreError, systemCode } from './errors.ts'
 import { writeNewFile } from './files.ts'
 
@@ -24,7 +25,7 @@ export interface Lock {
 
 /** @throws {StoreError} `store-locked` if a running process holds the lock */
 export function acquireLock(path: string): Lock {
-  const mine = JSON.stringify({ pid: process.pid, started: readProcessStatus(process.pid)?.started ?? '' })
+  const mine = JSON.stringify({ pid: process.pid, started: startOf(process.pid) ?? '' })
   take(path, mine, path)
   return {
     release() {
@@ -37,7 +38,7 @@ export function acquireLock(path: string): Lock {
 export function isLocked(path: string): boolean {
   const held = readLock(path)
   const holder = held === undefined ? undefined : parseHolder(held)
-  return holder !== undefined && isAlive(holder.pid, holder.started)
+  return holder !== undefined && isHolding(holder.pid, holder.started)
 }
 
 /** Throws the error that `acquireLock` would throw, without taking the lock. @throws {StoreError} */
@@ -85,44 +86,24 @@ function refuseIfAlive(held: string, shown: string): void {
       `${shown} is not a Plenum lock file: remove it if no server is using this store`,
     )
   }
-  if (!isAlive(holder.pid, holder.started)) return
+  if (!isHolding(holder.pid, holder.started)) return
   throw new StoreError(
     'store-locked',
     `the store is in use by process ${holder.pid} (lock file: ${shown}): stop that process, or choose another folder`,
   )
 }
 
-function isAlive(pid: number, started: string): boolean {
-  try {
-    process.kill(pid, 0)
-  } catch (error) {
-    // Any error other than ESRCH (no such process) means that the process exists.
-    if (systemCode(error) === 'ESRCH') return false
-  }
-  const now = readProcessStatus(pid)
-  return now === undefined || (!now.ended && (started === '' || now.started === started))
+function isHolding(pid: number, started: string): boolean {
+  const now = startOf(pid)
+  return isAlive(pid) && (now === undefined || started === '' || now === started)
 }
 
-interface ProcessStatus {
-  /** The boot ID and the process start time. */
-  readonly started: string
-  /**
-   * True if the process has exited but is still listed as a zombie. A zombie has no open files. In a container whose
-   * init process does not reap children, it stays listed forever.
-   */
-  readonly ended: boolean
-}
-
-/** Reads a process's start time and state from /proc. Returns `undefined` if they are unavailable. */
-function readProcessStatus(pid: number): ProcessStatus | undefined {
-  const stat = readFileIfExists(`/proc/${pid}/stat`)
-  // Field 2 is the command name in parentheses and may contain any character. The state is field 3 and the start time
-  // is field 22.
-  const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ')
-  const start = fields?.[19]
-  if (start === undefined) return undefined
+/** Returns the boot ID and the process's start time, or `undefined` if /proc does not show the process. */
+function startOf(pid: number): string | undefined {
+  const status = readProcessStatus(pid)
+  if (status === undefined) return undefined
   const boot = readFileIfExists('/proc/sys/kernel/random/boot_id')?.trim() ?? ''
-  return { started: `${boot}:${start}`, ended: fields?.[0] === 'Z' }
+  return `${boot}:${status.started}`
 }
 
 function parseHolder(text: string): { readonly pid: number; readonly started: string } | undefined {
@@ -157,7 +138,7 @@ function readFileIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch (error) {
-    if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ESRCH') return undefined
+    if (systemCode(error) === 'ENOENT') return undefined
     // /proc may be inaccessible, in which case the process's details are unknown.
     if (path.startsWith('/proc/')) return undefined
     throw error

@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findStablePorts } from '../../../src/core/runtime/ports.ts'
-import { isAlive } from '../../../src/core/runtime/server-file.ts'
+import { isAlive } from '../../../src/base/system/proc.ts'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 import { startPlenum } from '../../support/plenum.helper.ts'
 
