@@ -4,7 +4,7 @@
  * configuration file.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClusterNode, isOnLoopback } from '../../core/cluster/description.ts'
 import { CommandError, describeFailure, ProblemsError, usageError } from '../../base/findings/failure.ts'
@@ -27,7 +27,7 @@ import { configFlag, startNode } from './node-process.ts'
 import { previewDownload } from './openbao-wheel.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { processEnvOf, type ProcessEnvOptions } from '../../core/runtime/process-env.ts'
-import { isAlive, readProcFile } from '../../base/system/proc.ts'
+import { isAlive } from '../../base/system/proc.ts'
 
 const FIRST_PORT = 8210
 const TIMEOUT_MS = 60_000
@@ -154,7 +154,13 @@ export function runningPid(folder: ClusterFolder, node: ClusterNode): number | u
 
 function commandLineOf(pid: number): string {
   if (!existsSync('/proc/self')) return String(spawnSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)]).stdout)
-  return readProcFile(pid, 'cmdline')
+  // Not `readProcFile`: a node that this user may not inspect must not count as stopped.
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && ['ENOENT', 'ESRCH'].includes(String(error.code))) return ''
+    throw error
+  }
 }
 
 function homeOf({ path }: ClusterFolder, { name }: ClusterNode): string {
