@@ -191,7 +191,8 @@ function partOf(file) {
   const folders = file.split('/').slice(0, -1)
   const [top = '', second, third] = folders
   const parts = (depth) => folders.slice(0, depth).join('/')
-  if (top === 'features') return parts(third === 'model' || third === 'cli' ? 3 : 2)
+  if (top === 'features' && folders.includes('model')) return `${parts(2)}/model`
+  if (top === 'features') return parts(third === 'cli' ? 3 : 2)
   if (TABLE.has(parts(3))) return parts(3)
   return second !== undefined && ['base', 'airflow', 'server', 'sources', 'core'].includes(top) ? parts(2) : top
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readOriginal, replicate } from '../../src/core/store/replicate.ts'
-import { readSavedKeys } from '../../src/features/adopt/dotenv-keys.ts'
+import { readSavedKeys } from '../../src/features/adopt/clone/dotenv-keys.ts'
 import { startTestServer } from '../../src/testing/index.ts'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
 import { destroySecretVersions } from '../../src/vault/kv2.ts'

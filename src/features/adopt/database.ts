@@ -27,8 +27,8 @@ import {
   readDatabase,
   requireDatabaseConsent,
 } from '../import/index.ts'
-import type { LiveRelease } from './live-release.ts'
-import { airflowHomeOf } from './on-host.ts'
+import type { LiveRelease } from './chart/live-release.ts'
+import { airflowHomeOf } from './wiring/on-host.ts'
 import { NO_STORES, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
 

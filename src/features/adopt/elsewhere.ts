@@ -1,7 +1,7 @@
 /** Suggests where to run adopt if the given folder contains several Airflow deployments, or only part of one. */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { type ChartOptions, chartFlags } from './chart-release.ts'
+import { type ChartOptions, chartFlags } from './chart/chart-release.ts'
 import type { Deployment } from './model/deployment.ts'
 import type { Step } from './model/step.ts'
 import { shellQuote } from '../../airflow/index.ts'

@@ -1,6 +1,6 @@
 /** Chooses the entries to adopt, and edits the DAG code to look them up. */
 import { isAcceptedRead } from './model/accepted.ts'
-import { namesInCode } from './model/names-in-code.ts'
+import { namesInCode } from './env/model/names-in-code.ts'
 import { OldValues, sourcesOf } from './model/needs.ts'
 import { type AirflowProcess, readingCode } from '../../sources/clean-up/index.ts'
 import { type CodeEdits, editDagCode, type EditOptions, READ_BY_OTHERS } from '../../sources/dags/edits/index.ts'

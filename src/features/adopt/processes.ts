@@ -1,8 +1,8 @@
 /** Models a project's Airflow processes with the pending file edits applied, so that their lookups can be simulated. */
-import { type BackendSetting, backendSettings } from './model/chart-backend.ts'
-import { chartValues } from './model/chart-files.ts'
+import { type BackendSetting, backendSettings } from './chart/model/chart-backend.ts'
+import { chartValues } from './chart/model/chart-files.ts'
 import { formatOf, settingsIn } from './model/settings.ts'
-import { type HubVaultLocation, KWARGS, leadsToHub } from './model/wiring.ts'
+import { type HubVaultLocation, KWARGS, leadsToHub } from './wiring/model/wiring.ts'
 import { isVaultBackend } from '../../airflow/settings.ts'
 import { type AirflowProcess, type Store, storeOf } from '../../sources/clean-up/index.ts'
 import { NotEditable, parseDotenv } from '../../hub/index.ts'

@@ -26,7 +26,7 @@ import { isComposeServer, stackOf } from './database.ts'
 import { wasInVault } from './leftovers.ts'
 import { type OldRow, oldRows, planDeletion, type RowsOutcome } from './model/old-rows.ts'
 import type { Planned, PlanOptions } from './plan.ts'
-import { recordLabel } from './undo.ts'
+import { recordLabel } from './undo/undo.ts'
 
 export interface RemoveRowsOptions {
   /** Asks whether to do what `removeRows` does, for the rows with these IDs. Default: the rows stay. */

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { composeWith, filesOf, project, SMALL, useProjects, work, YES } from '../../support/adopt.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 

@@ -6,10 +6,10 @@ import { parse } from 'yaml'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { Project } from '../../../src/features/adopt/project.ts'
 import { locateAirflow } from '../../../src/features/adopt/locate.ts'
-import { addEnvFile } from '../../../src/features/adopt/wire-containers.ts'
+import { addEnvFile } from '../../../src/features/adopt/env/wire-containers.ts'
 import { commit, filesOf, IMAGE, plenumIn, project, useProjects, work, YES } from '../../support/adopt.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 
 useProjects()
 

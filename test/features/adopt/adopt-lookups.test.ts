@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { fixFindings } from '../../../src/features/adopt/fix.ts'
+import { fixFindings } from '../../../src/features/adopt/fix/fix.ts'
 import {
   composeWith,
   dagWith,

@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { adopt, type AdoptOptions } from '../../../src/features/adopt/adopt.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, whileUp, work, YES } from '../../support/adopt.helper.ts'
 import { endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'
 

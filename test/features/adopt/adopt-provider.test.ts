@@ -1,12 +1,12 @@
 /** Tests that `plenum adopt` sets the Vault backend only for Pythons that will have the HashiCorp provider. */
 import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { fixFindings } from '../../../src/features/adopt/fix.ts'
+import { fixFindings } from '../../../src/features/adopt/fix/fix.ts'
 import { locateAirflow } from '../../../src/features/adopt/locate.ts'
 import { NotWirable } from '../../../src/features/adopt/model/step.ts'
-import { provide } from '../../../src/features/adopt/provide.ts'
+import { provide } from '../../../src/features/adopt/provider/provide.ts'
 import { surveyProject } from '../../../src/features/adopt/survey.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { composeWith, DIRTY, filesOf, IMAGE, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
 
 useProjects()

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { withoutGate } from '../../../src/features/adopt/model/gate.ts'
+import { withoutGate } from '../../../src/features/adopt/wiring/model/gate.ts'
 import { filesOf, plenumIn, project, SMALL, useProjects, YES } from '../../support/adopt.helper.ts'
 import { asReleased } from './projects.helper.ts'
 

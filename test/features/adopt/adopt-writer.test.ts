@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
-import { undoAdoption } from '../../../src/features/adopt/undo.ts'
+import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { filesOf, project, useProjects, YES } from '../../support/adopt.helper.ts'
 
 useProjects()

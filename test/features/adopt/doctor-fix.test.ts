@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
-import { fixFindings } from '../../../src/features/adopt/fix.ts'
+import { fixFindings } from '../../../src/features/adopt/fix/fix.ts'
 import { examine } from '../../../src/features/doctor/examine.ts'
 import {
   commit,

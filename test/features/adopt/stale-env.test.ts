@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { silent } from '../../../src/core/runtime/observer.ts'
 import { openHub } from '../../../src/core/runtime/open-hub.ts'
-import { warnOfFallbacks } from '../../../src/features/adopt/clone-files.ts'
-import { projectOf } from '../../../src/features/adopt/old-store.ts'
+import { warnOfFallbacks } from '../../../src/features/adopt/clone/clone-files.ts'
+import { projectOf } from '../../../src/features/adopt/upgrade/old-store.ts'
 import { newPlace, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()

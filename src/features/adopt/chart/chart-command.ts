@@ -1,0 +1,48 @@
+/** The command that deploys a release's values. */
+import { posix } from 'node:path'
+import { shellQuote } from '../../../airflow/index.ts'
+import type { ReleaseFacts } from './chart-names.ts'
+import { EXPORTS } from '../database.ts'
+import { CHOSEN_FILES } from './model/chart-search.ts'
+import type { Project } from '../project.ts'
+
+/** Records `--file` as a comment in the last values file, for later runs. Returns the line. */
+export function recordChosenFiles({ draft, deployment: { files } }: Project): string {
+  const file = files.at(-1) ?? ''
+  const line = CHOSEN_FILES + JSON.stringify(files)
+  if (!draft.read(file).includes(line)) {
+    draft.write(file, draft.read(file).replace(new RegExp(`^${CHOSEN_FILES}.*\\r?\\n?`, 'm'), ''))
+    draft.addLine(file, line)
+  }
+  return `${line}\n`
+}
+
+export function upgradeCommand(project: Project, facts: ReleaseFacts): string {
+  const { files, chart } = project.deployment
+  const { tool = 'helm', file = '' } = chart?.declaredIn ?? {}
+  const changed = [
+    ...new Set([...project.draft.changed().filter((path) => !EXPORTS.some((one) => one === path)), ...files.slice(-1)]),
+  ]
+  const push = `git add ${changed.map(shellQuote).join(' ')} && git commit -m 'Read Airflow secrets from Vault' && git push`
+  switch (tool) {
+    case 'helm':
+      return helmCommand(project, facts)
+    case 'argo':
+      return `${push}  # then ${changed.includes(file) ? 'apply the Application unless Argo CD manages it, and ' : ''}let Argo CD sync`
+    case 'flux':
+      return `${push}  # then let Flux reconcile`
+    case 'helmfile':
+      return `helmfile -f ${shellQuote(file)} -l name=${facts.name} apply  # with your usual --environment`
+    case 'kustomize':
+      return `kubectl kustomize --enable-helm ${shellQuote(posix.dirname(file))} | kubectl -n ${facts.namespace} apply -f -  # or commit and push, if a GitOps tool deploys it`
+  }
+}
+
+function helmCommand({ deployment: { files, chart } }: Project, { name, namespace }: ReleaseFacts): string {
+  const { source = 'apache-airflow/airflow', version } = chart ?? {}
+  const isLocal = source.startsWith('./')
+  const pinned = version === undefined || isLocal ? [] : ['--version', version]
+  const words = [name, source, ...pinned, '-n', namespace, ...files.flatMap((file) => ['-f', file])]
+  const usual = isLocal || pinned.length > 0 ? '--set' : '--version and --set'
+  return `helm upgrade --install ${words.map(shellQuote).join(' ')}  # with your usual ${usual}`
+}

@@ -1,0 +1,68 @@
+/** Notes and remaining steps for the user after a chart's values have been connected to Vault. Pure. */
+import type { Json } from '../../../base/sensitive/index.ts'
+import { textAt } from '../../../core/kubernetes/chart.ts'
+import { isLoopback } from '../../../core/runtime/endpoint.ts'
+import { valueAt } from '../../../hub/value.ts'
+import { caselessKey } from '../../../sources/clean-up/index.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
+import { isSelected } from '../../../sources/read/candidate.ts'
+import type { ReleaseFacts } from './chart-names.ts'
+import { teamSteps, type WiredTeams } from './chart-team-steps.ts'
+import { RERUN_ADOPT, inEnvironment, type Item, someOf } from '../model/step.ts'
+
+interface Wired extends WiredTeams {
+  readonly facts: ReleaseFacts
+  /** The names of the running pods' variables, if they were read. */
+  readonly inPods: readonly string[] | undefined
+  readonly except: readonly string[]
+  /** The project for entries that belong to no team. */
+  readonly holding: string
+}
+
+export function chartSteps(wired: Wired): Item[] {
+  return [...address(wired), ...variables(wired), ...teamSteps(wired)]
+}
+
+function* address({ hub: { target } }: Wired): Generator<Item> {
+  if (target.kind === 'remote' && target.airflowAddress === undefined && isLoopback(target.address))
+    yield [
+      'left',
+      'wiring',
+      `Pods cannot reach ${target.address}, so do not upgrade the release yet. Specify a Vault address that they can reach`,
+      `${RERUN_ADOPT} --airflow-address URL`,
+    ]
+}
+
+/** Returns the connections and variables that the values pass to the workers as environment variables. */
+export function variablesInValues(values: Json, except: readonly string[]): { kind: string; id: string }[] {
+  const places = [['env'], ['secret'], ['extraEnv'], ['extraSecrets'], ['workers', 'env'], ['workers', 'celery', 'env']]
+  // Skips comments, and the keys that were emptied.
+  const text = JSON.stringify(places.map((keys) => valueAt(values, keys))).replaceAll(/#.*?(?:\\n|")|\w+: ''/g, '')
+  return [...new Set(text.match(/AIRFLOW_(?:CONN|VAR)_\w+/g))]
+    .flatMap((name) => objectOfName(name) ?? [])
+    .filter(({ kind, id }) => isSelected([id, id.toUpperCase()], kind, { only: [], except }))
+}
+
+/**
+ * Reports connections and variables that pods still receive as environment variables, including from Secrets that exist
+ * only in the cluster.
+ */
+function* variables({ hub: open, release: { values }, facts, except, holding, inPods }: Wired): Generator<Item> {
+  const declared = new Set(open.hub.entries.map(caselessKey))
+  const deployed = { env: inPods?.filter((name) => name !== 'AIRFLOW_CONN_AIRFLOW_DB') ?? [] }
+  const hasOthers = inPods === undefined && /^[^#]*secretRef/m.test(textAt(values, ['extraEnvFrom']) ?? '')
+  const unknown = [
+    ...[values, deployed]
+      .flatMap((one) => variablesInValues(one, except))
+      .flatMap((one) => (declared.has(caselessKey(one)) ? [] : one.id)),
+    ...(hasOthers ? ['anything set through extraEnvFrom'] : []),
+  ]
+  if (unknown.length > 0)
+    yield [
+      'notes',
+      'value',
+      `Not in Vault: ${someOf(unknown)}. If the values are in Kubernetes Secrets, import them`,
+      `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --yes`, open)}`,
+      RERUN_ADOPT,
+    ]
+}

@@ -1,0 +1,153 @@
+/** The untracked files that Compose needs in a clone, and the old values in them. */
+import { existsSync } from 'node:fs'
+import { posix } from 'node:path'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
+import { type Observer, warn } from '../../../core/runtime/observer.ts'
+import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
+import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { type EnvSource, parseDotenv } from '../../../hub/index.ts'
+import { COMPOSE_NAMES } from '../../../sources/read/compose/chosen-files.ts'
+import { type Container, decodeText, ENV_SECRET, type TextFile } from '../../../sources/read/index.ts'
+import { diskFilesWith } from '../../import/index.ts'
+import { hideFromCompose } from '../model/astro.ts'
+import { airflowName, type Variables, type Wanted } from './model/given-values.ts'
+import type { Project } from '../project.ts'
+import { writeFiles } from '../journal.ts'
+import { variablesOf } from '../env/model/env-entries.ts'
+import { isForAirflow } from '../../../hub/env-vars.ts'
+
+export interface EnvFile extends Variables {
+  readonly names: readonly string[]
+}
+
+/** CI systems pass a secret that is not defined as an empty string. */
+export function processVariables(env: EnvSource): Variables {
+  return { where: 'the environment', get: (name) => (env.get(name) ? sensitive(env.get(name) ?? '') : undefined) }
+}
+
+/** Skips empty values, as in a copied `.env.example`, and values that are not valid UTF-8. */
+export function fileVariables(file: TextFile, env: EnvSource): EnvFile {
+  const { text, badLines } = decodeText(file)
+  const usable = [...parseDotenv(text, env).values].filter(
+    ([, { value, line, lastLine, references }]) =>
+      value.reveal() !== '' &&
+      references.every(({ from }) => from !== 'nowhere') &&
+      !badLines.some((bad) => bad >= line && bad <= lastLine),
+  )
+  const values = new Map(usable.map(([name, { value }]) => [name, value]))
+  return { where: shown(file.path), names: [...values.keys()], get: (name) => values.get(name) }
+}
+
+/** Returns the env files of Airflow's containers and `.env`, in order of precedence. */
+export function envFilesOf(project: Project): EnvFile[] {
+  const paths = [
+    ...project.airflow().flatMap(({ envFiles }) => envFiles.toReversed()),
+    project.at(project.draft.dotenv),
+  ]
+  return [...new Set(paths)]
+    .flatMap((path) => diskFilesWith(new Map()).read(path) ?? [])
+    .map((file) => fileVariables(file, project.env))
+}
+
+/** Writes the drafted `.env`, or an empty one if a service loads it. Returns the files that change. */
+export async function writeDotenv(project: Project, dryRun: boolean): Promise<string[]> {
+  const { draft, deployment } = project
+  const base = COMPOSE_NAMES.find((name) => existsSync(project.at(posix.join(deployment.home, name))))
+  if (deployment.kind === 'astro' && base !== undefined && project.composeFiles()?.length) {
+    const services = [...project.airflow().map(({ name }) => name), VAULT_SERVICE]
+    draft.attempt(draft.dotenv, () => hideFromCompose(draft, deployment.files[0] ?? '', base, services))
+  }
+  const file = project.at(draft.dotenv)
+  const isLoaded = deployment.kind === 'compose' && project.containers().some(({ envFiles }) => envFiles.includes(file))
+  if (isLoaded && !existsSync(file) && !draft.isChanged(draft.dotenv))
+    draft.attempt(draft.dotenv, () =>
+      draft.addLine(draft.dotenv, '# Settings for this machine. Docker Compose needs this file.'),
+    )
+  if (!dryRun && draft.changed().length > 0) writeFiles(await project.edits())
+  return draft.changed()
+}
+
+/** Returns the project's own variables without which Compose refuses to start. */
+export function unsetForCompose(project: Project): LeftAlone[] {
+  const names = new Set(project.containers().flatMap(({ lacking }) => lacking))
+  return [...names].map((name) => ({
+    address: `compose:${name}`,
+    text: 'uses a required variable that is not set',
+    hint: `set it in ${project.draft.dotenv} or in the environment; \`docker compose config --quiet\` names it`,
+  }))
+}
+
+/** `plenum import` and earlier adoptions copy the other secrets of `.env` to Vault, but programs still read them from the file. */
+export function isEnvCopy({ kind, id }: Pick<Wanted, 'kind' | 'id'>): boolean {
+  return kind === 'secret' && id.endsWith(`/${ENV_SECRET}`)
+}
+
+/** Includes what the compose files set themselves, such as the database's POSTGRES_PASSWORD. */
+export function containerVariables(project: Project): Variables[] {
+  return project.containers().map(({ name, environment }) => ({
+    where: `the service ${name}`,
+    get: (one) => (environment.get(one)?.reveal() ? environment.get(one) : undefined),
+  }))
+}
+
+export function warnOfOwnVariables({ hub }: OpenHub, project: Project, observer: Observer): void {
+  const containers = project.containers()
+  for (const { id, shape } of hub.entries.filter(isEnvCopy)) {
+    const absent =
+      shape?.fields.filter(({ name }) => !containers.some((one) => one.environment.get(name)?.reveal())) ?? []
+    if (absent.length > 0)
+      warn(
+        observer,
+        `no container gets ${absent.map(({ name }) => name).join(', ')} as an environment variable`,
+        `add to ${project.draft.dotenv} what your programs read from there; \`plenum show ${id} --reveal NAME\` prints Vault's copy`,
+      )
+  }
+}
+
+/** Airflow reads these variables whenever Vault does not answer, however old they are. */
+export function warnOfFallbacks(
+  hub: OpenHub,
+  project: Project,
+  missing: ReadonlySet<string>,
+  observer: Observer,
+): void {
+  const served = hub.hub.entries.filter(
+    ({ kind, id, external }) => external && kind !== 'secret' && !missing.has(`${kind}:${id}`),
+  )
+  const containers = project.airflow()
+  const names = new Set(
+    served.map(airflowName).filter((name) => containers.some(({ environment }) => environment.has(name))),
+  )
+  const listed = hub.hub.entries
+    .filter(({ kind, id }) => !missing.has(`${kind}:${id}`))
+    .flatMap((entry) => variablesOf(hub.hub, entry))
+  const isServed = (service: Container, name: string): boolean =>
+    listed.some((one) => one.name === name && (service.isAirflow ? isForAirflow(one) : one.to?.includes(service.name)))
+  const all = project.containers()
+  const others = all.filter(({ isAirflow }) => !isAirflow)
+  const needed = new Set(others.flatMap(({ takes }) => [...takes.values()].flat()))
+  for (const { where, get } of envFilesOf(project)) {
+    const copies = [...new Set(listed.map(({ name }) => name))].filter(
+      (name) => get(name) !== undefined && !needed.has(name),
+    )
+    const readers = all.filter((one) => copies.some((name) => one.environment.has(name) && !isServed(one, name)))
+    const unless = readers.length === 0 ? '' : `, unless ${readers.map(({ name }) => name).join(' or ')} reads them`
+    if (copies.length > 0)
+      warn(
+        observer,
+        `${where} still sets ${copies.join(', ')}, which Vault now provides`,
+        `delete the lines from ${where}${unless}`,
+        'clone-stale-env',
+      )
+    const stale = [...names].filter((name) => get(name) !== undefined)
+    if (stale.length > 0)
+      observer.tell({
+        kind: 'warning',
+        code: 'clone-stale-env',
+        text: `${where} still sets ${stale.join(', ')}, which Airflow can fall back to`,
+        hint: `Vault has these entries: delete the lines from ${where}, then recreate the containers`,
+        isUrgent: true,
+      })
+  }
+}

@@ -1,0 +1,105 @@
+/** Finds a clone's values for the secrets that plenum.yaml lists under `env_vars` or `airflow.options`. */
+import { posix } from 'node:path'
+import { groupBy } from '../../../base/collections/groups.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { decodeLossy } from '../../../base/text/index.ts'
+import { splitFieldPath } from '../../../hub/field-path.ts'
+import type { Hub } from '../../../hub/index.ts'
+import type { ImportedEntry, TextFile } from '../../../sources/read/index.ts'
+import { projectFiles } from '../../doctor/index.ts'
+import { diskFilesWith } from '../../import/index.ts'
+import { variablesOf } from '../env/model/env-entries.ts'
+import { isKeyFile, secretParts } from '../model/file-secrets.ts'
+import { imported, type Variables, type Wanted } from './model/given-values.ts'
+import { formatOf, settingsInText } from '../model/settings.ts'
+import type { Project } from '../project.ts'
+import { newKey } from '../fix/safe-edits.ts'
+import type { EnvVar } from '../../../hub/hub.ts'
+import { TO_AIRFLOW, isForAirflow } from '../../../hub/env-vars.ts'
+import { recipientsOf } from '../env/model/env-moves.ts'
+
+const HISTORY = 'the last git commit before `plenum adopt` ran'
+const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
+
+const NEW_KEYS: Variables = {
+  where: 'a new key, which cannot decrypt existing database rows',
+  get: (name) => (name.startsWith('AIRFLOW__') && GENERATED.test(name) ? sensitive(newKey()) : undefined),
+}
+
+/** Returns what each service got from the `old` files, with this clone's `.env`, and then new keys for Airflow itself. */
+export function earlierVariables(project: Project, old: ReadonlyMap<string, TextFile>): Variables[] {
+  const configs = [...old.values()].filter(({ shown }) => formatOf(shown) === 'cfg')
+  const containers = project.containers(old)
+  const values = new Map([
+    ...configs.flatMap((file) => settingsInText(file.shown, decodeLossy(file))),
+    ...containers
+      .flatMap(({ isAirflow, environment }) => (isAirflow ? [...environment] : []))
+      .map(([name, value]) => [name, value.reveal()] as const),
+  ])
+  const usable = (name: string, text = '') => {
+    // A URL whose password came from an unset variable has no secret.
+    return secretParts(name, text).length > 0 || text.startsWith('/') ? sensitive(text) : undefined
+  }
+  const ofServices = containers.map(
+    ({ name: recipient, environment }): Variables => ({
+      recipient,
+      where: `the env files of the service ${recipient}, or ${HISTORY}`,
+      get: (name) => usable(name, environment.get(name)?.reveal()),
+    }),
+  )
+  return [
+    { recipient: TO_AIRFLOW, where: HISTORY, get: (name) => usable(name, values.get(name)) },
+    ...ofServices,
+    NEW_KEYS,
+  ]
+}
+
+/** A name that several projects list means Airflow's variable, unless a service's own files set it. */
+export function ownsName({ entries }: Hub, variable: EnvVar): boolean {
+  const lists = entries.filter(({ envVars }) => envVars?.some(({ name }) => name === variable.name))
+  return isForAirflow(variable) || lists.length === 1
+}
+
+export function lackingVariables(hub: Hub, entry: Wanted, stored: ImportedEntry['data'] | undefined): EnvVar[] {
+  const fields = stored?.reveal() ?? {}
+  const listed = entry.kind === 'secret' ? variablesOf(hub, entry) : []
+  return listed.filter(({ field }) => !Object.hasOwn(fields, splitFieldPath(field).join()))
+}
+
+/** Returns the secret with the fields that `stored` lacks and some source has, or undefined if there are none. */
+export function listedSecret(
+  project: Project,
+  hub: Hub,
+  entry: Wanted,
+  sources: readonly Variables[],
+  stored?: ImportedEntry['data'],
+): { readonly entry: ImportedEntry; readonly from: string } | undefined {
+  const found = lackingVariables(hub, entry, stored).flatMap((variable) => {
+    const { name, field, isFile } = variable
+    const isOwnName = ownsName(hub, variable)
+    for (const { where, get, recipient } of sources) {
+      if (!(recipient === undefined ? isOwnName : recipientsOf(variable).includes(recipient))) continue
+      const given = get(name)?.reveal()
+      const text = given !== undefined && isFile ? keyFileAt(project, given) : given
+      if (text !== undefined) return { name, where, text, field: splitFieldPath(field).join() }
+    }
+    return []
+  })
+  if (found.length === 0) return undefined
+  const from = [...groupBy(found, ({ where }) => where)].map(
+    ([where, own]) => `${own.map(({ name }) => name).join(', ')} ${where === NEW_KEYS.where ? 'as' : 'in'} ${where}`,
+  )
+  const data = sensitive(Object.fromEntries(found.map(({ field, text }) => [field, text])))
+  return { entry: { ...imported(entry, data), addsFields: stored !== undefined }, from: from.join('; ') }
+}
+
+/** `given` is the key itself, its path on this machine, or its path in a container. */
+function keyFileAt(project: Project, given: string): string | undefined {
+  if (isKeyFile('key.json', given)) return given
+  const { paths } = projectFiles(project.folder, project.env.all())
+  const alike = paths.filter((path) => posix.basename(path) === posix.basename(given))
+  return [given, ...(alike.length === 1 ? alike : [])]
+    .flatMap((path) => diskFilesWith(new Map()).read(project.at(path)) ?? [])
+    .map((file) => decodeLossy(file))
+    .find((text) => isKeyFile('key.json', text))
+}

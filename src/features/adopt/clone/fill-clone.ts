@@ -1,0 +1,361 @@
+/**
+ * The first half of `plenum up` with `vault: service`: gives a clone the values and files that git does not have.
+ *
+ * Invariant: only an entry that never had a value in this store is filled, or a missing field under `env_vars`. If the folder has lost a store, `.env` and
+ * git history are not used, because the lost values may have been newer.
+ */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { shellQuote } from '../../../airflow/index.ts'
+import { mapBounded } from '../../../base/concurrency/index.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
+import { withLease } from '../../../core/lease/lease.ts'
+import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
+import { type Observer, type OperationOptions, silent, warn } from '../../../core/runtime/observer.ts'
+import { commandLineFor, type OpenHub, reopenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { envSourceOf } from '../../../core/runtime/process-env.ts'
+import { withVault } from '../../../core/runtime/with-vault.ts'
+import { versionOf } from '../../../core/entries/entry.ts'
+import { readInventory } from '../../../core/entries/inventory.ts'
+import type { DeclaredEntry } from '../../../hub/index.ts'
+import type { ImportedEntry } from '../../../sources/read/index.ts'
+import { diskFilesWith, readLocalSources } from '../../import/index.ts'
+import { promote } from '../../promote/index.ts'
+import {
+  containerVariables,
+  type EnvFile,
+  envFilesOf,
+  fileVariables,
+  isEnvCopy,
+  processVariables,
+  unsetForCompose,
+  warnOfFallbacks,
+  warnOfOwnVariables,
+  writeDotenv,
+} from './clone-files.ts'
+import { filesBeforeAdoption, rebuildEntries } from './clone.ts'
+import { createMissing, type StoreSession } from './create-missing.ts'
+import { readSavedKeys, restoreKeys, saveKeys } from './dotenv-keys.ts'
+import { givenValue, type Held, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
+import { someOf } from '../model/step.ts'
+import { copyOldStore, retireOldStore } from '../upgrade/move-store.ts'
+import { findUnmoved, hadOtherStore, projectOf, readOldStore } from '../upgrade/old-store.ts'
+import { processesOf } from '../processes.ts'
+import type { Project } from '../project.ts'
+import { readEntryOrNothing, surveyProject } from '../survey.ts'
+import { earlierVariables, lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
+import { variablesOf } from '../env/model/env-entries.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+
+export interface FillOptions extends OperationOptions {
+  /** Another environment, or an env file. */
+  readonly from?: string | undefined
+  readonly port?: number | undefined
+  readonly dryRun?: boolean | undefined
+}
+
+export interface FilledEntry {
+  readonly address: string
+  readonly from: string
+}
+
+export interface FilledClone {
+  readonly filled: readonly FilledEntry[]
+  /** The entries that still have no value, and how to supply each. */
+  readonly missing: readonly {
+    readonly address: string
+    readonly variables: readonly string[]
+    readonly hint: string
+  }[]
+  /** What else keeps Compose from starting. */
+  readonly unset: readonly LeftAlone[]
+  readonly files: readonly string[]
+}
+
+interface Found {
+  readonly entry: ImportedEntry
+  readonly from: string
+}
+
+const addressOf = ({ kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>): string => `${kind}:${id}`
+
+/** @throws {CommandError | VaultError} */
+export async function fillClone(given: OpenHub, options: FillOptions): Promise<FilledClone> {
+  const { observer, signal, port, dryRun = false } = options
+  const source = openSource(given, options.from)
+  // These variables are meant for the shared environment, and must not redirect the values.
+  const processEnv = Object.fromEntries(Object.entries(given.env.all()).filter(([name]) => !name.startsWith('VAULT_')))
+  const hub = { ...given, env: envSourceOf({ processEnv }) }
+  const project = projectOf(hub)
+  const inStore = <T>(work: (session: StoreSession) => Promise<T>): Promise<T> =>
+    withVault({
+      hub,
+      port,
+      observer,
+      signal,
+      readOnly: dryRun,
+      work: (endpoint, client) => work({ ...hub, endpoint, client, observer, signal }),
+    })
+
+  const filled = await carryOver(hub, project, options)
+  const { empty, held, files } = await inStore(async (session) => ({
+    files: await supplyKeys(session, project, dryRun),
+    ...(await readExternal(session)),
+  }))
+  const supplied = [source.file ?? [], processVariables(hub.env), envFilesOf(project)].flat()
+  for (const text of unusedValues(
+    held.filter(({ entry }) => !entry.envVars?.some(({ isFile }) => isFile)),
+    hub.hub.entries,
+    supplied,
+  ))
+    observer.tell({
+      kind: 'warning',
+      code: undefined,
+      text,
+      hint: 'to replace it, use `plenum set` or `plenum edit`',
+      isUrgent: true,
+    })
+  if (source.hub !== undefined && held.length > 0)
+    warn(
+      observer,
+      `not taken from ${source.hub.environment}, because this clone has its own value: ${someOf(held.map(({ entry }) => entry.id))}`,
+      `to replace them, run \`plenum promote --from ${source.hub.environment} --to ${hub.environment} --overwrite\``,
+    )
+  const left = (): DeclaredEntry[] => {
+    const done = new Set(filled.map(({ address }) => address))
+    return empty.filter((entry) => !done.has(addressOf(entry)))
+  }
+  if (source.hub !== undefined && left().length > 0)
+    filled.push(...(await promoteMissing(source.hub, hub, left(), options)))
+  const found = [
+    ...(await findValues(hub, project, left(), { ...options, file: source.file })),
+    ...held.flatMap(({ entry, data }) => listedSecret(project, hub.hub, entry, supplied, data) ?? []),
+  ]
+  const entries = found.map(({ entry }) => entry)
+  const refused =
+    dryRun || found.length === 0
+      ? []
+      : await inStore((session) => withLease(session, {}, () => createMissing(session, entries)))
+  for (const { entry, from } of found) {
+    const address = addressOf(entry)
+    const refusal = refused.find((one) => one.address === address)
+    if (refusal === undefined) filled.push({ address, from })
+    else warn(observer, `${address} was not taken from ${from}: ${refusal.text}`)
+  }
+  const missing = left().map((entry) =>
+    describeMissing(hub, entry, isEnvCopy(entry) ? [...supplied, ...containerVariables(project)] : []),
+  )
+  warnOfLackingFields(hub, [...held, ...entries.map((entry) => ({ entry, data: entry.data }))], observer)
+  if (!dryRun) warnOfFallbacks(hub, project, new Set(missing.map(({ address }) => address)), observer)
+  return { filled, missing, files, unset: unsetForCompose(project) }
+}
+
+/** `values` may have several parts of one secret. */
+function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Observer): void {
+  for (const parts of groupBy(values, ({ entry }) => addressOf(entry)).values()) {
+    const [{ entry }] = parts
+    const data = sensitive(Object.fromEntries(parts.flatMap((one) => Object.entries(one.data.reveal()))))
+    const names = lackingVariables(hub.hub, entry, data).map(({ name }) => name)
+    const hint = `set each in the environment and run \`${commandLineFor('up', hub)}\` again, or use \`plenum set\``
+    if (names.length > 0) warn(observer, `${entry.id} has no value for ${names.join(', ')}`, hint)
+  }
+}
+
+function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; file?: EnvFile } {
+  if (from === undefined) return {}
+  const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
+  if (others.includes(from)) return { hub: reopenHub({ ...hub, environment: from }, 'unchecked') }
+  const file = diskFilesWith(new Map()).read(resolve(from))
+  if (file !== undefined) return { file: fileVariables(file, hub.env) }
+  throw usageError(
+    `--from ${from} is neither another environment nor a readable file`,
+    `pass a file of NAME=value lines${others.length === 0 ? '' : `, or one of: ${others.join(', ')}`}`,
+  )
+}
+
+/** Moves this machine's own old store, after a teammate has moved the project to the service. */
+async function carryOver(hub: OpenHub, project: Project, options: FillOptions): Promise<FilledEntry[]> {
+  const { observer, dryRun } = options
+  const from = findUnmoved(hub, project)
+  if (from === undefined) return []
+  const old = await readOldStore(hub, { ...options, from }).catch((error: unknown) => {
+    if (!(error instanceof CommandError) || error.code !== 'store-vanished') throw error
+    const hint = `to copy the embedded store instead, whose values may be outdated, delete PLENUM_VAULT_FOLDER from ${project.draft.dotenv}`
+    warn(observer, `${error.message}, so nothing was copied`, hint, error.code)
+    return undefined
+  })
+  if (old === undefined) return []
+  const kept = dryRun === true ? [] : await copyOldStore(hub, old, { ...options, wins: 'service' })
+  if (dryRun !== true) await retireOldStore(hub, old)
+  for (const { where, text } of old.remarks) warn(observer, `${where}: ${text}`)
+  return old.addresses
+    .filter((address) => !kept.includes(address))
+    .map((address) => ({ address, from: `your old store in ${old.where}` }))
+}
+
+async function supplyKeys(session: StoreSession, project: Project, dryRun: boolean): Promise<string[]> {
+  if (!project.hasContainers) return []
+  const saved = await readSavedKeys(session)
+  restoreKeys(project, { saved, old: filesBeforeAdoption(project), isFresh: Object.keys(saved).length === 0 })
+  if (dryRun) return writeDotenv(project, true)
+  await createMissing(session, [], 'mount')
+  await saveKeys(session, project)
+  const isNew = !existsSync(project.at(project.draft.dotenv))
+  const files = await writeDotenv(project, false)
+  if (isNew) warnOfOwnVariables(session, project, session.observer)
+  for (const { where, text } of project.draft.remarks) warn(session.observer, `${where}: ${text}`)
+  return files
+}
+
+/** `empty` lists the entries that never had a value. */
+async function readExternal({ hub, client, signal }: StoreSession): Promise<{ empty: DeclaredEntry[]; held: Held[] }> {
+  const external = hub.entries.filter((entry) => entry.external)
+  const read = await mapBounded(external, client.pace, ({ path }) =>
+    readEntryOrNothing(client, hub.vault.mount, path, signal),
+  )
+  const absent = external.filter((_, index) => (read[index]?.kind ?? 'absent') === 'absent')
+  const held = external.flatMap((entry, index) =>
+    read[index]?.kind === 'found' ? { entry, data: read[index].data } : [],
+  )
+  if (absent.length === 0 || read.includes(undefined)) return { empty: absent, held }
+  // An entry whose project or layout has changed is still at its old path, from which the plan moves it.
+  const stored = new Set(
+    (await readInventory({ hub, client, signal })).filter((one) => versionOf(one) > 0).map(addressOf),
+  )
+  return { empty: absent.filter((entry) => !stored.has(addressOf(entry))), held }
+}
+
+async function promoteMissing(
+  from: OpenHub,
+  to: OpenHub,
+  wanted: readonly DeclaredEntry[],
+  options: FillOptions,
+): Promise<FilledEntry[]> {
+  const { observer, signal, dryRun } = options
+  const how = {
+    observer,
+    signal,
+    dryRun,
+    ids: wanted.map(addressOf),
+    newest: true,
+    skipsHidden: true,
+    approve: async () => true,
+  }
+  const { plan, status, failed } = await promote(from, to, how)
+  if (status === 'unfinished')
+    throw new CommandError(
+      'promotion-unfinished',
+      failed.map(({ address, message }) => `${address}: ${message}`).join('; ') || 'interrupted',
+    )
+  for (const step of plan.steps)
+    if (step.reason !== null)
+      warn(observer, `${addressOf(step)} was not taken from ${from.environment}: ${step.reason}`)
+  return plan.steps
+    .filter(({ action }) => action === 'create')
+    .map((step) => ({ address: addressOf(step), from: `environment ${from.environment}` }))
+}
+
+async function findValues(
+  hub: OpenHub,
+  project: Project,
+  wanted: readonly DeclaredEntry[],
+  options: OperationOptions & { readonly file: EnvFile | undefined },
+): Promise<Found[]> {
+  if (wanted.length === 0) return []
+  const { file, observer } = options
+  const isLost = hadOtherStore(hub, project)
+  const sources = [file ?? [], processVariables(hub.env), isLost ? [] : envFilesOf(project)].flat()
+  const found: Found[] = []
+  const rest: DeclaredEntry[] = []
+  let earlier: Variables[] | undefined = isLost ? [] : undefined
+  for (const entry of wanted) {
+    if (entry.kind === 'secret' && variablesOf(hub.hub, entry).length > 0) {
+      earlier ??= earlierVariables(project, filesBeforeAdoption(project))
+      const listed = listedSecret(project, hub.hub, entry, [...sources, ...earlier])
+      if (listed === undefined) rest.push(entry)
+      else found.push(listed)
+      continue
+    }
+    const given = givenValue(
+      entry,
+      hub.hub.entries,
+      isEnvCopy(entry) ? [...sources, ...containerVariables(project)] : sources,
+    )
+    if (given === undefined) rest.push(entry)
+    else if ('problem' in given) warn(observer, given.problem)
+    else found.push(given)
+  }
+  if (rest.length === 0) return found
+  if (!isLost) return [...found, ...(await fromHistory(hub, project, rest, options))]
+  warn(
+    observer,
+    'this folder had another store, so the older values in .env and in git history were not used',
+    'restore a backup, or pass `--from .env` if that file is current',
+  )
+  return found
+}
+
+/** Builds entries from the files before the adoption, such as a URI in the compose file that contains `${PASSWORD}`. */
+async function fromHistory(
+  hub: OpenHub,
+  project: Project,
+  wanted: readonly DeclaredEntry[],
+  { file, observer, signal }: OperationOptions & { readonly file: EnvFile | undefined },
+): Promise<Found[]> {
+  const old = filesBeforeAdoption(project)
+  if (old.size === 0 || !project.hasContainers) return []
+  // Only the old files see the variables of `--from FILE`.
+  const variables = Object.fromEntries((file?.names ?? []).map((name) => [name, file?.get(name)?.reveal()]))
+  const { environment, consent } = hub
+  const options = {
+    environment,
+    consent,
+    processEnv: hub.env.all(),
+    skip: ['database'] as const,
+    observer: silent,
+    signal,
+    mayRun: async () => false,
+  }
+  const survey = await surveyProject(project.folder, project.deployment, options)
+  const withFile = { ...survey.importOptions, processEnv: { ...options.processEnv, ...variables } }
+  const sources = await readLocalSources('folder', [project.at(project.deployment.home)], withFile, signal)
+  const rebuilt = await rebuildEntries({ ...survey, sources }, project, {
+    wanted,
+    old,
+    processes: processesOf(project, survey.stores),
+    env: envSourceOf(withFile),
+  })
+  if (rebuilt.fromGit.length > 0)
+    observer.tell({
+      kind: 'warning',
+      code: 'clone-old-value',
+      text: `${rebuilt.fromGit.join(', ')}: taken in whole or in part from the last git commit before \`plenum adopt\` ran`,
+      hint: 'if a teammate has changed a value since then, enter the current one with `plenum set`',
+      isUrgent: true,
+    })
+  return rebuilt.entries.map((entry) => {
+    const places = [
+      ...(rebuilt.fromGit.includes(entry.id) ? ["git history (with this clone's variables)"] : []),
+      ...entry.origins.map(({ place, where }) =>
+        place.kind === 'lines' ? `${place.name} in ${shown(place.file)}` : where,
+      ),
+    ]
+    return { entry, from: [...new Set(places)].join(', ') }
+  })
+}
+
+function describeMissing(
+  hub: OpenHub,
+  entry: DeclaredEntry,
+  known: readonly Variables[],
+): FilledClone['missing'][number] {
+  const listed = entry.kind === 'secret' ? variablesOf(hub.hub, entry) : []
+  const names = listed.flatMap((one) => (ownsName(hub.hub, one) ? one.name : []))
+  const variables = (listed.length > 0 ? names : namesToSet(entry, hub.hub.entries)).filter((name) =>
+    known.every(({ get }) => get(name) === undefined),
+  )
+  const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``
+  const set = `set ${variables.join(', ')} and run \`${commandLineFor('up', hub)}\` again, or `
+  return { address: addressOf(entry), variables, hint: variables.length === 0 ? add : set + add }
+}

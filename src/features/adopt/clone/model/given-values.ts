@@ -1,0 +1,143 @@
+/** Finds the value of a declared entry among environment variables. Pure. */
+import { isSecretName } from '../../../../airflow/detect/index.ts'
+import { groupBy } from '../../../../base/collections/groups.ts'
+import { parseRecord } from '../../../../base/json/record.ts'
+import { fitsField } from '../../../../hub/shape.ts'
+import { type Json, type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
+import type { DeclaredEntry } from '../../../../hub/index.ts'
+import { suffixesOf } from '../../../../sources/dags/edits/entries.ts'
+import { entryWithId } from '../../../../sources/read/environment-object.ts'
+import type { ImportedEntry, Origin } from '../../../../sources/read/index.ts'
+import { isSameData } from '../../../../sources/clean-up/index.ts'
+import { connectionEnvName, variableEnvName } from '../../../../airflow/index.ts'
+
+export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape' | 'envVars'>
+
+/** A file's variables, or those of the process. */
+export interface Variables {
+  /** Set if these are the variables of one name under `to`. */
+  readonly recipient?: string
+  readonly where: string
+  readonly get: (name: string) => Sensitive<string> | undefined
+}
+
+export type GivenValue = { readonly entry: ImportedEntry; readonly from: string } | { readonly problem: string }
+
+/** The variable that Airflow falls back to if Vault does not answer. */
+export function airflowName({ kind, id }: Pick<Wanted, 'kind' | 'id'>): string {
+  return kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
+}
+
+/** Shells and CI systems allow fewer characters in a name than Airflow does. */
+const portable = (name: string): string => name.replaceAll(/\W/g, '_')
+
+/** Returns the variables that together supply the entry. Empty for a service secret whose fields are not known. */
+export function namesToSet(entry: Wanted, all: readonly Wanted[]): string[] {
+  if (entry.kind === 'secret') return entry.shape?.fields.map(({ name }) => fieldVariable(entry, name)) ?? []
+  const name = airflowName(entry)
+  const isAmbiguous =
+    portable(name) !== name &&
+    all.map(airflowName).some((other) => other !== name && portable(other) === portable(name))
+  return [isAmbiguous ? name : portable(name)]
+}
+
+/** The fields of an imported `.env` keep their names. Any other field, such as `user`, needs the secret's name too. */
+function fieldVariable({ id, envVars }: Wanted, field: string): string {
+  const listed = envVars?.find((one) => one.field === field)?.name
+  if (listed !== undefined) return listed
+  return id.endsWith('/env') ? field : portable(`${id}_${field}`.toUpperCase())
+}
+
+/** Takes the entry from the first source that has it. An invalid value is reported, and no later source replaces it. */
+export function givenValue(
+  entry: Wanted,
+  all: readonly Wanted[],
+  sources: readonly Variables[],
+): GivenValue | undefined {
+  for (const [index, source] of sources.entries()) {
+    const given = whole(entry, all, source) ?? fromFields(entry, sources.slice(0, index + 1))
+    if (given !== undefined) return given
+  }
+  return undefined
+}
+
+export interface Held {
+  readonly entry: Wanted
+  readonly data: ImportedEntry['data']
+}
+
+/** Describes the supplied values that differ from the store's, as on a CI runner that keeps its store between jobs. */
+export function unusedValues(held: readonly Held[], all: readonly Wanted[], sources: readonly Variables[]): string[] {
+  return held.flatMap(({ entry, data }) => {
+    const given = givenValue(entry, all, sources)
+    if (given === undefined || ('entry' in given && isSameData(given.entry.data, data))) return []
+    return 'problem' in given ? given.problem : `${given.from} was not used: ${entry.id} already has another value`
+  })
+}
+
+function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables): GivenValue | undefined {
+  const { kind, id } = entry
+  if (kind === 'secret') return undefined
+  // Adopt turns API_TOKEN into the variable `api_token`. A variable named `user` must not get the shell's USER.
+  const former = kind === 'variable' && isSecretName(id.toUpperCase()) ? [id.toUpperCase()] : []
+  const own = airflowName(entry)
+  const listed = kind === 'variable' ? (entry.envVars ?? []).map((one) => one.name) : []
+  // `namesToSet` may compare all entries, and this runs for each entry at every `plenum up`.
+  const spellings = get(portable(own)) === undefined ? [] : namesToSet(entry, all)
+  const name = [own, ...spellings, ...former, ...listed].find((one) => get(one) !== undefined)
+  const value = name === undefined ? undefined : get(name)
+  if (name === undefined || value === undefined) return undefined
+  const from = `${name} in ${where}`
+  const place = { kind: 'lines', file: where, line: 0, lastLine: 0, name } as const
+  const origin: Origin = { source: 'env-file', where: from, place }
+  const read = entryWithId({ kind, id, team: undefined }, value, origin, [])
+  if (read.kind !== 'found') return { problem: `${from} is invalid: ${read.finding?.text}` }
+  return { entry: imported(entry, read.found.data), from }
+}
+
+/** Builds a service secret, or a connection that adopt made of variables such as PG_HOST and PG_PASSWORD. */
+function fromFields(entry: Wanted, sources: readonly Variables[]): GivenValue | undefined {
+  const { kind, id, shape } = entry
+  if (shape === undefined || shape.fields.length === 0) return undefined
+  if (kind === 'connection' && shape.type !== 'generic') return undefined
+  const found = shape.fields.flatMap(({ name: field, kind: type }) => {
+    const names =
+      kind === 'secret' ? [fieldVariable(entry, field)] : suffixesOf(field).map((one) => `${id}_${one}`.toUpperCase())
+    const all = sources.flatMap(({ where, get }) =>
+      names.map((name) => ({ field, type, name, where, text: get(name)?.reveal() })),
+    )
+    return all.find(({ text }) => text !== undefined) ?? []
+  })
+  if (found.length < shape.fields.length) return undefined
+  const data: Record<string, Json> = kind === 'connection' ? { conn_type: 'generic' } : {}
+  const extra: Record<string, Json> = {}
+  for (const { field, type, name, where, text = '' } of found) {
+    const wanted = kind === 'connection' && field === 'port' ? 'number' : type
+    const value = wanted === 'text' ? text : ((parseRecord(`{"value":${text}}`)?.['value'] ?? null) as Json)
+    if (!fitsField({ kind: wanted }, value))
+      return { problem: `${name} in ${where} is invalid: expected a JSON ${wanted}` }
+    if (kind === 'connection' && field.startsWith('extra.')) extra[field.slice('extra.'.length)] = value
+    else data[field] = value
+  }
+  const from = [...groupBy(found, ({ where }) => where)].map(
+    ([where, own]) => `${own.map(({ name }) => name).join(', ')} in ${where}`,
+  )
+  return {
+    entry: imported(entry, sensitive(Object.keys(extra).length === 0 ? data : { ...data, extra })),
+    from: from.join('; '),
+  }
+}
+
+export function imported({ kind, id, project }: Wanted, data: ImportedEntry['data']): ImportedEntry {
+  return {
+    kind,
+    id,
+    project,
+    data,
+    because: 'declared',
+    reason: 'it is declared',
+    metadata: {},
+    origins: [],
+    notes: [],
+  }
+}

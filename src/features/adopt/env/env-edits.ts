@@ -1,0 +1,231 @@
+/**
+ * Drafts the edits for the secrets that move out of Airflow's environment.
+ *
+ * Invariant: apart from those secrets and Plenum's own settings, every container keeps its variables.
+ */
+import { posix } from 'node:path'
+import { SKIP_VARIABLE } from '../../../airflow/env-vars.ts'
+import { MOUNTED } from '../../../core/runtime/credential-files.ts'
+import { envVarPath } from '../../../hub/declaration-path.ts'
+import { type Hub, NotEditable, optionKey, setValue } from '../../../hub/index.ts'
+import { isMapping } from '../../../hub/value.ts'
+import { passthroughNames } from '../../../sources/clean-up/compose-names.ts'
+import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { withoutComments } from '../../../sources/clean-up/index.ts'
+import type { Container } from '../../../sources/read/index.ts'
+import type { EnvReaders } from './env-readers.ts'
+import { environmentOf, setEnvironment, textOf } from '../model/compose.ts'
+import { listItem, type PlacedMove } from './model/env-entries.ts'
+import { withoutVariables } from './model/env-lines.ts'
+import { type EnvMove } from './model/env-moves.ts'
+import { setSetting } from '../model/settings.ts'
+import { SharedYaml } from '../model/shared-yaml.ts'
+import { KWARGS } from '../wiring/model/wiring.ts'
+import type { Project } from '../project.ts'
+import { isForAirflow } from '../../../hub/env-vars.ts'
+
+export const composeFilesOf = ({ deployment, hasContainers }: Project): string[] =>
+  hasContainers ? [...deployment.files, ...(deployment.included ?? [])] : []
+
+export function hasModule({ environment }: Container): boolean {
+  return environment.get('PYTHONPATH')?.reveal().split(':').includes(MOUNTED.target) === true
+}
+
+/**
+ * Drafts the settings that give Airflow's containers the values. `pythonPathOf` returns a service's real PYTHONPATH.
+ * @throws {NotEditable}
+ */
+export function wireMoves(
+  project: Project,
+  hub: Hub,
+  moves: readonly PlacedMove[],
+  pythonPathOf: (service: Container) => string,
+): void {
+  const variables = moves.filter(({ option }) => option === undefined)
+  const services = project.airflow()
+  for (const { name, option, at } of moves)
+    if (option !== undefined) setForServices(project, `${name}_SECRET`, () => optionKey(hub, at.id))
+  if (variables.every(({ isListed }) => isListed) && (variables.length === 0 || services.every(hasModule))) return
+  extendPythonPath(project, MOUNTED.target, pythonPathOf)
+  const listed = hub.entries.flatMap(({ envVars = [] }) => envVars.filter(isForAirflow).map(({ name }) => name))
+  const skipped = new Map(
+    services.map((service) => {
+      const old = service.environment.get(SKIP_VARIABLE)?.reveal() ?? ''
+      const lacking = [
+        ...(old === '*' ? listed : old.split(',').filter(Boolean)),
+        ...variables.flatMap(({ name, readers, isListed }) => (isListed || readers.includes(service.name) ? [] : name)),
+      ]
+      const isAll = [...listed, ...variables.map(({ name }) => name)].every((name) => lacking.includes(name))
+      return [service.name, isAll ? '*' : lacking.join() || undefined]
+    }),
+  )
+  setForServices(project, SKIP_VARIABLE, ({ name }) => skipped.get(name))
+}
+
+/** @throws {NotEditable} */
+export function extendPythonPath(project: Project, folder: string, pythonPathOf: (service: Container) => string): void {
+  setForServices(project, 'PYTHONPATH', (service, written) => {
+    const old = written || pythonPathOf(service).replaceAll('$', '$$$$')
+    return old.split(':').includes(folder) ? old : [old || [], folder].flat().join(':')
+  })
+}
+
+/** Edits shared anchors if that gives every service the right value, and otherwise each service. */
+function setForServices(
+  project: Project,
+  name: string,
+  valueOf: (service: Container, written: string | undefined) => string | undefined,
+): void {
+  const { draft } = project
+  const [files, before] = [composeFilesOf(project), project.containers()]
+  const originals = files.map((path) => new SharedYaml(draft.read(path)))
+  const wanted = project.airflow().map((service) => {
+    const withKey = (key: string): number =>
+      originals.findLastIndex((yaml) =>
+        [...environmentOf(yaml, service.name).keys()].some((one) => one.startsWith(key)),
+      )
+    const own = originals.findLastIndex((yaml) => environmentOf(yaml, service.name).has(name))
+    const index = own === -1 ? Math.max(withKey(KWARGS.replace('_KWARGS', '')), 0) : own
+    const written = originals[own] && environmentOf(originals[own], service.name).get(name)
+    return { service: service.name, index, value: valueOf(service, written) }
+  })
+  const attempt = (editsAnchors: boolean): void => {
+    const yamls = originals.map(({ text }) => new SharedYaml(text, editsAnchors))
+    for (const { service, index, value } of wanted) {
+      const yaml = yamls[index]
+      if (yaml === undefined || environmentOf(yaml, service).get(name) === value) continue
+      if (!editsAnchors) yaml.unshare(['services', service, 'environment'], false)
+      setEnvironment(yaml, service, name, value)
+    }
+    const wrong = wanted.find(
+      ({ service, index, value }) => yamls[index] && environmentOf(yamls[index], service).get(name) !== value,
+    )
+    if (wrong !== undefined) throw new NotEditable(`cannot set ${name} for the service ${wrong.service} alone`)
+    for (const [index, path] of files.entries()) draft.write(path, yamls[index]?.text ?? '')
+    requireSame(
+      project,
+      before,
+      (container, one) => one === name && wanted.some(({ service }) => service === container.name),
+    )
+  }
+  const remarks = draft.remarks.length
+  if (draft.attempt(name, () => attempt(true))) return
+  draft.remarks.length = remarks
+  attempt(false)
+}
+
+/** @throws {NotEditable} if a container's variable has changed, unless `mayChange` allows it. */
+function requireSame(
+  project: Project,
+  before: readonly Container[],
+  mayChange: (container: Container, name: string, now: string | undefined) => boolean,
+): void {
+  const after = new Map(project.containers().map(({ name, environment }) => [name, environment]))
+  for (const container of before) {
+    const now = after.get(container.name)
+    for (const name of new Set([...container.environment.keys(), ...(now?.keys() ?? [])])) {
+      const value = now?.get(name)?.reveal()
+      if (value !== container.environment.get(name)?.reveal() && !mayChange(container, name, value))
+        throw new NotEditable(`the edit would change ${name} in the service ${container.name}`)
+    }
+  }
+}
+
+/** Removes the variables from the files that set them, and deletes their key files. @throws {NotEditable} */
+export function removeMoves(
+  project: Project,
+  { envFiles, containers, configs, needed }: EnvReaders,
+  moves: readonly EnvMove[],
+): void {
+  const { draft } = project
+  const [before, services] = [project.containers(), [...project.airflow(), ...containers]]
+  const namesFor = (service: string): string[] => {
+    const isAirflow = services.some((one) => one.name === service && one.isAirflow)
+    return moves.flatMap((move) => ((isAirflow ? isForAirflow(move) : move.to?.includes(service)) ? move.name : []))
+  }
+  const names = new Set(moves.map(({ name }) => name))
+  const keyFiles = moves.flatMap(({ keyFile }) => keyFile ?? [])
+  for (const path of composeFilesOf(project)) {
+    const yaml = new SharedYaml(draft.read(path))
+    for (const { name: service, mounts, isAirflow } of services) {
+      for (const name of namesFor(service))
+        if (environmentOf(yaml, service).has(name)) setEnvironment(yaml, service, name, undefined)
+      const gone = mounts.flatMap(({ source, target }) =>
+        isAirflow && keyFiles.includes(project.pathOf(source)) ? target : [],
+      )
+      yaml.drop(['services', service, 'volumes'], (one) =>
+        gone.some((target) => (isMapping(one) ? one['target'] === target : textOf(one).split(':').includes(target))),
+      )
+    }
+    draft.write(path, yaml.text)
+  }
+  const removeFrom = (path: string, gone: readonly string[]): void =>
+    draft.write(
+      path,
+      withoutVariables(draft.read(path), (name) => gone.includes(name)),
+    )
+  const ofAirflow = moves.filter(isForAirflow).map(({ name }) => name)
+  for (const path of envFiles) removeFrom(path, ofAirflow)
+  for (const one of containers) for (const file of one.envFiles) removeFrom(project.pathOf(file), namesFor(one.name))
+  for (const path of configs)
+    for (const { name, option } of moves) if (option !== undefined) setSetting(draft, path, name, undefined)
+  for (const path of keyFiles) draft.write(path, '')
+  const isNeeded = (name: string): boolean => needed.some((one) => one.name === name)
+  requireSame(
+    project,
+    before,
+    ({ name: service }, name, now) =>
+      names.has(name) && now === undefined && (namesFor(service).includes(name) || !isNeeded(name)),
+  )
+  const left = project.containers().flatMap((one) => namesFor(one.name).filter((name) => one.environment.has(name)))
+  if (left.length > 0) throw new NotEditable(`a file that Plenum does not edit sets ${left[0]}`)
+  const mounted = project.containers().flatMap(({ mounts }) => mounts.map(({ source }) => project.pathOf(source)))
+  const kept = keyFiles.find((path) => mounted.includes(path))
+  if (kept !== undefined) throw new NotEditable(`a service still mounts ${posix.basename(kept)}`)
+}
+
+/** Returns the variables that the compose and env files refer to. */
+export function referencedNames(project: Project, envFiles: readonly string[]): Set<string> {
+  const { draft } = project
+  const compose = composeFilesOf(project)
+  return new Set([
+    ...mentions([...compose, ...envFiles].map((path) => withoutComments(path, draft.read(path)))),
+    ...compose.flatMap((path) => passthroughNames(draft.read(path))),
+  ])
+}
+
+/**
+ * Removes the secrets that only the removed lines referred to, such as the password in a connection's URI. `before` is
+ * the earlier result of `referencedNames`.
+ */
+export function removeSources(
+  project: Project,
+  envFiles: readonly string[],
+  before: ReadonlySet<string>,
+  mayLeave: (name: string) => boolean,
+): void {
+  const { draft } = project
+  for (let count = -1, used = referencedNames(project, envFiles); used.size !== count; ) {
+    count = used.size
+    const given = new Set(project.airflow().flatMap(({ environment }) => [...environment.keys()]))
+    const isOrphan = (name: string): boolean =>
+      before.has(name) && !used.has(name) && !given.has(name) && mayLeave(name)
+    for (const path of envFiles)
+      draft.attempt(path, () => draft.write(path, withoutVariables(draft.read(path), isOrphan)))
+    used = referencedNames(project, envFiles)
+  }
+}
+
+/** Lists the variables and options in plenum.yaml, or in their project's file. */
+export function declareMoves(project: Project, hub: Hub, moves: readonly PlacedMove[]): void {
+  const { draft } = project
+  for (const move of moves.filter(({ isListed }) => !isListed)) {
+    const { option, at, name } = move
+    const { file, keys } =
+      option === undefined
+        ? envVarPath(hub, at.project, name)
+        : { file: hub.file, keys: ['airflow', 'options', option] }
+    const path = project.pathOf(file)
+    draft.write(path, setValue(draft.read(path), keys, option === undefined ? listItem(move) : at.id))
+  }
+}

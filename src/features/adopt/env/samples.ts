@@ -1,0 +1,36 @@
+/** Removes the variables that adopt moved to Vault from files such as `.env.example`. */
+import { posix } from 'node:path'
+import { isSampleFile } from '../../../hub/index.ts'
+import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
+import { decodeText } from '../../../sources/read/index.ts'
+import { projectFiles } from '../../doctor/index.ts'
+import type { Snapshot } from '../model/draft.ts'
+import { withoutVariables } from './model/env-lines.ts'
+import { formatOf } from '../model/settings.ts'
+import type { Project } from '../project.ts'
+
+const NOTE = '# Secrets are in Vault. plenum.yaml lists them, and `plenum up` shows how to supply the missing ones.'
+
+/** `wired` is the draft before any value was removed. */
+export function updateSamples(project: Project, wired: Snapshot): void {
+  const { draft } = project
+  const namesIn = (text: string): string[] => [...parseEnvTemplates(text).values.keys()]
+  const edited = draft.changed().filter((path) => formatOf(path) === 'env')
+  if (edited.length === 0) return
+  const samples = projectFiles(project.folder, project.env.all()).paths.filter(
+    (path) =>
+      isSampleFile(path) && /env(?:[._-]|$)/i.test(posix.basename(path)) && !/\.(?:py|sh|json|ya?ml)\b/.test(path),
+  )
+  for (const path of edited) {
+    const left = new Set(namesIn(draft.read(path)))
+    const before = wired.get(path) ?? decodeText(project.originalFile(path)).text
+    const gone = new Set(namesIn(before).filter((name) => !left.has(name)))
+    for (const sample of samples.filter((one) => posix.dirname(one) === posix.dirname(path)))
+      draft.attempt(sample, () => {
+        const text = withoutVariables(draft.read(sample), (name) => gone.has(name))
+        if (text === draft.read(sample)) return
+        draft.write(sample, text)
+        if (!text.includes(NOTE)) draft.addLine(sample, NOTE)
+      })
+  }
+}

@@ -1,0 +1,64 @@
+/** Compares the services under `to` in plenum.yaml with the env files that the compose files name. */
+import { basename } from 'node:path'
+import { describeFailure } from '../../../base/findings/failure.ts'
+import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
+import { type Observer, warn } from '../../../core/runtime/observer.ts'
+import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
+import { containerEnvsOf } from '../../../hub/env-vars.ts'
+import { projectOf } from '../upgrade/old-store.ts'
+import type { Project } from '../project.ts'
+
+/** Only warns, because the user may start Compose with more files than Plenum knows. */
+export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
+  const envs = containerEnvsOf(open.hub)
+  if (open.served?.environment !== open.environment || envs.length + serviceEnvFiles(open).length === 0) return
+  const named = envFilesByService(open, observer)
+  for (const { service, project, file } of named.size === 0 ? [] : envs)
+    if (!named.has(service))
+      warn(
+        observer,
+        `project ${project} gives variables to ${service}, but the compose files have no such service`,
+        'correct `to` in plenum.yaml',
+      )
+    else if (named.get(service)?.includes(file) !== true)
+      warn(
+        observer,
+        `service ${service} does not read the env file of project ${project}`,
+        `run \`${commandLineFor('adopt --allow-dirty', open)}\``,
+      )
+  for (const [service, files] of named)
+    for (const file of files.filter((one) => one.includes('@') && !envs.some((env) => env.file === one)))
+      warn(
+        observer,
+        `service ${service} reads ${file}, for which plenum.yaml lists no variable`,
+        'remove that env_file, or Compose fails in every new clone',
+      )
+}
+
+function envFilesByService(open: OpenHub, observer: Observer): Map<string, string[]> {
+  try {
+    return new Map(
+      projectOf(open)
+        .containers()
+        .map(({ name, plenumFiles }) => [name, plenumFiles.map((one) => basename(one))]),
+    )
+  } catch (error) {
+    warn(observer, `the compose files were not checked: ${describeFailure(error).problems[0]?.message}`)
+    return new Map()
+  }
+}
+
+/** An undo cannot restore a line that the user removed. `restored` has the files as they will be. */
+export function warnOfLostVariables({ hub }: OpenHub, restored: Project, observer: Observer): void {
+  for (const { service, project, file, variables } of containerEnvsOf(hub)) {
+    const container = restored.containers().find(({ name }) => name === service)
+    if (container === undefined || container.plenumFiles.some((one) => basename(one) === file)) continue
+    const lost = variables.flatMap(({ name }) => (container.environment.get(name)?.reveal() ? [] : name))
+    if (lost.length > 0)
+      warn(
+        observer,
+        `after the undo, service ${service} does not get ${lost.join(', ')}`,
+        `export the values first, with \`plenum env --project ${project} --format compose --out FILE\``,
+      )
+  }
+}

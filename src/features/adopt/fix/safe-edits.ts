@@ -1,0 +1,80 @@
+/**
+ * Drafts fixes for the `plenum doctor` findings that can be fixed without Vault. Skips a fix if Airflow would then get
+ * a different value for a connection or variable.
+ */
+import { randomBytes } from 'node:crypto'
+import { basename } from 'node:path'
+import { applyFixes } from './model/fixes.ts'
+import { type LookupChange, lookupChanges, readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
+import type { CodeFile, Use } from '../../../sources/dags/index.ts'
+import type { DoctorFinding } from '../../doctor/index.ts'
+import { NotEditable } from '../../../hub/index.ts'
+import { decodeText } from '../../../sources/read/index.ts'
+import { mayBeTracked } from '../../../core/entries/env-files.ts'
+import { NO_STORES, processesOf } from '../processes.ts'
+import type { Project } from '../project.ts'
+import { isProviderInImages } from '../provider/provide.ts'
+import { isInside } from '../../../base/system/programs.ts'
+
+export interface SafeEditOptions {
+  readonly airflow: string | undefined
+  readonly code: readonly CodeFile[]
+  readonly uses: readonly Use[]
+  /** Whether the calling command permits this change to a lookup's result. */
+  readonly allows: (change: LookupChange) => boolean
+}
+
+export function draftSafeEdits(project: Project, findings: readonly DoctorFinding[], options: SafeEditOptions): void {
+  const { draft, deployment, settings, requirements } = project
+  const { airflow, code, uses, allows } = options
+  const services = project.airflow()
+  const texts = [
+    ...readingCode(code).map(({ text }) => text),
+    ...settings.map((path) => withoutComments(path, decodeText(project.draftedFile(path)).text)),
+    ...services.flatMap(({ environment }) => [...environment.values()].map((value) => value.reveal())),
+  ]
+  applyFixes(draft, findings, {
+    airflow,
+    compose: deployment.kind === 'compose' ? deployment.files[0] : undefined,
+    services: services.map(({ name }) => name),
+    movesToDotenv: (cfg) =>
+      services.length > 0 &&
+      services.every(
+        ({ envFiles, mounts, dockerfile }) =>
+          envFiles.includes(project.at(draft.dotenv)) &&
+          (mounts.some(({ source }) => isInside(source, project.at(cfg))) ||
+            (dockerfile !== undefined && decodeText(dockerfile).text.includes('airflow.cfg'))),
+      ),
+    usesHostPorts: texts.some((text) => /host\.docker\.internal|172\.17\.0\.1/.test(text)),
+    settings,
+    requirements,
+    hasProvider: () => isProviderInImages(project),
+    newFernetKey: newKey(),
+    isDotenvTracked: mayBeTracked(project.at(draft.dotenv), project.env.all()),
+    otherDotenvReader: project
+      .containers()
+      .find(({ isAirflow, envFiles }) => !isAirflow && envFiles.includes(project.at(draft.dotenv)))?.name,
+    ignoresDotenv: code.find(({ path, text }) => hasOtherEnvFile(withoutComments(path, text)))?.path,
+    guarded(edit) {
+      const before = processesOf(project, NO_STORES)
+      edit()
+      const change = lookupChanges(uses, before, processesOf(project, NO_STORES)).find((one) => !allows(one))
+      if (change !== undefined) throw new NotEditable(change.text)
+    },
+  })
+}
+
+export function hasOtherEnvFile(script: string): boolean {
+  const lines = script.replaceAll(/\\\r?\n/g, ' ').split('\n')
+  return lines.some((line) => {
+    const files = [...line.matchAll(/--env-file[ =]+["']?([^\s"']+)/g)].map(([, file = '']) => basename(file))
+    // A Makefile may keep the flag in a variable.
+    const isForCompose = /compose/i.test(/^\w+ *[:?]?= *["']?--env-file/.test(line) ? script : line)
+    return files.length > 0 && isForCompose && !files.includes('.env')
+  })
+}
+
+/** Generates a key from 32 random bytes, in Fernet key format. */
+export function newKey(): string {
+  return `${randomBytes(32).toString('base64url')}=`
+}

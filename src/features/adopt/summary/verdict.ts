@@ -1,0 +1,494 @@
+/**
+ * Decides the final result of an adoption. A project is adopted if three conditions hold:
+ * - Airflow is connected to Vault.
+ * - No lookup has a different result.
+ * - Plenum has moved everything that it could move.
+ *
+ * Skipped steps, values that no file contains, and pre-existing defects are listed as notes and do not block the
+ * adoption. Pure.
+ */
+import { resolve } from 'node:path'
+import { withManagedSteps } from '../model/managed.ts'
+import { editingRows, oldRows, rowItems, type RowsOutcome } from '../model/old-rows.ts'
+import type { UnmovedEntry } from '../model/movable.ts'
+import { isComposeServer } from '../database.ts'
+import { chartFlags } from '../chart/chart-release.ts'
+import { REMOVE_OLD, RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf, type Step } from '../model/step.ts'
+import { shellQuote } from '../../../airflow/index.ts'
+import { caselessKey, isTest, readingCode } from '../../../sources/clean-up/index.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
+import type { Finding } from '../../../sources/read/index.ts'
+import { isSelected } from '../../../sources/read/candidate.ts'
+import type { Planned, PlanOptions } from '../plan.ts'
+import type { AdoptionVerification } from '../trial/verify.ts'
+import type { UndefinedEntry } from '../undefined-ids.ts'
+import { append } from '../../../base/collections/groups.ts'
+import { namesOf } from '../entries.ts'
+import { CI_FILE } from '../env/model/follow-ups.ts'
+import type { Difference } from '../trial/model/observed.ts'
+import type { SecretCount } from './model/secret-count.ts'
+import { oldValueItems } from '../chart/old-values.ts'
+import { usesKubectl } from '../survey.ts'
+import { secretItems } from './secret-items.ts'
+import { hasOtherEnvFile } from '../fix/safe-edits.ts'
+
+export interface Verdict {
+  readonly adopted: boolean
+  /** The remaining steps that block the adoption. */
+  readonly left: readonly Step[]
+  readonly notes: readonly Step[]
+}
+
+interface Outcome {
+  readonly secrets: SecretCount
+  readonly proof: AdoptionVerification | undefined
+  readonly rows: RowsOutcome | undefined
+}
+
+export function verdictOf(planned: Planned, { secrets, proof, rows }: Outcome, options: PlanOptions): Verdict {
+  const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects, oldValueItems]
+    .flatMap((part) => [...part(planned, options)])
+    .concat([...remainingRows(planned, options, rows), ...verificationItems(proof, planned)])
+    .concat([...secretItems(planned, secrets, options)])
+  const items = withManagedSteps(own, planned, options)
+  const again = repeated(items, options)
+  const steps = (wanted: Item[0]): Step[] =>
+    items.flatMap(([list, kind, text, ...commands]) =>
+      list === wanted ? { kind, text, commands: commands.map(again) } : [],
+    )
+  return { adopted: steps('left').length === 0, left: steps('left'), notes: steps('notes') }
+}
+
+/** The only step of an adoption that was reverted, because Airflow's containers did not get the same values. */
+export function rejection(differences: readonly Difference[], options: PlanOptions): Step {
+  const ids = [...new Set(differences.flatMap(({ id }) => id ?? []))]
+  const command = [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')
+  const advice = ids.length === 0 ? 'Fix this, then run' : 'To leave these values in their files, run'
+  return {
+    kind: 'proof',
+    text: `The edits were reverted after a trial in Airflow's containers: ${someOf(differences.map(({ text }) => text))}. ${advice}`,
+    commands: [repeated([], options)(command)],
+  }
+}
+
+/**
+ * Returns a function that adds this run's options to suggested `plenum adopt` commands. Otherwise a suggested command
+ * could drop an option such as `--except`, and bring back the problem that the option solved.
+ */
+function repeated(items: readonly Item[], options: PlanOptions): (command: string) => string {
+  const { skip = [], except = [], file = [], wired } = options
+  const flagsOf = (command: string): string[] =>
+    command.startsWith(RERUN_ADOPT) ? command.slice(RERUN_ADOPT.length).split(/(?= --| -e )/) : []
+  const excepts = items
+    .flatMap(([, , , ...commands]) => commands.flatMap(flagsOf))
+    .filter((one) => one.startsWith(' --except'))
+  const given = [
+    ...skip.map((step) => ` --skip ${step}`),
+    ...except.map((pattern) => ` --except ${shellQuote(pattern)}`),
+    ...(wired === true ? [' --wired'] : []),
+    ...(usesKubectl(options) ? [' --kubectl'] : []),
+    ...file.map((path) => ` --file ${shellQuote(path)}`),
+    ...chartFlags(options).map(([flag, value]) => ` ${flag} ${shellQuote(value)}`),
+  ]
+  return (command) => {
+    if (!command.startsWith(RERUN_ADOPT)) return command
+    const own = flagsOf(command)
+    return (
+      RERUN_ADOPT +
+      [...new Set([...given, ...own, ...(own.some((one) => excepts.includes(one)) ? excepts : [])])].join('')
+    )
+  }
+}
+
+function* wiring(
+  { refusal, unready, unapplied, connection, project, after, hub, survey }: Planned,
+  { skip = [], wired }: PlanOptions,
+): Generator<Item> {
+  if (unready !== undefined) {
+    const how =
+      unready.script === undefined
+        ? 'Specify a different auth mount in plenum.yaml'
+        : "Ask Vault's administrator to run the script that this command prints to stdout"
+    yield ['left', 'wiring', `${unready.text}. ${how}, then run adopt again`, RERUN_ADOPT]
+  }
+  const format = project.hasContainers ? ' compose' : project.deployment.kind === 'helm' ? ' helm' : ''
+  const byHand = [`plenum airflow config${format}`, `${RERUN_ADOPT} --wired`]
+  if (refusal !== undefined && (project.deployment.kind === 'helm' || after.some(({ readsHub }) => !readsHub))) {
+    const commands = refusal instanceof NotWirable ? refusal.commands : byHand
+    const how = refusal instanceof NotWirable ? '' : '. To configure Airflow manually, run'
+    yield [
+      'left',
+      'wiring',
+      `${project.deployment.kind === 'helm' ? 'The chart values were not changed' : 'Airflow is not connected to Vault yet, so all values remain in their files'}: ${refusal.message}${how}`,
+      ...commands,
+    ]
+  }
+  yield* connection?.steps ?? []
+  if (connection !== undefined && survey.choice.note !== undefined) yield survey.choice.note
+  if (unapplied.length > 0)
+    yield [
+      'left',
+      'value',
+      `Pods would not find ${someOf(unapplied)} yet. Write these entries to Vault before you upgrade the release`,
+      inEnvironment('plenum apply', hub),
+    ]
+  if (skip.length > 0) {
+    const unwired =
+      after.some(({ readsHub }) => !readsHub) && refusal === undefined ? ' Airflow is not connected to Vault yet.' : ''
+    yield ['notes', 'skipped', `Skipped: ${skip.join(', ')}.${unwired}`]
+  }
+  if (connection !== undefined && project.deployment.kind === 'elsewhere')
+    yield [
+      'notes',
+      'wiring',
+      'Airflow uses Vault only when it is started with `plenum run`. Prefix each airflow command with `plenum run --`. If Airflow is also deployed elsewhere, configure it with the settings from `plenum airflow config`',
+    ]
+  if (wired === true)
+    yield [
+      'notes',
+      'skipped',
+      "Airflow's settings were not checked, because you passed --wired. To check that Airflow can read from Vault, run",
+      ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
+      inEnvironment('plenum verify --airflow PYTHON', hub),
+    ]
+}
+
+function databaseFlags({ database: source }: Planned['survey']): string {
+  const home = source.state === 'read' ? source.airflowHome : undefined
+  return home === undefined ? '--dsn URL --fernet-key-file FILE' : `--airflow-home ${shellQuote(home)}`
+}
+
+function* remainingRows(
+  { survey, project, opened, after, hub }: Planned,
+  { except, removeRows }: PlanOptions,
+  outcome: RowsOutcome | undefined,
+): Generator<Item> {
+  const { database: source } = survey
+  if (!after.every(({ readsHub }) => readsHub)) return
+  const savesConnections = hub.target.airflowWrites === true
+  if (isComposeServer(source, project)) {
+    yield* rowItems(oldRows(source.reading.found, hub.hub.entries, except), outcome, { savesConnections })
+    return
+  }
+  if (removeRows === true && source.state !== 'none')
+    yield [
+      'left',
+      'database',
+      'No rows were deleted: --remove-rows must read the PostgreSQL or MySQL of a compose project',
+    ]
+  if (survey.release !== undefined) return yield* rowItems([], outcome, { command: REMOVE_OLD })
+  const rows = opened.selection.entries.filter(({ origins }) => origins.some(({ place }) => place.kind === 'row'))
+  if (rows.length > 0)
+    yield [
+      'notes',
+      'database',
+      `Airflow's database still contains rows for ${someOf(rows.map(({ id }) => id))}. ${editingRows(savesConnections)}. Airflow falls back to these old rows if an entry is removed or renamed, and with the provider's backend if Vault is stopped. Once Airflow is connected to Vault, remove the rows`,
+      inEnvironment(`plenum import finish airflow-db ${databaseFlags(survey)} --remove`, hub),
+    ]
+}
+
+/**
+ * Reports on Airflow's database. If the code needs an ID that no file defines, the value may be in the database. In
+ * that case, the adoption is blocked until Plenum has read the database.
+ */
+function* database({ survey, undefinedIds, held }: Planned, options: PlanOptions): Generator<Item> {
+  const { skip = [] } = options
+  const { database: source, release, live } = survey
+  if (source.state === 'exported')
+    yield [
+      'notes',
+      'database',
+      "Airflow's database was read from an export. Export it again to include anything created in the UI since then",
+    ]
+  if (source.state !== 'unread') return
+  const ids = [
+    ...undefinedIds.filter(({ isNeeded, isUnset }) => isNeeded && !isUnset),
+    ...held.filter(({ reason }) => reason === 'unchecked'),
+  ].map(({ id }) => id)
+  const text = `Airflow's database was not read (${source.why})`
+  const commands = [...source.exports, RERUN_ADOPT]
+  const isOptional = ids.length === 0 || skip.includes('secrets')
+  if (release !== undefined && live === undefined)
+    yield [
+      isOptional ? 'notes' : 'left',
+      'database',
+      `${usesKubectl(options) ? `Release ${release.name} was not found in namespace ${release.namespace}, so its` : "Airflow's"} database was not read${isOptional ? '' : `, and may contain ${someOf(ids)}`}. To import what was created in the UI from the running release${isOptional ? '' : ' (for a new release, pass --skip database instead)'}, run`,
+      `${RERUN_ADOPT} --kubectl`,
+    ]
+  else if (isOptional)
+    yield [
+      'notes',
+      'database',
+      `${text}. If you created connections or variables in the UI, export them while Airflow is running`,
+      ...commands,
+    ]
+  else
+    yield [
+      'left',
+      'database',
+      `${text}, and may contain ${someOf(ids)}. Export the database while Airflow is running. If it has no connections or variables, as in a fresh clone, run only the last command`,
+      ...source.exports,
+      `${RERUN_ADOPT} --skip database`,
+    ]
+}
+
+function* values(
+  { held, copies, survey, opened, connection, project, env }: Planned,
+  options: PlanOptions,
+): Generator<Item> {
+  const { except = [], skip = [] } = options
+  if (skip.includes('secrets')) return
+  if (except.length > 0) yield ['notes', 'skipped', `Excluded by --except: ${someOf(except)}`]
+  const wanted = held.filter(
+    ({ kind, id }) => kind === 'environment' || isSelected([id, id.toUpperCase()], kind, { only: [], except }),
+  )
+  const delivered = new Set(
+    env.moves.flatMap(({ name }) => [`environment:${name}`, ...[objectOfName(name) ?? []].flat().map(caselessKey)]),
+  )
+  const differing = wanted.filter(({ reason }) => reason === 'differs')
+  const [first] = differing
+  if (first !== undefined)
+    yield [
+      'left',
+      'value',
+      `These entries were not imported, because Airflow would get a different value than it does now: ${someOf(differing.map(({ id, where }) => `${id} (${where})`))}. For example, ${first.text}. Use the same value in all services and run adopt again, or exclude these entries`,
+      [RERUN_ADOPT, ...differing.map(({ id }) => `--except ${shellQuote(id)}`)].join(' '),
+    ]
+  // If a file and Vault have different values, Airflow gets Vault's value under `plenum run` and the file's value
+  // otherwise. Plenum does not know how Airflow is started, so the user must choose which value to keep.
+  const inFiles = new Set(survey.facts.definitions.filter(({ store }) => store === 'environment').map(caselessKey))
+  const isRun = connection !== undefined && project.deployment.kind === 'elsewhere'
+  const hidden = wanted.filter((one) => isRun && one.reason === 'in-vault' && inFiles.has(caselessKey(one)))
+  if (hidden.length > 0)
+    yield [
+      'left',
+      'value',
+      `Vault and a project file have different values for ${someOf(hidden.map(({ id, where }) => `${id} (${where})`))}. Under \`plenum run\`, Airflow gets Vault's value. Delete the line from the file, or overwrite the value in Vault`,
+      `${RERUN_ADOPT} --overwrite`,
+    ]
+  const byText = new Map<string, UnmovedEntry[]>()
+  for (const one of wanted)
+    if (!['differs', 'unchecked'].includes(one.reason) && !hidden.includes(one) && !delivered.has(caselessKey(one)))
+      append(byText, one.text, one)
+  for (const [text, all] of byText)
+    yield ['notes', 'value', `Not imported: ${someOf(all.map(({ id, where }) => `${id} (${where})`))}: ${text}`]
+  if (copies.length > 0)
+    yield [
+      'notes',
+      'value',
+      `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
+      'plenum adopt --dry-run',
+    ]
+  if (survey.unseen.length > 0) {
+    const starter = survey.code.find(({ text }) => hasOtherEnvFile(text))
+    const advice =
+      starter === undefined
+        ? 'Move that code into the project'
+        : `If the --env-file in ${starter.path} sets these paths, export its variables and run adopt again. Otherwise move that code into the project`
+    yield [
+      'left',
+      'source',
+      `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. ${advice}, or skip importing secrets`,
+      `${RERUN_ADOPT} --skip secrets`,
+    ]
+  }
+  const filled = new Set(opened.selection.entries.map(caselessKey))
+  const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
+  if (lacking.length === 0) return
+  const ids = someOf(lacking.map(({ id }) => id))
+  const { environment } = connection ?? survey.early
+  // The project uses a Vault compose service, but Plenum read only the embedded store. The missing values may be in
+  // that service.
+  if (connection?.isInUse === true)
+    yield [
+      'notes',
+      'value',
+      `These entries were not checked, because they may exist only in the Vault that runs under docker compose: ${ids}`,
+      `plenum verify -e ${environment}`,
+    ]
+  else
+    yield [
+      'left',
+      'value',
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}If an .env file from before the adoption has the values, restore that file and run \`plenum adopt\` again. If this is a shallow clone, fetch the full git history and run \`plenum adopt\` again. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
+      ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
+    ]
+}
+
+/**
+ * The codes of findings that this report omits. Another step reports some of them, and the rest are unrelated to
+ * connections and variables.
+ */
+const COVERED = new Set(['import-compose-variable', 'import-compose-file', 'import-setting-secret'])
+/** Findings about input that Airflow or docker compose would also reject. They are reported as existing defects. */
+const DEFECTS = new Set(['import-bad-connection', 'import-bad-line', 'import-compose-shape', 'import-compose-extends'])
+
+function* sources({ opened, survey }: Planned, { skip = [] }: PlanOptions): Generator<Item> {
+  if (skip.includes('secrets')) return
+  const names = new Set(
+    survey.readings.flatMap(({ found }) => found.flatMap(({ kind, id }) => (kind === 'name' ? id : []))),
+  )
+  const errors = opened.selection.findings.filter(
+    ({ severity, code, id = '' }) => severity === 'error' && !COVERED.has(code) && !names.has(id),
+  )
+  const byCause = new Map<string, Finding[]>()
+  for (const one of errors) append(byCause, one.text, one)
+  for (const all of byCause.values()) {
+    const [{ code, text, hint } = { code: '', text: '', hint: undefined }] = all
+    const ids = all.flatMap(({ id }) => (id === undefined ? [] : (objectOfName(id)?.id ?? id)))
+    const message = `${someOf(all.map(({ where }) => where.replace(/(:\d+):1$/, '$1')))}: ${text}${hint === undefined ? '' : `; ${hint}`}`
+    if (DEFECTS.has(code)) yield ['notes', 'defect', message]
+    else yield ['left', 'source', message, [RERUN_ADOPT, ...ids.map((id) => `--except ${shellQuote(id)}`)].join(' ')]
+  }
+}
+
+function* defects({ survey, project }: Planned): Generator<Item> {
+  for (const { code, at, where, text, hint } of survey.examination.findings)
+    if (code === 'service-cannot-start' && project.deployment.files.includes(at?.file ?? ''))
+      yield [
+        'notes',
+        'defect',
+        `This problem already prevented the project from starting before the adoption. ${where}: ${text}; ${hint}`,
+      ]
+  const lacking = project.containers().flatMap((one) => one.lacking)
+  if (lacking.length > 0)
+    yield [
+      'notes',
+      'defect',
+      `docker compose will not start the project until .env defines the variables for ${someOf(lacking)}`,
+    ]
+}
+
+function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Planned): Generator<Item> {
+  const { environment } = connection ?? hub
+  const add = ({ kind, id, project: owner, connType }: UndefinedEntry): string =>
+    [
+      `plenum add ${kind} ${shellQuote(id)}`,
+      ...(connType === undefined ? [] : [`--type ${connType}`]),
+      ...(hub.hub.projects.length > 1 ? [`--project ${owner}`] : []),
+      ...(environment === 'dev' ? [] : [`-e ${environment}`]),
+    ].join(' ')
+  const isRead = ['read', 'exported', 'none'].includes(survey.database.state)
+  const isFile = (path: string | undefined): boolean =>
+    /\.(?:json|ya?ml)$/.test(path ?? '') && !/compose/.test(path ?? '')
+  const read = new Set(survey.sources.files.map((file) => resolve(file)))
+  const files = [
+    ...new Set(
+      undefinedIds.flatMap(({ script = '' }) => (isFile(script) && !read.has(project.at(script)) ? script : [])),
+    ),
+  ]
+  const scripts = someOf(undefinedIds.flatMap(({ script }) => (script === undefined || isFile(script) ? [] : script)))
+  if (files.length > 0)
+    yield [
+      'notes',
+      'undefined',
+      'Some files contain connections or variables but were not read. Import each file whose values this Airflow uses',
+      ...files.map((file) => inEnvironment(`plenum import airflow-export ${shellQuote(file)}`, { environment })),
+    ]
+  const groups: readonly (readonly [string, (one: UndefinedEntry) => boolean])[] = [
+    [
+      `The code needs these entries, but no file defines them. ${isRead ? 'Add them' : "Add any that are not in Airflow's database"} once Vault is running`,
+      ({ isUnset, script }) => !isUnset && script === undefined,
+    ],
+    [
+      'These entries get their values from environment variables that are not set on this machine, so they were left in their files. To store them in Vault instead, run',
+      ({ isUnset }) => isUnset,
+    ],
+    [
+      `These entries are written to Airflow's database by ${scripts} and will keep working. To store them in Vault instead, run`,
+      ({ isUnset, script }) => !isUnset && script !== undefined && !isFile(script),
+    ],
+  ]
+  for (const [text, matches] of groups)
+    if (undefinedIds.some(matches)) yield ['notes', 'undefined', text, ...undefinedIds.filter(matches).map(add)]
+}
+
+/** Reports how the adoption affects the project's tests and other deployments of the same code. */
+function* sideEffects({ survey, edits, after, moved, opened, project, env }: Planned): Generator<Item> {
+  if (!after.every(({ readsHub }) => readsHub)) return
+  const tests = survey.code.filter(isTest)
+  const mocking = tests.filter(({ text }) => /AIRFLOW_(?:CONN|VAR)_/.test(text)).map(({ path }) => path)
+  if (mocking.length > 0)
+    yield [
+      'notes',
+      'tests',
+      `Tests set AIRFLOW_VAR_* or AIRFLOW_CONN_* (${someOf(mocking)}). When run with Airflow's settings, they will get the real values from Vault instead. Disable the secrets backend for tests`,
+      'AIRFLOW__SECRETS__BACKEND= pytest',
+    ]
+  const edited = edits.made.flatMap(({ name }) => (name !== undefined && moved.includes(name) ? name : []))
+  const setting = tests.filter(({ text }) => edited.some((name) => text.includes(name))).map(({ path }) => path)
+  const ids = someOf(edits.needs.map(({ id }) => id))
+  if (setting.length > 0)
+    yield [
+      'notes',
+      'tests',
+      `Tests set environment variables that the code no longer reads (${someOf(setting)}). Update the tests to set AIRFLOW_VAR_* or AIRFLOW_CONN_* variables for ${ids}`,
+    ]
+  if (edits.needs.length > 0)
+    yield [
+      'notes',
+      'deployment',
+      `The code now looks up ${ids} through Airflow. Every other deployment of this code also needs these entries`,
+    ]
+  const names = [
+    ...opened.selection.entries.flatMap((entry) => (entry.kind === 'secret' ? [] : namesOf(entry))),
+    ...env.moves.map(({ name }) => name),
+  ]
+  const reading = new Set(readingCode(survey.code).map(({ path }) => path))
+  const others = survey.code.filter(
+    (file) =>
+      /\.(?:ya?ml|tf)$/.test(file.path) &&
+      !CI_FILE.test(file.path) &&
+      !reading.has(file.path) &&
+      !isTest(file) &&
+      names.some((name) => file.text.includes(name)),
+  )
+  const unchanged = [...(project.deployment.others ?? []), ...others.map(({ path }) => path)]
+  if (unchanged.length > 0 && project.draft.changed().length > 0)
+    yield [
+      'notes',
+      'deployment',
+      `Only the Airflow deployment ${project.deployment.files.length > 0 ? `in ${someOf(project.deployment.files)}` : 'on this machine'} was changed. These other deployments will not get the values that moved to Vault: ${someOf(unchanged)}`,
+    ]
+}
+
+function* verificationItems(
+  proof: AdoptionVerification | undefined,
+  { hub: { environment }, survey }: Planned,
+): Generator<Item> {
+  if (proof === undefined) return
+  // For a chart, the next steps already end with `plenum verify --kubectl`, so it is not suggested again.
+  const isChart = survey.release !== undefined
+  const { isVerified, lacksValuesOnly, untriedRoles, dags, lostDags } = proof
+  if (untriedRoles !== undefined)
+    yield [
+      'notes',
+      'proof',
+      `The entries are in Vault, but Airflow's login was not tested, because this machine has no token for ${someOf(untriedRoles)}. Test the login once Airflow's service accounts exist`,
+      ...(isChart ? [] : [inEnvironment('plenum verify --kubectl', { environment })]),
+    ]
+  if (!isVerified && !lacksValuesOnly)
+    yield ['left', 'proof', "Airflow's role cannot read some entries. To see which ones, run", 'plenum up']
+  if (lostDags.length > 0)
+    yield [
+      'left',
+      'proof',
+      `These DAGs no longer load: ${someOf(lostDags)}. Undo the adoption, then adopt again without moving values or editing code`,
+      'plenum adopt --undo',
+      'plenum adopt --skip secrets --skip code',
+    ]
+  else if (dags?.loaded === 0)
+    yield [
+      'left',
+      'proof',
+      `Airflow did not load any DAGs${dags.broken.length > 0 ? `; ${someOf(dags.broken)} cannot be imported` : ''}. Specify a Python that has the project's packages installed`,
+      `${RERUN_ADOPT} --airflow PYTHON`,
+    ]
+  else if (dags !== undefined && dags.broken.length > 0)
+    yield [
+      'notes',
+      'defect',
+      `These files already failed to import before this run: ${someOf(dags.broken)}`,
+      'airflow dags list-import-errors',
+    ]
+}

@@ -1,0 +1,134 @@
+/**
+ * Asks Airflow's own containers what they look up: once before the adoption, and again after they are connected to
+ * Vault but before any value is removed.
+ */
+import { fingerprintKey } from '../../../base/sensitive/index.ts'
+import type { ProbedId } from '../../../core/probe/answer.ts'
+import type { ConsentOptions } from '../../../core/runtime/consent.ts'
+import { type OperationOptions, silent, withStep } from '../../../core/runtime/observer.ts'
+import { reopenHub } from '../../../core/runtime/open-hub.ts'
+import { findRunning } from '../../../core/runtime/running.ts'
+import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
+import { findRunningService } from '../../../core/runtime/service/running.ts'
+import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
+import { lookupOf, lookupsOf } from '../../../sources/clean-up/index.ts'
+import { ImportError } from '../../../sources/read/index.ts'
+import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../../import/index.ts'
+import { holdServer } from '../../lifecycle/index.ts'
+import { type Reason } from '../env/model/env-moves.ts'
+import { optionOf, SECRET_OPTION } from '../model/file-secrets.ts'
+import { type Difference, differencesIn, idsOfMoves, type Observed } from './model/observed.ts'
+import type { Planned } from '../plan.ts'
+import type { Survey } from '../survey.ts'
+import { askServices, withTrialStack } from './trial-stack.ts'
+import { isForAirflow } from '../../../hub/env-vars.ts'
+
+const AGAIN = 'then run adopt again'
+const INSTALLS_AT_START = /\bpip3? +install\b/
+
+/** `planned` is a first plan, which assumed that Airflow can be asked. */
+export async function observeBefore(planned: Planned, options: OperationOptions & ConsentOptions): Promise<Observed> {
+  const { survey, hub } = planned
+  const { observer, signal } = options
+  const [project, key] = [survey.open(), fingerprintKey()]
+  const services = project.airflow()
+  const obstacle = await whyNoTrial(planned, signal)
+  if (obstacle !== undefined) return { key, answers: new Map(), unasked: obstacle }
+  const names = new Set(services.flatMap(({ environment }) => [...environment.keys()]))
+  const settings = new Set(
+    [...names, ...survey.secrets.map(({ name }) => name)].flatMap((name) => optionOf(name) ?? []),
+  )
+  const lookups = [
+    ...connectionsAndVariables(survey),
+    ...[...names].map((id): ProbedId => ({ kind: 'env', id })),
+    ...[...settings].filter((id) => SECRET_OPTION.test(id)).map((id): ProbedId => ({ kind: 'option', id })),
+  ]
+  const envFiles: string[] = []
+  try {
+    const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
+      envFiles.push(...envFilesOfStack(stack))
+      await requireContainerConsent(stack.cwd, options, 'ask Airflow for its values')
+      const order = { key, lookups, trial: { unset: [] } }
+      return withStep(observer, 'ask Airflow', () => askServices(project, stack, () => order))
+    })
+    // An idle container has not run the command or entry point that installs packages.
+    const late = services.find(
+      ({ name, command, environment, dockerfile }) =>
+        answers.has(name) &&
+        answers.get(name)?.provider === undefined &&
+        (dockerfile === undefined ||
+          INSTALLS_AT_START.test(command) ||
+          /hashicorp/.test(environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal() ?? '')),
+    )
+    if (late === undefined) return { key, answers, envFiles }
+    const why = `the image of ${late.name} lacks the HashiCorp provider`
+    return { key, answers: new Map(), unasked: { why, todo: `install it in a Dockerfile, ${AGAIN}` } }
+  } catch (error) {
+    if (!(error instanceof ImportError)) throw error
+    return { key, answers: new Map(), unasked: { why: error.message, todo: `${error.hint ?? 'fix that'}, ${AGAIN}` } }
+  }
+}
+
+/** Returns why containers could not log in to Vault during this command. */
+async function whyNoTrial(
+  { hub, survey, connection, project }: Planned,
+  signal: AbortSignal,
+): Promise<Reason | undefined> {
+  if (survey.oldStore !== undefined)
+    return { why: 'the values are moving to the Vault service', todo: 'run adopt again' }
+  if ((connection?.environment ?? hub.environment) !== hub.environment)
+    return { why: 'it reads another environment', todo: 'run `plenum adopt --vault service`' }
+  if (roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)).login !== undefined)
+    return { why: "it logs in with its platform's token", todo: 'list it under env_vars yourself' }
+  const running = hub.target.kind === 'embedded' ? await findRunning(hub.run) : undefined
+  if (running !== undefined && running.containers === undefined)
+    return { why: 'the running embedded server is closed to containers', todo: `run \`plenum down\`, ${AGAIN}` }
+  const isAstroService = project.deployment.kind === 'astro' && hub.target.kind === 'service'
+  if (isAstroService && (await findRunningService(hub, signal)) !== undefined)
+    return { why: "Vault is running in Astro's network", todo: `run \`astro dev stop\`, ${AGAIN}` }
+  return undefined
+}
+
+function connectionsAndVariables({ readings, asked }: Survey): ProbedId[] {
+  const defined = readings.flatMap(({ found }) => found.flatMap((one) => (one.environmentName ? lookupOf(one) : [])))
+  return lookupsOf(defined, asked).flatMap(({ kind, id }) => (kind === 'environment' ? [] : { kind, id }))
+}
+
+/** Returns how Airflow would differ once the values have left the files. The wiring must be on disk. */
+export async function observeAfter(planned: Planned, { observer, signal }: OperationOptions): Promise<Difference[]> {
+  const { survey, hub, env, after } = planned
+  const { key, answers: before } = survey.observed
+  const project = survey.open()
+  const lookups = connectionsAndVariables(survey)
+  const moves = env.moves.filter(isForAirflow)
+  // Any lookup shows whether the login works.
+  const login: ProbedId = { kind: 'variable', id: 'plenum-adopt-trial' }
+  const stays = (service: string, name: string): boolean =>
+    after.some((one) => one.name === service && one.environment.has(name))
+  try {
+    const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
+      if (project.deployment.kind === 'astro' && hub.target.kind === 'service')
+        await runInStack(stack, composeArgs(stack, 'up', '--detach', '--wait', VAULT_SERVICE))
+      // Only the written plenum.yaml says which compose files have the service.
+      const written = reopenHub(hub, 'unchecked')
+      const held = hub.target.kind === 'remote' ? undefined : await holdServer(written, { observer: silent, signal })
+      try {
+        return await withStep(observer, 'ask Airflow', () =>
+          askServices(project, stack, ({ name: service, environment }) => ({
+            key,
+            lookups: [login, ...lookups, ...idsOfMoves(moves)],
+            trial: { unset: [...environment.keys()].filter((name) => !stays(service, name)) },
+          })),
+        )
+      } finally {
+        await held?.release()
+      }
+    })
+    return [...answers].flatMap(([service, answer]) =>
+      differencesIn({ service, key, before: before.get(service) ?? answer, after: answer, lookups, moves }),
+    )
+  } catch (error) {
+    if (!(error instanceof ImportError)) throw error
+    return [{ text: [error.message, error.hint].filter(Boolean).join('; ') }]
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * The last step of an adoption: reruns doctor, reads the entries with Airflow's role, and loads the DAGs in a real
+ * Airflow.
+ */
+import { existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { type DoctorFinding, examine } from '../../doctor/index.ts'
+import { accessOf, centralReader, roleOf } from '../../../hub/index.ts'
+import { airflowCredentialFiles, kwargsOnThisMachine } from '../../../core/credentials/airflow-files.ts'
+import type { Endpoint } from '../../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { writePrivateFile } from '../../../base/system/private-files.ts'
+import { untriedRoles, withoutUntried, withValuesAsWarnings } from '../../../core/verify/index.ts'
+import { missingToken, verifyWithCredentials } from '../../../core/reconcile/verify-roles.ts'
+import { withVault } from '../../../core/runtime/with-vault.ts'
+import { loadDags, type LoadedDags } from './load-dags.ts'
+import type { Planned, PlanOptions } from '../plan.ts'
+import type { Process } from '../processes.ts'
+import { readStoredFile } from '../../../base/text/index.ts'
+
+export interface AdoptionVerification {
+  readonly findings: readonly DoctorFinding[]
+  readonly lookups: number
+  readonly isVerified: boolean
+  /**
+   * The roles that were not tested. Each needs a Kubernetes token or JWT that this machine does not have.
+   * `lacksValuesOnly` ignores these roles.
+   */
+  readonly untriedRoles?: readonly string[]
+  /** Whether the only failures are entries that have no value yet. */
+  readonly lacksValuesOnly: boolean
+  /** The result of loading the DAGs. Undefined if they were not loaded. */
+  readonly dags: { readonly loaded: number; readonly broken: readonly string[] } | undefined
+  /**
+   * The DAGs that loaded before the files were changed but now fail to load. DAGs broken by an earlier run are listed
+   * by file name.
+   */
+  readonly lostDags: readonly string[]
+}
+
+type AdoptionVerifyOptions = Pick<PlanOptions, 'observer' | 'signal'> & {
+  readonly airflow: string | undefined
+}
+
+/** Loads the DAGs before any file is changed, as a baseline. */
+export async function loadBefore(planned: Planned, options: AdoptionVerifyOptions): Promise<LoadedDags | undefined> {
+  const { before, hub } = planned
+  if (options.airflow === undefined) return undefined
+  // Airflow may have no Vault credentials yet, because `plenum init` and `plenum add` do not issue any. The Vault
+  // backend would then fail to start, so load the DAGs without Vault.
+  const { kwargs } = airflowCredentialFiles(hub, roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub)))
+  const lacksLogin = hub.target.kind === 'embedded' && !existsSync(kwargs)
+  if (lacksLogin || !before.some(({ readsHub }) => readsHub)) return load(planned, before, undefined, options)
+  return withVault({
+    hub,
+    port: 0,
+    observer: options.observer,
+    work: (endpoint) => load(planned, before, endpoint, options),
+  })
+}
+
+export async function verifyAdoption(
+  planned: Planned,
+  before: LoadedDags | undefined,
+  options: AdoptionVerifyOptions,
+): Promise<AdoptionVerification> {
+  const { project, hub, after } = planned
+  const { observer, signal, airflow } = options
+  const { findings } = await examine({ folder: project.folder, processEnv: project.env.all() })
+  return withVault({
+    hub,
+    port: 0,
+    observer,
+    readOnly: airflow === undefined,
+    async work(endpoint) {
+      const access = accessOf(hub.hub, hub.target)
+      const report = await verifyWithCredentials(hub, { access, endpoint, observer, signal })
+      const untried = untriedRoles(report)
+      // Malformed values are only warnings, because they were already malformed before the adoption.
+      const { ok, lookups, isolation } = withValuesAsWarnings(withoutUntried(report))
+      const dags = await load(planned, after, after.some(({ readsHub }) => readsHub) ? endpoint : undefined, options)
+      // With the embedded server, the next step is `plenum up`, which writes the values in plenum.yaml.
+      const isUpNext = hub.target.kind === 'embedded'
+      const failed = lookups.filter(({ outcome }) => outcome.kind !== 'resolved')
+      return {
+        findings,
+        lookups: lookups.length,
+        isVerified: ok && untried.length === 0,
+        ...(untried.length > 0 && { untriedRoles: untried }),
+        lacksValuesOnly:
+          failed.every(({ external, outcome }) => (external === true || isUpNext) && outcome.kind === 'missing') &&
+          isolation.every(({ problem, expected }) => problem === undefined || expected === 'found'),
+        dags: dags && { loaded: dags.ids.length, broken: dags.broken },
+        lostDags: dags === undefined ? [] : lostDags(hub, before, dags),
+      }
+    },
+  })
+}
+
+/**
+ * Returns the DAGs that no longer load. Saves the names of the broken files, so that later runs can report them too. A
+ * later run has no other way to know what loaded before the adoption.
+ */
+function lostDags({ run }: OpenHub, before: LoadedDags | undefined, now: LoadedDags): string[] {
+  const list = join(run.path, BROKEN_LIST)
+  const earlier = existsSync(list) ? readStoredFile(list).toString().split('\n') : []
+  const still = now.broken.filter((file) => earlier.includes(file))
+  const lost = before?.ids.filter((id) => !now.ids.includes(id)) ?? []
+  const files = [...still, ...now.broken.filter((file) => lost.length > 0 && before?.broken.includes(file) === false)]
+  if (files.length === 0) rmSync(list, { force: true })
+  else writePrivateFile(list, files.join('\n'))
+  return [...lost, ...still]
+}
+
+const BROKEN_LIST = 'broken-dags'
+
+async function load(
+  { project, hub, survey }: Planned,
+  processes: readonly Process[],
+  endpoint: Endpoint | undefined,
+  { airflow: python, signal }: AdoptionVerifyOptions,
+): Promise<LoadedDags | undefined> {
+  if (python === undefined) return undefined
+  const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
+  // Skip loading the DAGs if this machine has no token for Airflow's role, because the secrets backend could not log
+  // in. The user's token is no substitute: DAG code must never receive it.
+  if (endpoint !== undefined && missingToken(hub, role) !== undefined) return undefined
+  const kwargs = endpoint && { ...kwargsOnThisMachine(hub, role).reveal(), url: endpoint.address }
+  return loadDags(project, { python, processes, kwargs, signal, files: survey.facts.dags.files })
+}

@@ -1,0 +1,115 @@
+/**
+ * Brings back the rows that `plenum adopt` deleted, with Vault's current values. The rows are matched by conn_id or
+ * key, so the database may have been reset. Running it twice has the same effect as running it once.
+ */
+import { randomBytes } from 'node:crypto'
+import { resolve } from 'node:path'
+import type { RawRow, RowChange } from '../../../airflow/db/index.ts'
+import { Fernet } from '../../../airflow/index.ts'
+import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
+import type { EnvironmentOptions, OpenHub } from '../../../core/runtime/open-hub.ts'
+import { locationOf } from '../../../core/workloads/location.ts'
+import { readAllRows, type Store, storeOf } from '../../../sources/clean-up/index.ts'
+import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'
+import { createRowReader } from '../../../sources/read/index.ts'
+import { readSecret, type VaultClient } from '../../../vault/index.ts'
+import { databaseOfPod, databaseOfStack, type DatabaseSource, openForWriting, openInStack } from '../../import/index.ts'
+import { readProjectDatabase, stackOf } from '../database.ts'
+import { recordedScheduler } from '../chart/live-release.ts'
+import { locateAirflow } from '../locate.ts'
+import { restoredRow, type RowCipher } from './model/restored-row.ts'
+import { Project } from '../project.ts'
+
+/** Returns the deleted rows by `kind:id`. `records` are ordered newest first. */
+export function deletedRows(records: readonly UndoRecord[]): Map<string, RawRow> {
+  const rows = records.toReversed().flatMap((record) => record.rows)
+  return new Map(
+    rows.map(({ id, change: { table, rowId, before = {} } }) => [
+      `${table}:${id}`,
+      { table, rowId, key: id, columns: before },
+    ]),
+  )
+}
+
+interface RestoreOptions extends OperationOptions, EnvironmentOptions {
+  readonly hub: OpenHub
+  readonly client: VaultClient
+  readonly dryRun?: boolean | undefined
+  readonly kubeContext?: string | undefined
+}
+
+const WARNINGS = {
+  taken: "Airflow's database has a newer row with that ID",
+  lost: "Vault no longer has the entry, and Airflow's Fernet key cannot decrypt the old row",
+}
+
+/** @throws {ImportError | AirflowDatabaseError | VaultError} */
+export async function restoreRows(records: readonly UndoRecord[], options: RestoreOptions): Promise<void> {
+  const { client, observer, signal } = options
+  const { entries, vault } = options.hub.hub
+  const paths = new Map(entries.map(({ kind, id, path }) => [`${kind}:${id}`, path]))
+  const source: DatabaseSource =
+    locationOf(options.hub)?.kubernetes === undefined
+      ? await databaseOfStack(await stackOf(projectOf(options), signal), options)
+      : await databaseOfPod(options.hub.hub.folder, await recordedScheduler(options.hub, options), options)
+  const cipher = cipherOf(source, records)
+  const database = await (source.stack === undefined
+    ? openForWriting(options, source)
+    : openInStack(source.stack, { target: source.target, access: 'write', createsTables: true }))
+  try {
+    const now = new Map((await readAllRows(database, signal)).map((row) => [`${row.table}:${row.key}`, row]))
+    const changes: RowChange[] = []
+    for (const [subject, deleted] of deletedRows(records)) {
+      const path = paths.get(subject)
+      const secret = path === undefined ? undefined : await readSecret(client, vault.mount, path, { signal })
+      const current = secret?.kind === 'found' ? secret.data : undefined
+      const change = restoredRow({ deleted, existing: now.get(subject), current }, cipher)
+      if (typeof change !== 'string') changes.push(change)
+      else warn(observer, `${deleted.table} ${deleted.key} was not restored: ${WARNINGS[change]}`)
+    }
+    await database.changeRows(changes)
+  } finally {
+    await database.close()
+  }
+}
+
+/** Returns the rows that Airflow can read after the undo, or undefined if they are unknown. */
+export async function readKeptRows(
+  records: readonly UndoRecord[],
+  options: RestoreOptions,
+): Promise<Store | undefined> {
+  const access = { ...options, mayRun: () => Promise.resolve(false) }
+  const database = await readProjectDatabase(projectOf(options), access, { skips: false, isInstalled: true })
+  if (database.state === 'unread')
+    warn(options.observer, `Airflow's database was not compared with Vault: ${database.why}`)
+  if (database.state !== 'read' || hasGeneratedKey(database.source, records)) return undefined
+  return storeOf(database.reading.found)
+}
+
+function projectOf(options: RestoreOptions): Project {
+  const { hub, target } = options.hub
+  const named = target.airflowLocation?.compose?.files ?? []
+  const [found] = locateAirflow(hub.folder, options)
+  const [deployment] = named.every((file) => found.files.includes(file))
+    ? [found]
+    : locateAirflow(hub.folder, { ...options, file: named.map((file) => resolve(hub.folder, file)) })
+  return new Project(hub.folder, deployment, options)
+}
+
+/** The undo removes a Fernet key that adopt generated, so the rows must not be encrypted with that key. */
+function hasGeneratedKey({ fernetKeys }: DatabaseSource, records: readonly UndoRecord[]): boolean {
+  const key = fernetKeys?.reveal().trim() ?? ''
+  const hunks = records.flatMap(({ files }) => files.flatMap((file) => file.hunks))
+  return (
+    key !== '' && hunks.some(({ after }) => after.includes(key)) && !hunks.some(({ before }) => before.includes(key))
+  )
+}
+
+function cipherOf(source: DatabaseSource, records: readonly UndoRecord[]): RowCipher {
+  const { fernetKeys } = source
+  const reader = createRowReader(fernetKeys)
+  if (fernetKeys === undefined || fernetKeys.reveal().trim() === '' || hasGeneratedKey(source, records))
+    return { reader, encrypt: undefined }
+  const fernet = new Fernet(fernetKeys)
+  return { reader, encrypt: (text) => fernet.encrypt(text, { now: Date.now(), iv: randomBytes(16) }) }
+}

@@ -1,0 +1,360 @@
+/** Drafts everything that Airflow needs to read the hub's Vault: its settings, its credentials and the provider. */
+import { existsSync } from 'node:fs'
+import { posix, relative } from 'node:path'
+import { acceptedServers } from '../model/accepted.ts'
+import { hideFromCompose } from '../model/astro.ts'
+import { IMPORT_BACKEND, otherBackends } from '../../../airflow/other-backend.ts'
+import { type ComposeWiring, hasAddress } from '../model/compose.ts'
+import { composeWords } from '../model/deployment.ts'
+import { requireUnmanaged } from '../model/managed.ts'
+import { pinOf, PROVIDER } from '../provider/model/provider.ts'
+import { formatOf } from '../model/settings.ts'
+import { inEnvironment, type Item, NotWirable } from '../model/step.ts'
+import { OLD_KEYS_VARIABLE } from './model/vault-service.ts'
+import { importCommand, importVaultCommand, KWARGS, requireNoOtherStore, type Wiring } from './model/wiring.ts'
+import { type AirflowSettings, shellQuote } from '../../../airflow/index.ts'
+import { environmentName } from '../../../airflow/render.ts'
+import { PLENUM_BACKEND, readsKwargsCommand } from '../../../airflow/settings.ts'
+import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
+import { isDevServer } from '../../doctor/index.ts'
+import { accessOf, centralReader, type HubRole, NotEditable, roleOf, shortRoleName } from '../../../hub/index.ts'
+import { COMPOSE_NAMES } from '../../../sources/read/compose/chosen-files.ts'
+import { decodeText } from '../../../sources/read/index.ts'
+import {
+  airflowCredentialFiles,
+  airflowCredentialsDir,
+  airflowSettings,
+  composePaths,
+  composeService,
+  hasVaultService,
+  mountedSettings,
+} from '../../../core/credentials/airflow-files.ts'
+import { MOUNTED } from '../../../core/runtime/credential-files.ts'
+import { CONTAINER_HOST_NAME } from '../../../core/runtime/container-listener.ts'
+import { mayBeTracked } from '../../../core/entries/env-files.ts'
+import { isLoopback } from '../../../core/runtime/endpoint.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
+import { withChosenBackend } from './choose-backend.ts'
+import { extendPythonPath, hasModule } from '../env/env-edits.ts'
+import { pythonPathOf } from '../trial/model/observed.ts'
+import { wireWithWaiting } from './waiting.ts'
+import { requireRunnable, startOnHost } from './on-host.ts'
+import { processesOf } from '../processes.ts'
+import type { Project } from '../project.ts'
+import { knownProvider, provide } from '../provider/provide.ts'
+import type { Survey, SurveyOptions } from '../survey.ts'
+import type { VaultChoiceOptions } from './choose-vault.ts'
+import { routeToVault, type VaultRoute } from './reach-vault.ts'
+import { isInside } from '../../../base/system/programs.ts'
+import { requireSameEnvironment, withChosenLayout } from './choose-layout.ts'
+import { wireListedServices } from '../env/wire-containers.ts'
+import { wireWriter } from './wire-writer.ts'
+
+export type ConnectOptions = VaultChoiceOptions & Pick<SurveyOptions, 'provider' | 'airflowVersion' | 'skip'>
+
+export interface Connection extends Pick<VaultRoute, 'declare' | 'write'> {
+  /**
+   * Returns the commands that start Vault and Airflow. `changed` lists the IDs that this run writes to the embedded
+   * store.
+   */
+  next(changed: readonly string[]): string[]
+  /** The plenum.yaml environment that Airflow uses. */
+  readonly environment: string
+  /** Whether Airflow uses the old `compose` environment, and that is already set up on this machine. */
+  readonly isInUse: boolean
+  /** Whether this run writes the env files of other compose services. */
+  readonly writesEnvFiles?: boolean
+  readonly steps?: readonly Item[]
+}
+
+/**
+ * Drafts the changes that connect Airflow to Vault. If that is not possible, returns an error with the reason and
+ * leaves the draft unchanged.
+ */
+export async function connect(
+  project: Project,
+  survey: Survey,
+  options: ConnectOptions,
+): Promise<Connection | NotEditable> {
+  const { draft, deployment } = project
+  const devServers = project
+    .containers()
+    .filter(({ image, command, environment }) => isDevServer({ image, command, names: [...environment.keys()] }))
+    .map(({ name }) => name)
+  const envFiles = (survey.observed.envFiles ?? []).flatMap((file) => [
+    '--env-file',
+    relative(project.at(deployment.home), file),
+  ])
+  const compose = [...composeWords(deployment), ...envFiles].map(shellQuote).join(' ')
+  const route = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
+  requireSameEnvironment(project, route)
+  const way = withChosenLayout(project, route, options.vault !== undefined)
+  const { keys, endpoint, hub } = way
+  const role = roleOf(accessOf(hub.hub, hub.target), centralReader(hub.hub))
+  const place = { address: endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
+  const wasWired = processesOf(project, survey.stores).every(({ readsHub }) => readsHub)
+  const isRun = deployment.kind === 'elsewhere'
+  const refusal = draft.refusalOf('wiring', () => {
+    requireUnmanaged(deployment, survey)
+    if (isRun) requireRunnable(project, survey, place)
+    requireWirable(project, survey, options, role)
+    const { pythonPath, ...reader } = readerOf(project, way, role)
+    const wiring: Wiring = {
+      ...reader,
+      deployment,
+      files: project.settings,
+      airflow: project.airflow().map(({ name }) => name),
+      devServers,
+      importVault: importVaultCommand(survey.facts.backends[0]?.kwargs),
+      service: hasVaultService(hub)
+        ? { file: pathInCompose(project, composePaths(hub, role).service), clients: project.airflow() }
+        : undefined,
+      oldHost: survey.choice.movesFrom === 'embedded' && !needsHost(project, survey) ? CONTAINER_HOST_NAME : undefined,
+      stays: (server) => isUsed(project, survey, server),
+    }
+    requireNoOtherStore(draft, wiring, place, importCommand(survey.facts, deployment))
+    requireNoPassedBackend(project)
+    if (deployment.kind === 'astro') {
+      const base = COMPOSE_NAMES.find((name) => existsSync(project.at(posix.join(deployment.home, name))))
+      if (base !== undefined)
+        hideFromCompose(draft, deployment.files[0] ?? '', base, [...wiring.airflow, VAULT_SERVICE])
+    }
+    if (!isRun) wireWithWaiting(project, hub, wiring, options.vault !== undefined)
+    else
+      draft.remarks.push({
+        where: 'Airflow',
+        text: 'must be started with `plenum run`, or it cannot read the values after they move to Vault',
+      })
+    const services = project.airflow()
+    if (pythonPath && [...reader.settings.values()].includes(PLENUM_BACKEND) && !services.every(hasModule))
+      extendPythonPath(project, escaped(pythonPath), (one) => pythonPathOf(survey.observed, one, services))
+    if (keys !== undefined) draft.setVariable(OLD_KEYS_VARIABLE, keys)
+    if (
+      keys !== undefined &&
+      draft.isChanged(draft.dotenv) &&
+      mayBeTracked(project.at(draft.dotenv), project.env.all())
+    )
+      draft.remarks.push({
+        where: draft.dotenv,
+        text: `this file is tracked by git; do not commit the variable ${OLD_KEYS_VARIABLE}, because it contains a path that is specific to this machine`,
+      })
+    if (!wasWired) provide(project, survey, options)
+    checkMounts(project, hub.run.path, keys ?? hub.config.path)
+    const unwired = processesOf(project, survey.stores).find(({ readsHub }) => !readsHub)
+    if (project.hasContainers && role.login === undefined && unwired !== undefined)
+      throw new NotEditable(
+        `${unwired.name} gets ${KWARGS} from a file that Plenum does not edit; remove the setting from that file`,
+      )
+  })
+  if (refusal !== undefined) return refusal
+  if (project.hasContainers) wireListedServices(project, hub.hub)
+  const withWriter = wireWriter(project, survey, hub)
+  const writesEnvFiles =
+    deployment.kind === 'compose' && hub.hub.airflow.compose === true && hub.served?.host === undefined
+  const { kwargs } = airflowCredentialFiles(hub, role)
+  // Evaluated lazily, because the env files are not final yet.
+  const start = (): string[] => {
+    if (isRun) return startOnHost(project, survey, inEnvironment('plenum run', hub))
+    if (deployment.kind === 'compose') return [`${compose} up -d --build`]
+    if (deployment.kind === 'astro') return ['astro dev start  # or restart, if it is already running']
+    return [...installProvider(survey, knownProvider(survey)), ...startOnHost(project, survey)]
+  }
+  const cd = deployment.home === '.' || deployment.kind === 'cfg' ? [] : [`cd ${shellQuote(deployment.home)}`]
+  // `plenum run` starts the embedded server itself.
+  const vault = isRun && hub.target.kind === 'embedded' ? [] : way.next
+  const isInUse = keys !== undefined && existsSync(kwargs)
+  // If the `compose` environment is already in use, its values are newer than those in the embedded store. To avoid
+  // overwriting them, copy only the entries that this run changed.
+  const fill = (line: string, changed: readonly string[]): string[] => {
+    if (!isInUse || !line.startsWith('plenum promote')) return [line]
+    return changed.length === 0 ? [] : [[line, ...changed.map(shellQuote)].join(' ')]
+  }
+  const next = (changed: readonly string[]): string[] => [
+    ...cd,
+    ...vault.flatMap((line) => fill(line, changed)),
+    ...start(),
+  ]
+  const declare = (text: string): string => withWriter(way.declare(text))
+  return { ...way, declare, isInUse, writesEnvFiles, environment: hub.environment, next }
+}
+
+function requireWirable(project: Project, survey: Survey, options: ConnectOptions, role: HubRole): void {
+  const { deployment, draft } = project
+  const { hub, target } = survey.early
+  if (hub.teams !== undefined) throw new NotEditable('each team needs its own Airflow settings')
+  if (target.agent?.ports[shortRoleName(role)] !== undefined)
+    throw new NotEditable(
+      'Airflow is configured to read secrets through `plenum agent`, so you must start the agent alongside Airflow',
+    )
+  const images = project
+    .airflow()
+    .flatMap(({ image = '', dockerfile }) => [image, dockerfile ? decodeText(dockerfile).text : ''])
+  if (images.some((text) => /^[^#]*airflow(?:\[.*\])?(?::|==|_VERSION=)1\.\d/im.test(text)))
+    throw new NotWirable('Airflow 1 cannot read the entries that Plenum stores. Upgrade Airflow first', [
+      'plenum adopt --allow-dirty',
+    ])
+  const started = project.airflow().map(({ command }, index) => command + images[2 * index + 1])
+  const scripts = readingCode(survey.code).filter(({ path }) =>
+    started.some((text) => text.includes(posix.basename(path))),
+  )
+  const exporter = [...scripts, ...project.airflow().map(({ name, command }) => ({ path: name, text: command }))].find(
+    ({ text }) => /\bexport +["']?AIRFLOW__(?:SECRETS__|WORKERS__SECRETS_)BACKEND\w*=/.test(text),
+  )
+  if (exporter !== undefined)
+    throw new NotWirable(`${exporter.path} configures a secrets backend. Import its secrets, then remove that line`, [
+      importCommand(survey.facts, deployment),
+      'plenum adopt --allow-dirty',
+    ])
+  const isKnown = (options.airflowVersion ?? survey.installed?.airflow ?? survey.facts.airflow) !== undefined
+  if (deployment.kind === 'astro' && !isKnown)
+    throw new NotWirable(
+      'the Dockerfile does not show the Airflow version, which Plenum needs to determine the service names',
+      ['plenum adopt --allow-dirty --airflow-version VERSION'],
+    )
+  if (deployment.kind !== 'cfg') return
+  // Airflow writes every option into a new airflow.cfg. test_connection was added in Airflow 2.7, so a file without it
+  // probably comes from an earlier version.
+  const text = draft.read(deployment.files[0] ?? '')
+  const looksOld = !isKnown && text.includes('killed_task_cleanup_time') && !text.includes('test_connection')
+  const guess = looksOld
+    ? 'airflow.cfg appears to be from before Airflow 2.7 (pass --airflow-version if that is wrong), and '
+    : ''
+  if (looksOld || !readsKwargsCommand(hub.airflow.version))
+    throw new NotWirable(
+      `${guess}Airflow versions before 2.6.2 cannot read Vault credentials from a file, so start Airflow with \`plenum run\``,
+      [
+        ...installProvider(survey, undefined),
+        ...startOnHost(project, survey, inEnvironment('plenum run', survey.early)),
+        'plenum adopt --allow-dirty --wired',
+      ],
+    )
+}
+
+/** A service can get its backend from the shell, which no file shows. @throws {NotWirable} */
+function requireNoPassedBackend(project: Project): void {
+  for (const { name, environment } of project.airflow()) {
+    const [other] = otherBackends(
+      (variable) => environment.get(variable)?.reveal(),
+      () => true,
+    )
+    if (other !== undefined)
+      throw new NotWirable(
+        `${other.variable} of service ${name} points to another secret store. Import its secrets, then remove that setting`,
+        [IMPORT_BACKEND, 'plenum adopt --allow-dirty'],
+      )
+  }
+}
+
+type ReaderWiring = Pick<ComposeWiring, 'settings' | 'mounts' | 'envFile' | 'host'> &
+  Pick<AirflowSettings, 'pythonPath'>
+
+function readerOf(project: Project, { hub, endpoint }: VaultRoute, role: HubRole): ReaderWiring {
+  // Warnings about the settings are ignored here, because `plenum up` prints them.
+  const named = ({ settings }: AirflowSettings): Map<string, string> =>
+    new Map(settings.map((one) => [environmentName(one), one.value]))
+  const none = { mounts: [], envFile: undefined, host: undefined }
+  if (!project.hasContainers)
+    return { ...none, settings: portable(project, hub, role, named(airflowSettings(hub, role, endpoint))) }
+  const isEmbedded = hub.target.kind === 'embedded'
+  if (!isEmbedded && isLoopback(endpoint.airflowAddress ?? endpoint.address))
+    throw new NotEditable('containers cannot reach a Vault on a loopback address; set airflow_address in plenum.yaml')
+  // With Kubernetes or JWT auth, the settings refer to a token file on this machine. Mount that file at the same path
+  // in the containers.
+  if (role.login !== undefined) {
+    const { settings, mounts } = composeService(hub, role, endpoint)
+    return {
+      ...none,
+      settings: named(settings),
+      pythonPath: settings.pythonPath,
+      mounts: mounts.map(escaped).map((one) => ({ source: one, target: one })),
+    }
+  }
+  const source = pathInCompose(project, composePaths(hub, role).mounted)
+  const mounted = mountedSettings(hub, role, endpoint)
+  const settings = named(mounted)
+  const isOld = !readsKwargsCommand(hub.hub.airflow.version) && settings.delete(`${KWARGS}_CMD`)
+  return {
+    settings,
+    pythonPath: MOUNTED.target,
+    mounts: [{ source, target: MOUNTED.target }],
+    envFile: isOld ? `${source}/${MOUNTED.envFile}` : undefined,
+    host: isEmbedded ? CONTAINER_HOST_NAME : undefined,
+  }
+}
+
+const escaped = (path: string): string => path.replaceAll('$', '$$$$')
+
+function pathInCompose(project: Project, file: string): string {
+  const path = relative(project.at(project.deployment.home), file)
+  return escaped(path.startsWith('../') ? path : `./${path}`)
+}
+
+/** Checks whether a value, a setting or code uses the name under which containers reached the embedded server. */
+function needsHost(project: Project, { stores, code }: Survey): boolean {
+  return [
+    ...[...stores.vault.values(), ...stores.database.values()].map((data) => JSON.stringify(data.reveal())),
+    ...code.map(({ text }) => text),
+    ...project.settings.map((path) => project.draft.read(path).replaceAll(/\S+ ?["']?host-gateway/g, '')),
+  ].some((text) => text.includes(CONTAINER_HOST_NAME))
+}
+
+/**
+ * Makes a committed airflow.cfg work in every clone. The path of the credentials is written relative to airflow.cfg,
+ * and Airflow's environment variables supply the location of airflow.cfg itself.
+ */
+function portable(project: Project, hub: OpenHub, role: HubRole, settings: Map<string, string>): Map<string, string> {
+  const {
+    kind,
+    files: [cfg = ''],
+  } = project.deployment
+  const isShared =
+    kind === 'cfg' &&
+    mayBeTracked(project.at(cfg), project.env.all()) &&
+    !/^dags_folder *= *\//m.test(project.draft.read(cfg))
+  if (!isShared || airflowCredentialsDir(hub) !== undefined || !settings.has(`${KWARGS}_CMD`)) return settings
+  const file = relative(project.at(posix.dirname(cfg)), airflowCredentialFiles(hub, role).kwargs)
+  const script = `cat "$(dirname "\${AIRFLOW_CONFIG:-\${AIRFLOW_HOME:-$HOME/airflow}/airflow.cfg}")/${file}"`
+  return settings.set(`${KWARGS}_CMD`, `sh -c ${shellQuote(script)}`)
+}
+
+/** Checks whether anything other than Airflow's secrets backend needs this dev server. */
+function isUsed(project: Project, { examination, facts, code }: Survey, server: string): boolean {
+  const { draft, deployment, settings } = project
+  if (deployment.files.some((file) => acceptedServers(examination.silenced, file).includes(server))) return true
+  const reading = readingCode(code)
+  const texts = [
+    ...settings.flatMap((path) => (formatOf(path) === 'env' ? withoutComments(path, draft.read(path)) : [])),
+    ...reading.map(({ text }) => text),
+  ]
+  return (
+    texts.some((text) => hasAddress(text, server)) ||
+    reading.some(({ path, text }) => facts.dags.files.includes(path) && /\bhvac\b|\bVaultHook\b/.test(text))
+  )
+}
+
+function installProvider({ installed }: Survey, version: string | undefined): string[] {
+  return installed?.provider === undefined ? [`pip install ${shellQuote(PROVIDER + pinOf(version))}`] : []
+}
+
+function checkMounts(project: Project, runFolder: string, keys: string): void {
+  const services = project.airflow()
+  const heir = project
+    .containers()
+    .find(({ isAirflow, mounts }) => !isAirflow && mounts.some(({ target }) => target === MOUNTED.target))
+  if (heir !== undefined)
+    throw new NotEditable(
+      `the service ${heir.name} extends an Airflow service and would inherit Airflow's Vault credentials`,
+    )
+  const exposing = services.flatMap(({ mounts }) => mounts).find(({ source }) => isInside(source, keys))
+  if (exposing !== undefined)
+    throw new NotEditable(
+      `Airflow mounts ${exposing.source}, which would contain Vault's keys; mount only the subfolders that Airflow needs`,
+    )
+  for (const { name, runsDags, mounts } of services)
+    if (runsDags && mounts.some(({ source }) => isInside(source, runFolder)))
+      project.draft.remarks.push({
+        where: name,
+        text: "this service mounts the project's folder, which exposes every role's credentials in .plenum; mount only the folders that it needs",
+      })
+}

@@ -1,0 +1,152 @@
+/**
+ * Handles an Airflow that is installed on this machine and started from a shell. If the project has no airflow.cfg, no
+ * settings are written to files. Instead, `plenum run` supplies them at each start.
+ *
+ * Invariant: values stay in their files if `plenum run` cannot start this Airflow, or if Airflow already has another
+ * secrets backend.
+ */
+import { existsSync } from 'node:fs'
+import { isAbsolute, join, posix, relative } from 'node:path'
+import { isShellSafe } from './model/shell-env.ts'
+import { PROVIDER } from '../provider/model/provider.ts'
+import { formatOf, settingsInText } from '../model/settings.ts'
+import { NotWirable } from '../model/step.ts'
+import { type HubVaultLocation, importVaultCommand, leadsToHub } from './model/wiring.ts'
+import { shellQuote } from '../../../airflow/index.ts'
+import { IMPORT_BACKEND, otherBackends } from '../../../airflow/other-backend.ts'
+import { kwargsIn, readingCode } from '../../../sources/clean-up/index.ts'
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import type { FoundAirflow } from '../../../core/runtime/find-python.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import type { Facts } from '../../doctor/index.ts'
+import { NotEditable } from '../../../hub/index.ts'
+import { decodeText } from '../../../sources/read/index.ts'
+import { defaultAirflowHome, diskFilesWith } from '../../import/index.ts'
+import { folderOf } from '../trial/load-dags.ts'
+import { NO_STORES, processesOf } from '../processes.ts'
+import type { Project } from '../project.ts'
+
+/** The subset of `Survey` that this module needs. */
+interface Surveyed {
+  readonly installed: FoundAirflow | undefined
+  readonly facts: Facts
+  readonly code: readonly CodeFile[]
+  readonly early: OpenHub
+}
+
+const RERUN_ADOPT = 'plenum adopt --allow-dirty'
+const DAGS_FOLDER = 'AIRFLOW__CORE__DAGS_FOLDER'
+
+/** Returns a variable from the shell, falling back to the project's env files. */
+function variableOf(project: Project, name: string): string | undefined {
+  return project.env.get(name) || inEnvFiles(project, name)
+}
+
+function inEnvFiles(project: Project, name: string): string | undefined {
+  return processesOf(project, NO_STORES)[0]?.environment.get(name)?.reveal() || undefined
+}
+
+/** Returns the project's own Airflow home, relative to the project's folder. */
+function ownHome(project: Project): string | undefined {
+  const {
+    kind,
+    home,
+    files: [cfg = ''],
+  } = project.deployment
+  if (kind === 'cfg') return posix.dirname(cfg) === 'config' ? home : posix.dirname(cfg)
+  if (variableOf(project, 'AIRFLOW_HOME') !== undefined) return undefined
+  return ['.', 'airflow'].find((folder) => existsSync(project.at(join(folder, 'airflow.db'))))
+}
+
+/**
+ * Returns the absolute path of Airflow's home. Undefined if an env file specifies a folder that does not exist on this
+ * machine, for example because the value is `$(pwd)`.
+ */
+export function airflowHomeOf(project: Project): string | undefined {
+  const named = ownHome(project) ?? variableOf(project, 'AIRFLOW_HOME')
+  if (named === undefined || project.env.get('AIRFLOW_HOME') === named)
+    return project.at(defaultAirflowHome({ processEnv: project.env.all() }))
+  return [project.at(named)].find(existsSync)
+}
+
+const STARTS_AIRFLOW = /^(?!.*\bplenum run\b).*\bairflow["']? +(?:standalone|scheduler|dag-processor|celery worker)\b/m
+
+/** @throws {NotEditable} */
+export function requireRunnable(project: Project, { installed, facts, code }: Surveyed, place: HubVaultLocation): void {
+  if (facts.hasAirflowImage)
+    throw new NotEditable(
+      'Airflow runs in a container, but Plenum found no compose file, Astro project or chart values for that container',
+    )
+  if (installed === undefined)
+    throw new NotEditable(
+      'no file in the project starts Airflow, and `airflow` is not on PATH. If you run Airflow on this machine, activate its virtualenv and run `plenum adopt` again. Then start Airflow with `plenum run` to connect it to Vault',
+    )
+  const { python, airflow, provider } = installed
+  if (provider === undefined)
+    throw new NotWirable(
+      `Airflow ${airflow} does not have the HashiCorp provider, which \`plenum run\` requires. Install the provider`,
+      [[python, '-m', 'pip', 'install', `apache-airflow==${airflow}`, PROVIDER].map(shellQuote).join(' '), RERUN_ADOPT],
+    )
+  const script = readingCode(code).find(({ path, text }) => !/\.(?:py|txt)$/.test(path) && STARTS_AIRFLOW.test(text))
+  if (script !== undefined)
+    throw new NotEditable(
+      `${script.path} starts Airflow without Vault. Prefix each airflow command in that file with \`plenum run --\`, then run adopt again`,
+    )
+  const path = variableOf(project, 'AIRFLOW_CONFIG') ?? join(airflowHomeOf(project) ?? '', 'airflow.cfg')
+  const cfg = diskFilesWith(new Map()).read(project.at(path))
+  const options = new Map(cfg === undefined ? [] : settingsInText('airflow.cfg', decodeText(cfg).text))
+  const setting = (name: string): string => variableOf(project, name) ?? options.get(name) ?? ''
+  const [other] = otherBackends(setting, (kwargs) => leadsToHub(kwargs, place))
+  if (other !== undefined)
+    throw new NotWirable(
+      `another secrets backend is configured in Airflow's environment or in ${path}, and \`plenum run\` would replace it. Import that backend's secrets, then remove its setting`,
+      [other.isVault ? importVaultCommand(kwargsIn(setting(`${other.variable}_KWARGS`))) : IMPORT_BACKEND, RERUN_ADOPT],
+    )
+}
+
+/**
+ * Returns the commands that start Airflow from the project's folder. `through` is the `plenum run` prefix, if one is
+ * needed.
+ */
+export function startOnHost(project: Project, survey: Surveyed, through?: string): string[] {
+  const here = (path: string): string => {
+    const inside = relative(project.folder, project.at(path))
+    if (isAbsolute(path) && inside.startsWith('..')) return shellQuote(path)
+    return inside === '' ? '"$PWD"' : `"$PWD"/${shellQuote(inside)}`
+  }
+  const exported = (name: string, path: string | undefined): string[] =>
+    path === undefined ? [] : [`export ${name}=${here(path)}`]
+  // Variables that are set only in this shell must be exported again in a new terminal.
+  const ofShell = (name: string): string | undefined =>
+    (inEnvFiles(project, name) === undefined && project.env.get(name)) || undefined
+  const home = ownHome(project)
+  const { kind, files } = project.deployment
+  const cfg = files.find((file) => kind === 'cfg' && posix.dirname(file) !== home)
+  const dags = folderOf(project, 'dags', survey.facts.dags.files)
+  const needsDags = kind !== 'cfg' && existsSync(dags) && variableOf(project, DAGS_FOLDER) === undefined
+  // `airflow standalone` was added in Airflow 2.2.
+  const isOld = /^2\.[01](?!\d)/.test(survey.installed?.airflow ?? survey.early.hub.airflow.version)
+  const airflow = `airflow ${isOld ? 'scheduler' : 'standalone'}`
+  return [
+    ...loadEnvFiles(project),
+    ...exported('AIRFLOW_HOME', home ?? ofShell('AIRFLOW_HOME')),
+    ...exported('AIRFLOW_CONFIG', cfg),
+    ...exported(DAGS_FOLDER, needsDags ? dags : ofShell(DAGS_FOLDER)),
+    through === undefined ? `${airflow}  # or restart it, if it is already running` : `${through} -- ${airflow}`,
+  ]
+}
+
+/**
+ * Returns shell commands that load the env files. The commands are needed because some values remain in those files,
+ * and neither Airflow nor `plenum run` reads env files. The first file takes precedence.
+ */
+function loadEnvFiles(project: Project): string[] {
+  const files = project.settings.filter((path) => formatOf(path) === 'env').reverse()
+  return files.flatMap((path) => {
+    const { text } = decodeText(project.draftedFile(path))
+    if (settingsInText(path, text).length === 0) return []
+    return isShellSafe(text)
+      ? `set -a; . ${shellQuote(`./${path}`)}; set +a`
+      : `# load ${path} your usual way: Airflow does not read this file itself, and the file is not safe to source in a shell`
+  })
+}
