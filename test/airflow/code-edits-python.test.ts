@@ -16,24 +16,26 @@ async function python(code: string, input = ''): Promise<string> {
 }
 
 /** `§` is replaced with the snippet's number. Lines that contain `keep` must stay unchanged. */
-const READS = ['Variable.get("v§")', "Variable.get(\n'v-§',\n'x')", 'os.environ["T§_TOKEN"]', "os.getenv('T§_TOKEN')"]
+const READS = ['Variable.get("v§")', "Variable.get(\n'v-§',\n'x')"]
 const NOISE = [
   '',
   '# keep 🍎 Variable.get("a")',
   'keep = """\n# keep é\nos.environ["A_TOKEN"] keep"""',
   'keep = 1; keep += \\\n 2 # keep',
 ]
-const PIECES: ((read: string, noise: string) => string)[] = [
+type Piece = (read: string, noise: string) => string
+const EDITABLE: Piece[] = [
   (read, noise) => `N§ = ${read}\n${noise}\n@task\ndef keep§():\n\t${noise}\n\tkeep(N§)`,
   (read, noise) =>
     `N§: str = ${read} # x\n@task()\ndef keep§(\n): # keep\n\t"""keep\n\t# keep"""\n\t${noise}\n\tkeep(lambda: N§)`,
   (read, noise) =>
     `with DAG("keep"):\n\tN§ = ${read}\n\t${noise}\n\tBashOperator(bash_command=f'🍎 {N§}', env={"A": N§})`,
   (read, noise) => `@dag\ndef keep§():\n\tN§ = ${read}\n\t@task\n\tdef keep():\n\t\t${noise}\n\t\tkeep(N§)`,
+]
+const PIECES: Piece[] = [
+  ...EDITABLE,
   (read) => `with DAG("keep"):\n\tN§ = ${read}\n@task\ndef keep§():\n\tkeep(N§)`,
   (read) => `N§ = ${read}\n@task\ndef keep§(): keep(N§)`,
-  (read, noise) =>
-    `@task\ndef keep§():\n\tif keep:\n\t\ta = os.getenv("X§_API_KEY")\n\t\t${noise}\n\t\tf(os.getenv("X§_API_SECRET"), ${read})\n\telse: f(os.getenv("X§_API_KEY"))`,
 ]
 const HEAD =
   'import os # keep\nfrom airflow.sdk import DAG, Variable, dag, task # keep\nfrom airflow.operators.bash import BashOperator'
@@ -47,24 +49,25 @@ const dagFile = fc
     lineEnd: fc.constantFrom('\n', '\r\n'),
     mark: fc.constantFrom('', '\uFEFF'),
   })
-  .map(({ pieces, indent, lineEnd, mark }) =>
-    [mark + HEAD, ...pieces.map(([piece, read, noise], index) => piece(read, noise).replaceAll('§', `${index}`))]
+  .map(({ pieces, indent, lineEnd, mark }) => ({
+    isEditable: pieces.some(([piece]) => EDITABLE.includes(piece)),
+    text: [mark + HEAD, ...pieces.map(([piece, read, noise], index) => piece(read, noise).replaceAll('§', `${index}`))]
       .join('\n')
       .replaceAll('\t', indent)
       .replaceAll('\n', lineEnd),
-  )
+  }))
 
 it('edits generated files minimally and idempotently, and CPython compiles the result', async () => {
   const edited: string[] = []
   const kept = (text: string): string[] => text.split('\n').filter((line) => line.includes('keep'))
-  for (const text of fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
-    const options = { airflow: 3, environment: new Set(text.match(/\b[TX]\d_\w+/g)) } as const
-    const { files, left } = await editDagCode([{ path: 'dags/a.py', text }], options)
-    expect(JSON.stringify(left), text).not.toMatch(/parse|syntax/)
+  for (const { text, isEditable } of fc.sample(dagFile, { numRuns: 200, seed: 1 })) {
+    const { files } = await editDagCode([{ path: 'dags/a.py', text }])
+    // An edit that causes a syntax error is dropped, which would leave the file unchanged.
+    if (isEditable) expect(files, text).toHaveLength(1)
     for (const file of files) {
       expect(kept(file.text)).toEqual(kept(text))
       expect(new Set(file.text.match(/\r?\n/g)).size).toBe(1)
-      expect((await editDagCode(files, options)).files, text).toEqual([])
+      expect((await editDagCode(files)).files, text).toEqual([])
       edited.push(file.text)
     }
   }
@@ -75,7 +78,7 @@ it('edits generated files minimally and idempotently, and CPython compiles the r
   )
 })
 
-it('edits no file of the standard library, even as DAG code with a value for every name', async () => {
+it('edits no file of the standard library, even as DAG code', async () => {
   const listing = `import pathlib, sysconfig
 home = pathlib.Path(sysconfig.get_path("stdlib"))
 print(home, *(p.relative_to(home) for p in home.rglob("*.py") if "site-packages" not in p.parts), sep="\\n")`
@@ -84,7 +87,6 @@ print(home, *(p.relative_to(home) for p in home.rglob("*.py") if "site-packages"
   // Pass one file at a time, because in a large project only files that contain certain keywords are parsed.
   for (const path of paths) {
     const text = `# airflow dag\n${readFileSync(join(home, path), 'utf8')}`
-    const environment = new Set(text.match(/\b[A-Z_]{3,}\b/g))
-    expect((await editDagCode([{ path: 'dags/a.py', text }], { airflow: 3, environment })).files, path).toEqual([])
+    expect((await editDagCode([{ path: 'dags/a.py', text }])).files, path).toEqual([])
   }
 })

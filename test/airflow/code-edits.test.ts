@@ -3,7 +3,7 @@
  * and after an edit.
  */
 import { beforeAll, describe, expect, it } from 'vitest'
-import { type CodeEdits, editDagCode, type NeededEntry } from '../../src/sources/dags/edits/index.ts'
+import { type CodeEdits, editDagCode } from '../../src/sources/dags/edits/index.ts'
 import { OPERATORS } from '../../src/sources/dags/operators.ts'
 import { AIRFLOW_LINES } from './airflow.helper.ts'
 import { runProgram } from './program.helper.ts'
@@ -31,7 +31,6 @@ const MODULES = {
 }
 
 const BODY = `
-import os
 from airflow import DAG
 from airflow.operators.bash import BashOperator
 from airflow.operators.python import PythonOperator
@@ -39,13 +38,9 @@ from airflow.operators.python import PythonOperator
 ROW = Variable.get("row")
 CFG = Variable.get("cfg", deserialize_json=True)
 STORE = FETCH("store")
-TOKEN = os.getenv("PIT_TOKEN", "none")
 
 def trade(given):
-    api_key = os.environ.get('BINANCE_API_KEY')
-    api_secret = os.environ.get('BINANCE_API_SECRET')
-    pit = [os.environ["Q_HOST"], os.environ["Q_PORT"], os.environ["Q_USER"], os.environ["Q_PASSWORD"]]
-    return [api_key, api_secret, pit, given, TOKEN, ROW, CFG, STORE.port]
+    return [given, ROW, CFG, STORE.port]
 
 with DAG("d", schedule=None) as d:
     PythonOperator(task_id="trade", python_callable=trade, op_args=[Variable.get("a-b")])
@@ -59,31 +54,11 @@ const DAGS = {
   '2.11': `from airflow.models import Connection, Variable${BODY.replace('FETCH', 'Connection.get_connection_from_secrets')}`,
   '3.3': `from airflow.sdk import Connection, Variable${BODY.replace('FETCH', 'Connection.get')}`,
 }
-const STAYS = {
+const ENVIRONMENT = {
   AIRFLOW_VAR_ROW: `<ä> & "b" 'c'`,
   'AIRFLOW_VAR_A-B': '007',
   AIRFLOW_VAR_CFG: '{"n": 3, "items": "pears"}',
   AIRFLOW_CONN_STORE: 'generic://store.example:81?x=y',
-}
-const MOVES: Record<string, string> = {
-  BINANCE_API_KEY: 'k%40/+',
-  BINANCE_API_SECRET: '1234',
-  PIT_TOKEN: 't',
-  Q_HOST: 'Q.example',
-  Q_PORT: '5432',
-  Q_USER: 'u',
-  Q_PASSWORD: 'p',
-}
-
-function stored(need: NeededEntry): [string, string | undefined] {
-  if (need.kind === 'variable') return [`AIRFLOW_VAR_${need.id.toUpperCase()}`, MOVES[need.source.name]]
-  const extra: Record<string, unknown> = {}
-  const fields: Record<string, unknown> = { conn_type: need.connType, extra }
-  for (const { field, source } of need.fields) {
-    const holder = field.startsWith('extra.') ? extra : fields
-    holder[field.replace('extra.', '')] = MOVES[source.name]
-  }
-  return [`AIRFLOW_CONN_${need.id.toUpperCase()}`, JSON.stringify(fields)]
 }
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
@@ -91,12 +66,8 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
   let answer: { operators: Record<string, unknown>; runs: { trade: unknown[] }[] }
 
   beforeAll(async () => {
-    const options = { airflow: line === '3.3' ? 3 : 2, environment: new Set(Object.keys(MOVES)) } as const
-    edits = await editDagCode([{ path: 'dags/d.py', text: DAGS[line] }], options)
-    const runs = [
-      { text: DAGS[line], environment: { ...STAYS, ...MOVES } },
-      { text: edits.files[0]?.text, environment: { ...STAYS, ...Object.fromEntries(edits.needs.map(stored)) } },
-    ]
+    edits = await editDagCode([{ path: 'dags/d.py', text: DAGS[line] }])
+    const runs = [DAGS[line], edits.files[0]?.text].map((text) => ({ text, environment: ENVIRONMENT }))
     answer = JSON.parse(await runProgram(line, 'code_edits.py', { operators: MODULES, runs })) as typeof answer
   })
 
@@ -105,10 +76,9 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(answer.operators[name]).toEqual({ fields: expect.arrayContaining(Object.keys(fields)), endings })
   })
 
-  it('gives tasks the same values after the edit, without the old names in the environment', () => {
-    expect(edits.left).toEqual([])
-    expect(edits.made).toHaveLength(12)
-    expect(answer.runs[0]?.trade.slice(0, 2)).toEqual(['k%40/+', '1234'])
+  it('gives tasks the same values after the edit', () => {
+    expect(edits.names).toEqual(['row', 'cfg', 'store', 'a-b', 'none'])
+    expect(answer.runs[0]?.trade.slice(0, 2)).toEqual(['007', ENVIRONMENT.AIRFLOW_VAR_ROW])
     expect(answer.runs[1]).toEqual(answer.runs[0])
   })
 })

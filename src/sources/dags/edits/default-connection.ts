@@ -7,7 +7,7 @@
  */
 import type { Node } from '../parser.ts'
 import { fullName, type Module } from './module.ts'
-import { readOf } from './reads.ts'
+import type { Read } from './reads.ts'
 import {
   ancestorsOf,
   field,
@@ -35,15 +35,14 @@ const HARMLESS = /^(?:datetime|pendulum)\.|^airflow\..*\.(?:EmptyOperator|DummyO
  * Returns the edit that replaces an `os.environ` assignment with `default_args`, or undefined if the edit is unsafe.
  * `node` is the lookup on the right side of the assignment.
  */
-export function defaultConnection(module: Module, node: Node): { splices: Splice[]; what: string } | undefined {
-  const read = readOf(module, node)
+export function defaultConnection(module: Module, read: Read, node: Node): Splice[] | undefined {
   const assignment = parentAs(node, 'assignment', 'right')
   const left = field(assignment, 'left')
-  const id = /^AIRFLOW_CONN_([A-Z0-9_]+)$/.exec(read?.name ?? '')?.[1]?.toLowerCase()
+  const id = /^AIRFLOW_CONN_([A-Z0-9_]+)$/.exec(read.name)?.[1]?.toLowerCase()
   const kind = /^AIRFLOW_CONN_([A-Z]+)_DEFAULT$/.exec(plainString(field(left, 'subscript')) ?? '')?.[1]?.toLowerCase()
   const operators = KINDS.get(kind ?? '')
   const statement = assignment?.parent
-  if (!id || !operators || read?.kind !== 'environment' || (read.fallback ?? 'None') !== 'None') return undefined
+  if (!id || !operators || read.kind !== 'environment' || (read.fallback ?? 'None') !== 'None') return undefined
   if (statement?.parent?.type !== 'module' || fullName(module, field(left, 'value')) !== 'os.environ') return undefined
 
   const nameOf = (call: Node): string => fullName(module, field(call, 'function'))
@@ -65,12 +64,7 @@ export function defaultConnection(module: Module, node: Node): { splices: Splice
   const removal = removalOf(module.text, statement)
   if (!dag || !/^airflow\.(?:.*\.)?DAG$/.test(nameOf(dag)) || !isPlain || !removal) return undefined
   const added = withDefault(module, dag, `"${kind}_conn_id": "${id}"`.replaceAll('"', read.quote))
-  return (
-    added && {
-      splices: [{ ...removal, text: '' }, added],
-      what: `The DAG now sets the connection ${id} in default_args.`,
-    }
-  )
+  return added && [{ ...removal, text: '' }, added]
 }
 
 const isInside = (dag: Node, call: Node): boolean =>

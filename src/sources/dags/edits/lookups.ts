@@ -1,15 +1,15 @@
 /** The Python code that reads an entry through Airflow. */
 import type { Target } from './entries.ts'
 
-export const IMPORT_MODULES = {
+const IMPORT_MODULES = {
   2: { Variable: 'airflow.models', BaseHook: 'airflow.hooks.base' },
   3: { Variable: 'airflow.sdk', Connection: 'airflow.sdk' },
 } as const
 
 /** Returns the code that reads a field as a string. `connection` is the code that returns the connection. */
-export function fieldCode(connection: string, field: NonNullable<Target['field']>, quote: string): string {
+function fieldCode(connection: string, field: NonNullable<Target['field']>): string {
   if (field === 'port') return `str(${connection}.port)`
-  return `${connection}.${field.replace(/^extra\.(.*)/, `extra_dejson.get(${quote}$1${quote})`)}`
+  return `${connection}.${field.replace(/^extra\.(.*)/, 'extra_dejson.get("$1")')}`
 }
 
 /** Returns a lookup and the import that it needs, for a file whose own imports are unknown. */
@@ -25,5 +25,5 @@ export function lookupCode(
         ? [IMPORT_MODULES[2].BaseHook, 'BaseHook', 'get_connection']
         : [IMPORT_MODULES[3].Connection, 'Connection', 'get']
   const call = `${name}.${method}("${id}")`
-  return { code: field === undefined ? call : fieldCode(call, field, '"'), importLine: `from ${module} import ${name}` }
+  return { code: field === undefined ? call : fieldCode(call, field), importLine: `from ${module} import ${name}` }
 }

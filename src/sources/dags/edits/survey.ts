@@ -1,27 +1,25 @@
-/**
- * Examines each place where DAG code reads a value, as found by `readDagCode`. Determines where that code can be moved,
- * or why it must stay.
- */
+/** Examines each place where DAG code reads a value, as found by `readDagCode`, and plans the edits that are safe. */
 import type { CodeFile, Use } from '../facts.ts'
 import type { Node } from '../parser.ts'
 import { defaultConnection } from './default-connection.ts'
-import { type Candidate } from './entries.ts'
 import type { Module } from './module.ts'
-import { moveOf } from './moves.ts'
+import { type Move, moveOf } from './moves.ts'
 import type { Project } from './project.ts'
-import { readOf } from './reads.ts'
-import type { Reason } from './reasons.ts'
+import { type Read, readOf } from './reads.ts'
 import type { Splice } from './tree.ts'
-import type { EditOptions } from './contract.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 
-/** A finished edit that does not depend on any other file. */
-export interface StandaloneEdit {
-  readonly splices: readonly Splice[]
-  readonly what: string
+export interface MovedRead extends Move {
+  readonly read: Read
 }
 
-export type Outcome = Candidate | StandaloneEdit | Reason
+/** A read of an `AIRFLOW_CONN_` variable that gives way to `default_args`. */
+interface ReplacedRead {
+  readonly read: Read
+  readonly splices: readonly Splice[]
+}
+
+export type Edit = MovedRead | ReplacedRead
 
 const GENERATED =
   /auto-?generated|@generated|do not (?:edit|modify)|generated (?:file|code|automatically)|(?:#|"""|(?:file|dag|code) (?:is|was)|automatically)\s*generated/i
@@ -30,7 +28,8 @@ const CUSTOM_JINJA =
 /** If at least this many files are identical except for their strings and numbers, they are assumed to be generated. */
 const MIN_GENERATED_FILES = 10
 
-export function survey(project: Project, uses: readonly Use[], options: EditOptions): Map<Use, Outcome> {
+/** Returns the edits for each file that has any. */
+export function survey(project: Project, uses: readonly Use[], stays: (read: Use) => boolean): Map<CodeFile, Edit[]> {
   const byFile = groupBy(
     uses.filter(({ how }) => how === 'read'),
     ({ file }) => file,
@@ -41,43 +40,50 @@ export function survey(project: Project, uses: readonly Use[], options: EditOpti
   const written = uses.filter(({ how }) => how === 'written')
   const hasOwnJinja = project.python.some(({ text }) => CUSTOM_JINJA.test(text))
 
-  const outcomeOf = (module: Module, use: Use, node: Node | undefined): Outcome => {
-    if (options.stays?.(use)) return 'accepted'
-    const read = node && readOf(module, node)
-    if (node === undefined || read?.name !== use.id || read.kind !== use.kind) return 'form'
-    if (read.name.startsWith('AIRFLOW_CONN_'))
-      return (project.importersOf(module).length === 0 && defaultConnection(module, node)) || 'replaced'
-    if (written.some((write) => mayReferTo(write, use))) return 'written'
-    if (read.kind === 'environment' && loadsWithoutAirflow(project, module)) return 'outside'
-    const move = moveOf(project, module, read, node, use.atParseTime)
-    if (typeof move === 'string') return move
-    if (move.templates.length > 0 && hasOwnJinja && !hasPlainDag(project, module)) return 'jinja'
-    if (move.templates.length > 0 && options.holdJinja?.has(read.name)) return 'rendered'
-    return { ...move, read, path: use.file, text: node.text }
+  const editOf = (module: Module, use: Use, node: Node | undefined): Edit | undefined => {
+    if (node === undefined || stays(use)) return undefined
+    const read = readOf(module, node)
+    if (read?.name !== use.id || read.kind !== use.kind) return undefined
+    if (read.name.startsWith('AIRFLOW_CONN_')) {
+      // A file that imports this one may rely on the environment variable that it sets.
+      if (project.importersOf(module).length > 0) return undefined
+      const splices = defaultConnection(module, read, node)
+      return splices && { read, splices }
+    }
+    if (read.kind === 'environment' || !use.atParseTime) return undefined
+    // If the project also sets the value, a later read could give another result.
+    if (written.some((write) => mayReferTo(write, read))) return undefined
+    const move = moveOf(project, module, read, node)
+    if (move === undefined) return undefined
+    if (move.templates.length > 0 && hasOwnJinja && !hasPlainDag(project, module)) return undefined
+    return { ...move, read }
   }
 
-  const outcomes = new Map<Use, Outcome>()
-  for (const file of files) {
-    project.open(file, (module) => {
-      const isGenerated = alike.has(file) || GENERATED.test(file.text.split(/^(?:import|from) /m, 1)[0] ?? '')
-      const barred = module.root.hasError ? 'syntax' : isGenerated && 'generated'
-      const nodes = groupBy(
-        module.root.descendantsOfType(['call', 'subscript']),
-        ({ startPosition: { row, column } }) => `${row + 1} ${column + 1}`,
-      )
-      for (const use of byFile.get(file.path) ?? []) {
-        // In `Variable.get("a").strip()`, several nodes start at the same position. The innermost call,
-        // `Variable.get("a")`, is the one that reads the value.
-        outcomes.set(use, barred || outcomeOf(module, use, nodes.get(`${use.line} ${use.column}`)?.at(-1)))
-      }
-    })
+  const editsOf = (module: Module): Edit[] => {
+    if (module.root.hasError) return []
+    const nodes = groupBy(
+      module.root.descendantsOfType(['call', 'subscript']),
+      ({ startPosition: { row, column } }) => `${row + 1} ${column + 1}`,
+    )
+    const reads = byFile.get(module.path) ?? []
+    // In `Variable.get("a").strip()`, several nodes start at the same position. The innermost call,
+    // `Variable.get("a")`, is the one that reads the value.
+    return reads.flatMap((use) => editOf(module, use, nodes.get(`${use.line} ${use.column}`)?.at(-1)) ?? [])
   }
-  return outcomes
+
+  const planned = new Map<CodeFile, Edit[]>()
+  for (const file of files) {
+    const isGenerated = alike.has(file) || GENERATED.test(file.text.split(/^(?:import|from) /m, 1)[0] ?? '')
+    if (isGenerated) continue
+    const edits = project.open(file, editsOf)
+    if (edits.length > 0) planned.set(file, edits)
+  }
+  return planned
 }
 
-/** Checks whether `use`, whose id may be partly computed, could refer to the value with this kind and id. */
-export function mayReferTo(use: Use, { kind, id }: Pick<Use, 'kind' | 'id'>): boolean {
-  if (use.kind === 'environment' && kind !== 'environment')
+/** Checks whether `use`, whose id may be partly computed, could refer to the variable or connection that is read. */
+function mayReferTo(use: Use, { kind, name: id }: Read): boolean {
+  if (use.kind === 'environment')
     return use.id === `AIRFLOW_${kind === 'variable' ? 'VAR' : 'CONN'}_${id.toUpperCase()}`
   if (use.kind !== kind || !use.id.includes('*')) return use.kind === kind && use.id === id
   const known = use.id.split('*')
@@ -93,14 +99,3 @@ const hasPlainDag = (project: Project, file: CodeFile): boolean =>
   !CUSTOM_JINJA.test(file.text) &&
   !/\*\*(?!kwargs|context)\w/.test(file.text) &&
   project.importersOf(file).length === 0
-
-/**
- * Checks whether the module has no Airflow import and may be loaded by a script. The script may run where Airflow is
- * not installed, so adding an Airflow import could break it.
- */
-const loadsWithoutAirflow = (project: Project, module: Module): boolean =>
-  !module.imports.some(({ dotted }) => /^airflow\b/.test(dotted)) &&
-  (module.text.includes('__main__') ||
-    project
-      .importersOf(module)
-      .some(({ path, text }) => !project.dagCode.has(path) || /virtualenv|external_?python/i.test(text)))

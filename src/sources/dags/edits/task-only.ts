@@ -28,7 +28,7 @@ export function taskFunctionOf(project: Project, module: Module, node: Node): No
  * Checks whether the node runs directly in the task process. If a task passes a function to other code, that function
  * may run in a worker pool or on Spark instead.
  */
-export function runsInTask(project: Project, module: Module, node: Node): boolean {
+function runsInTask(project: Project, module: Module, node: Node): boolean {
   const [scope] = scopesOf(node)
   return (
     scope?.type === 'function_definition' &&

@@ -5,7 +5,6 @@ import type { Node } from '../parser.ts'
 import { buildsDag, fullName, type Module } from './module.ts'
 import { OPERATORS } from '../operators.ts'
 import type { Read } from './reads.ts'
-import type { Reason } from './reasons.ts'
 import { field, keywordOf, parentAs, partsOf, plainString, scopesOf, type Span, spanOf } from './tree.ts'
 
 export interface TemplateSite extends Span {
@@ -25,7 +24,8 @@ const ATTRIBUTES = /^(?:get|var|items|keys|values|pop|popitem|copy|clear|update|
 const CONNECTION_FIELD = /^(?:host|port|login|password|schema)$/
 const SIMPLE_TEXT = /^(["'])[\w .,:/@=+-]*\1$/
 
-export function templateSite(module: Module, read: Read, use: Node): TemplateSite | Reason {
+/** Returns the code that a template can replace, or undefined if the task could then get a different value. */
+export function templateSite(module: Module, read: Read, use: Node): TemplateSite | undefined {
   const { value, steps } = accessChainOf(read, use)
   const slot = parentAs(value, 'interpolation', 'expression')
   const string = slot?.parent ?? undefined
@@ -33,24 +33,20 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
   while (whole.parent !== null && isJoin(whole.parent)) whole = whole.parent
   const argument = argumentOf(whole)
   const call = argument?.parent?.parent
-  if (
-    !call ||
-    !/(?:Operator|Sensor)$/.test(fullName(module, field(call, 'function')) || (field(call, 'function')?.text ?? ''))
-  )
-    return 'shape'
+  if (!call) return undefined
   const name = field(argument, 'name')?.text ?? ''
   const operator = OPERATORS.get(/^airflow\..*\.(\w+)$/.exec(fullName(module, field(call, 'function')))?.[1] ?? '')
   if (operator?.fields === undefined || !Object.hasOwn(operator.fields, name) || maySeeRawTemplate(module, call, name))
-    return 'operator'
-  if (!KEY.test(read.name) || /^(?:get|var)$/i.test(read.name)) return 'form'
-  if (slot && (slot.childCount !== 3 || !/^f["']/i.test(string?.text ?? ''))) return 'text'
+    return undefined
+  if (!KEY.test(read.name) || /^(?:get|var)$/i.test(read.name)) return undefined
+  if (slot && (slot.childCount !== 3 || !/^f["']/i.test(string?.text ?? ''))) return undefined
 
   const pieces = piecesOf(whole)
   const isAlone = !slot && pieces.length === 1
   const isContainer = operator.fields[name] === 'texts' && whole.parent?.id === argument?.id
   const takesTextOnly = !isAlone || operator.fields[name]?.startsWith('text') === true
-  if (isContainer || !givesText(read, steps, takesTextOnly)) return 'text'
-  if (!pieces.every((piece) => piece.id === value.id || piece.type === 'string')) return 'text'
+  if (isContainer || !givesText(read, steps, takesTextOnly)) return undefined
+  if (!pieces.every((piece) => piece.id === value.id || piece.type === 'string')) return undefined
   const site = slot ?? value
   const literal = (side: (part: Node) => boolean): string =>
     pieces
@@ -63,7 +59,8 @@ export function templateSite(module: Module, read: Read, use: Node): TemplateSit
   const after = literal((part) => part.startIndex >= site.endIndex)
   const isInsideJinja = /\{[%#]|\{$/.test(before) || before.lastIndexOf('{{') > before.lastIndexOf('}}')
   const isScript = operator.fields[name] === 'script' && !/\s/.test(before + after)
-  if (isInsideJinja || isScript || operator.endings?.some((ending) => after.endsWith(ending))) return 'rendered'
+  // Airflow renders only once, so a value that is itself Jinja or names a template file would stay unrendered.
+  if (isInsideJinja || isScript || operator.endings?.some((ending) => after.endsWith(ending))) return undefined
   return {
     ...spanOf(site),
     steps,

@@ -76,7 +76,7 @@ export function lineStartOf(text: string, statement: Node): LineStart | undefine
  * Returns the span of the whole lines that a statement occupies. Returns undefined if the statement shares a line with
  * other code. A trailing comment is allowed.
  */
-export function linesOf(text: string, statement: Node): (Span & { readonly comment: string }) | undefined {
+function linesOf(text: string, statement: Node): (Span & { readonly comment: string }) | undefined {
   const start = lineStartOf(text, statement)?.at
   const rest = /^([ \t]*#[^\r\n]*)?[ \t]*(?:\r?\n|$)/.exec(text.slice(statement.endIndex))
   if (start === undefined || rest === null) return undefined
@@ -90,16 +90,13 @@ export function removalOf(text: string, statement: Node): Span | undefined {
   return { start: statement.startIndex, end: statement.endIndex + lines.comment.indexOf('#') }
 }
 
-/**
- * Returns where to insert a statement at the top of a function or module, after the docstring. In a function, the new
- * statement goes above any leading comments.
- */
+/** Returns where to insert a statement at the top of a function: after the docstring, above any leading comments. */
 export function topOf(text: string, body: Node | undefined): LineStart | undefined {
   const [first, second] = partsOf(body)
   const documented = first?.type === 'expression_statement' && first.firstChild?.type.endsWith('string') === true
   const statement = documented ? second : first
   const start = statement && lineStartOf(text, statement)
-  if (start === undefined || body?.type === 'module') return start
+  if (start === undefined) return undefined
   let { at } = start
   while (at > 1) {
     const above = text.lastIndexOf('\n', at - 2) + 1
