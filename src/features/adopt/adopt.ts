@@ -39,9 +39,11 @@ import { rejection, type Verdict, verdictOf } from './summary/verdict.ts'
 import type { Difference } from './trial/model/observed.ts'
 import type { SecretCount } from './summary/model/secret-count.ts'
 import { NotWirable } from './model/step.ts'
-import { observeAfter, observeBefore } from './trial/observe.ts'
+import { observeAfter, observeBefore, observeOthers } from './trial/observe.ts'
 import { secretsKept, secretsLeft } from './summary/secrets-left.ts'
 import { optionOf } from './model/file-secrets.ts'
+import type { OtherReader } from './env/model/other-readers.ts'
+import { readersOf } from './summary/secret-items.ts'
 
 /** The changes shown to the user before the confirmation prompt. Contains no secret values. */
 export interface Proposal {
@@ -53,6 +55,8 @@ export interface Proposal {
   readonly vault: readonly string[]
   /** The IDs of the rows that `--remove-old` deletes from Airflow's database. */
   readonly oldRows?: readonly string[]
+  /** The other files that name a secret that moves, or load its env file. */
+  readonly readers?: readonly OtherReader[]
 }
 
 export interface ConfirmationOptions {
@@ -161,7 +165,14 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
     project.draft.remarks.unshift({ where: 'trust', text: `verify, why and test may run ${consent.target}` })
   for (const { file, why, call } of planned.survey.sources.passedOver)
     project.draft.remarks.push({ where: project.pathOf(file), text: `not read: ${why}; run \`${call}\` to read it` })
-  const proposal = { files: diffsOf(edits), remarks: project.draft.remarks, findings, vault, oldRows }
+  const proposal = {
+    files: diffsOf(edits),
+    remarks: project.draft.remarks,
+    findings,
+    vault,
+    oldRows,
+    readers: readersOf(planned),
+  }
   options.show(proposal)
   if (!isIdle) requireAdoptionAccess(planned, edits, options)
   const services = after.flatMap(({ name, readsHub }) => (readsHub ? name : []))
@@ -190,8 +201,8 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
         check:
           asked.length === 0
             ? undefined
-            : async () => {
-                differences.push(...(await observeAfter(planned, options)))
+            : async (stage) => {
+                differences.push(...(await (stage === 'wired' ? observeAfter : observeOthers)(planned, options)))
                 if (differences.length > 0) throw new AirflowDiffers()
               },
       })

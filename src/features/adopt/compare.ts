@@ -9,13 +9,11 @@ import {
   lookupsOf,
   readingCode,
 } from '../../sources/clean-up/index.ts'
-import type { CodeEdits } from '../../sources/dags/edits/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
 import type { Survey } from './survey.ts'
 
 interface Change {
   readonly entries: readonly ImportedEntry[]
-  readonly edits: CodeEdits
   readonly before: readonly AirflowProcess[]
   readonly after: readonly AirflowProcess[]
 }
@@ -26,13 +24,10 @@ interface Change {
  */
 export function compareLookups(
   { readings, asked, facts, early, code, stores }: Survey,
-  { entries, edits, before, after }: Change,
+  { entries, before, after }: Change,
 ): { compared: number; changes: LookupChange[] } {
-  const edited = new Set(edits.made.map(({ path, line, name }) => `${path}:${line}:${name}`))
   const lookups = [
-    ...facts.dags.uses.filter(
-      ({ kind, file, line, id }) => kind !== 'environment' || !edited.has(`${file}:${line}:${id}`),
-    ),
+    ...facts.dags.uses,
     // Code can build IDs dynamically, so also check every ID that has a value now or will have one.
     ...lookupsOf(
       readings.flatMap(({ found }) => found.flatMap(lookupOf)),
@@ -45,8 +40,8 @@ export function compareLookups(
     ...computedNames({ code: readingCode(code), uses: facts.dags.uses, processes: before }),
   ].filter(({ id }) => !id.includes('*'))
   // A lookup that fails now and would succeed after adoption normally counts as a change. Allow it if plenum.yaml
-  // already declares the entry, or if the edited code needs the entry.
-  const meant = new Set([...edits.needs, ...early.hub.entries].map(caselessKey))
+  // already declares the entry.
+  const meant = new Set(early.hub.entries.map(caselessKey))
   return {
     compared: new Set(lookups.flatMap(lookupOf).map(({ kind, id }) => `${kind}:${id}`)).size,
     changes: lookupChanges(lookups, before, after).filter(

@@ -12,7 +12,7 @@ import { withoutGuess } from './chart/model/chart-logins.ts'
 import { chartValues } from './chart/model/chart-files.ts'
 import { withEnvironment } from './model/environments.ts'
 import type { PlacedMove } from './env/model/env-entries.ts'
-import { draftPlainVariables } from './plain-variables.ts'
+import { type MoveRecord, withMoveRecord } from './model/move-record.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import type { UndefinedEntry } from './undefined-ids.ts'
@@ -22,6 +22,7 @@ interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider'> {
   readonly entries: readonly ImportedEntry[]
   readonly missing: readonly UndefinedEntry[]
   readonly wires: boolean
+  readonly record: MoveRecord
   readonly moves: readonly PlacedMove[]
 }
 
@@ -54,7 +55,7 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
     const whole = project.draft.read(HUB_FILE)
     return { ...declared, text: whole, hub: declared.reopen(whole) }
   }
-  draftPlainVariables(project, survey, declared.hub.hub, entries)
+  project.draft.write(HUB_FILE, withMoveRecord(text, options.record))
   declareMoves(project, declared.hub.hub, options.moves)
   const changed = project.draft.changed().map((path) => [project.at(path), project.draft.read(path)] as const)
   return { ...declared, hub: declared.reopen(project.draft.read(HUB_FILE), new Map(changed)) }

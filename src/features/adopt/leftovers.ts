@@ -20,10 +20,10 @@ import { type FoundEntry, type ImportedEntry, readServices, type TextFile } from
 import { addressOf } from '../../core/plan/index.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { decodeText } from '../../base/text/index.ts'
-import { declaredEntries, diskFilesWith, type OpenedImport, selectWith, variablesIn } from '../import/index.ts'
+import { declaredEntries, diskFilesWith, type OpenedImport, variablesIn } from '../import/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { isFreshExport } from './database.ts'
-import { type ChosenEntries, namesOf } from './entries.ts'
+import { namesOf, selectEntries } from './entries.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
 import type { UnmovedEntry } from './model/movable.ts'
@@ -33,6 +33,9 @@ import { readSecretVersions, readVersions, type VaultClient } from '../../vault/
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { lineEndOf } from '../../base/text/edit.ts'
 import { append } from '../../base/collections/groups.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import { NotEditable, setValue } from '../../hub/index.ts'
+import { withoutVariables } from './env/model/env-lines.ts'
 
 /**
  * Drafts the removal of imported values from their files. Returns the IDs of the connections and variables that cannot
@@ -44,10 +47,10 @@ export function removeLeftovers(
   { hub }: OpenHub,
   {
     code,
-    moved,
     superseded,
     leaving,
-  }: Pick<ChosenEntries, 'code' | 'moved'> & {
+  }: {
+    readonly code: readonly CodeFile[]
     readonly superseded: readonly ImportedEntry[]
     readonly leaving: readonly string[]
   },
@@ -84,7 +87,7 @@ export function removeLeftovers(
       services: readServices(composeFiles, { env: project.env, files: disk }),
       code: variablesIn(reading),
       podFiles: podFilesIn(code.filter(({ path }) => !project.deployment.files.includes(path))),
-      moved: [...moved, ...leaving],
+      moved: [],
     },
     texts: {
       mode: 'remove',
@@ -115,17 +118,14 @@ export function removeLeftovers(
 
 /** Returns the entries that changed in Vault after the import, and whose files still have the imported value. */
 export async function supersededEntries(
-  { sources, early, hub, importOptions, asked, teams }: Survey,
+  survey: Survey,
   held: readonly UnmovedEntry[],
   { observer, signal }: OperationOptions,
 ): Promise<ImportedEntry[]> {
   const changed = new Set(held.filter(({ reason }) => reason === 'in-vault').map(caselessKey))
   if (changed.size === 0) return []
-  const readings = sources.readings.map((one) => ({
-    ...one,
-    found: one.found.filter((it) => changed.has(caselessKey(it))),
-  }))
-  const { entries } = selectWith(readings, hub, importOptions, { asked, rules: teams.rules })
+  const { sources, early } = survey
+  const { entries } = selectEntries({ ...survey, readings: sources.readings }, (one) => changed.has(caselessKey(one)))
   const declared = declaredEntries(early.hub)
   const isSaved = await withVault({
     hub: early,
@@ -169,7 +169,7 @@ function byFile(
 }
 
 /**
- * Empties the export files whose entries were imported, and returns the locations of the removed entries. The files are
+ * Removes the imported entries from export files, and returns their locations. The files are
  * not deleted, because scripts may still load them into Airflow.
  */
 function emptyExports(project: Project, opened: OpenedImport, code: readonly CodeFile[]): string[] {
@@ -185,12 +185,27 @@ function emptyExports(project: Project, opened: OpenedImport, code: readonly Cod
     const isWhole = found.every((one) => isMoved(one) || defaults.has(one.origin.where))
     // An export file that the user created for `plenum adopt` can always be emptied, because its values are still in
     // the database.
-    if (!found.every(isFreshExport) && (isOpened || !isWhole)) return []
-    const isDone = project.draft.attempt(path, () =>
-      project.draft.write(path, path.endsWith('.env') ? '' : `{}${lineEndOf(project.draft.read(path))}`),
-    )
-    return isDone ? found.map(({ origin }) => origin.where) : []
+    const isFresh = found.every(isFreshExport)
+    if (isOpened && !isFresh) return []
+    const gone = isFresh || isWhole ? found : found.filter(isMoved)
+    const isDone = project.draft.attempt(path, () => {
+      const text = project.draft.read(path)
+      const empty = path.endsWith('.env') ? '' : `{}${lineEndOf(text)}`
+      project.draft.write(
+        path,
+        gone === found ? empty : gone.reduce((rest, { id }) => withoutEntry(path, rest, id), text),
+      )
+    })
+    return isDone ? gone.map(({ origin }) => origin.where) : []
   })
+}
+
+/** @throws {NotEditable} */
+function withoutEntry(path: string, text: string, id: string): string {
+  const rest = path.endsWith('.env') ? withoutVariables(text, (name) => name === id) : setValue(text, [id], undefined)
+  if (rest === text || (path.endsWith('.json') && parseRecord(rest) === undefined))
+    throw new NotEditable(`cannot remove only ${id} from this file`)
+  return rest
 }
 
 /** Removes imported entries from airflow_settings.yaml, and returns their locations. Pools are not changed. */

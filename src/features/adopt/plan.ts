@@ -7,25 +7,25 @@
  */
 import { acceptedEntries } from './model/accepted.ts'
 import type { Snapshot } from './model/draft.ts'
-import { type UnmovedEntry, movableOf } from './model/movable.ts'
+import { type UnmovedEntry } from './model/movable.ts'
 import { NotWirable } from './model/step.ts'
 import { ServiceUnfit } from './wiring/model/vault-service.ts'
 import { ignoreInBuilds, importVaultCommand } from './wiring/model/wiring.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { caselessKey, type LookupChange, readingCode, storeOf } from '../../sources/clean-up/index.ts'
 import type { NotEditable } from '../../hub/index.ts'
-import type { Container, FoundEntry, ImportedEntry } from '../../sources/read/index.ts'
+import type { ImportedEntry } from '../../sources/read/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { type OpenedImport, variablesIn } from '../import/index.ts'
 import type { ConsentRequest } from '../../core/runtime/consent.ts'
 import { HUB_FILE, type OpenHub } from '../../core/runtime/open-hub.ts'
 import { type AuthMethodProblem, findAuthMethodProblem } from './chart/chart-release.ts'
 import { serviceRefused } from './wiring/choose-vault.ts'
-import { NOTHING_RECOVERED, recoverInClone } from './clone/clone.ts'
+import { recoverInClone } from './clone/recover.ts'
 import { compareLookups } from './compare.ts'
 import { connect, type Connection, type ConnectOptions } from './wiring/connect.ts'
 import { connectChart, withSharing } from './chart/connect-chart.ts'
-import { chooseEntries, type ChosenEntries, namesOf } from './entries.ts'
+import { chooseMovable, namesOf, selectEntries } from './entries.ts'
 import { emptyFreshExports, removeLeftovers, supersededEntries } from './leftovers.ts'
 import { type Process, processesOf } from './processes.ts'
 import type { Project } from './project.ts'
@@ -40,6 +40,7 @@ import { type EnvPlan, NO_ENV_PLAN, planEnv } from './env/move-env.ts'
 import { NO_OPTIONS, type OptionsPlan, planOptions } from './chart/move-options.ts'
 import { updateSamples } from './env/samples.ts'
 import { declare, draftOldValues } from './declare.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
@@ -47,7 +48,7 @@ export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOpti
   readonly removeRows?: boolean | undefined
 }
 
-export interface Planned extends Pick<ChosenEntries, 'edits' | 'moved'> {
+export interface Planned {
   readonly survey: Survey
   readonly project: Project
   /** The draft after Airflow is connected to Vault, and before any value is removed. */
@@ -146,73 +147,41 @@ async function attempt(
     vault: options.overwrite === true ? new Map() : stores.vault,
   })
   const wasWired = before.every(({ readsHub }) => readsHub)
-  const containers = project.containers()
   const takesValues = !skip.includes('secrets')
-  const { movable, held } = choose(survey, before, containers, limits)
+  const { movable, held } = chooseMovable(survey, project, before, limits.kept)
   for (const { where, pattern } of acceptedEntries(survey.examination.silenced, project.settings))
     draft.remarks.push({
       where,
       text: `${pattern} was not moved, because a comment suppresses its \`plenum doctor\` finding`,
     })
 
-  const recovered = takesValues ? await recoverInClone(survey, project, before) : NOTHING_RECOVERED
+  const recovered = takesValues ? await recoverInClone(survey, project, options) : []
   const { release } = survey
   const wires = !skip.includes('wiring') && options.wired !== true
   // A Helm chart is connected to Vault at the end of planning. If an earlier attempt failed to connect it
   // (`limits.refusal`), do not try again.
   const wiresChart = wires && release !== undefined && limits.refusal === undefined
   const first = wires && !wiresChart ? await draftWiring(project, survey, options, limits.refusal) : NOT_WIRED
-  // The wiring may have added the provider to a task's requirements.
-  const code = survey.code.map((file) =>
-    file.path.endsWith('.py') && draft.isChanged(file.path) ? { path: file.path, text: draft.read(file.path) } : file,
-  )
   // Do not assume that a Helm release with Vault settings is already connected. It may inherit those settings from
   // another environment.
   const isWired = first.connection !== undefined || wiresChart || (wasWired && (release === undefined || !wires))
-  const moves = isWired && takesValues && survey.unseen.length === 0
-  const chosen = await chooseEntries(survey, {
-    readings: survey.readings.map((one) => ({
-      ...one,
-      found: one.found.filter((it) => takesValues && movable.has(it)),
-    })),
-    code,
-    containers,
-    moves,
-    without: recovered.moved,
-    processes: before,
-    // Leave DAG code unchanged in a Helm project. git-sync would deploy the edited DAGs before the release is connected
-    // to Vault.
-    editsCode: !skip.includes('code') && release === undefined,
-  })
-  const { edits, moved } = chosen
-  // Only a chart's secrets are copied. Earlier releases also copied those of env files, and declared them.
-  const isDeclared = (id: string): boolean => survey.hub.current?.hub.entries.some((one) => one.id === id) === true
-  const own = chosen.selection.entries.filter(
-    ({ kind, id }) => kind !== 'secret' || (release !== undefined && !wasWired) || isDeclared(id),
-  )
-  const distinct = [...new Map([...recovered.entries, ...own].map((one) => [`${one.kind}:${one.id}`, one])).values()]
-  const imported = release === undefined ? distinct : withSharing(project, survey, distinct)
+  const moves = isWired && takesValues
+  const selection = selectEntries(survey, (one) => takesValues && movable.has(one))
+  const imported = toImport(project, survey, { recovered, own: selection.entries, wasWired })
   const objects = imported.filter(({ kind }) => kind !== 'secret')
+  const delivery = { isConnected: first.connection !== undefined, writesEnvFiles: first.connection?.writesEnvFiles }
   const env = moves
-    ? planEnv(
-        project,
-        survey,
-        { chosen, entries: objects, held, refused: limits.refused },
-        { ...options, isConnected: first.connection !== undefined, writesEnvFiles: first.connection?.writesEnvFiles },
-      )
+    ? planEnv(project, survey, { ...options, ...delivery, entries: objects, held, refused: limits.refused })
     : NO_ENV_PLAN
   const ofChart = wiresChart && moves ? planOptions(project, survey, options) : NO_OPTIONS
   const entries = withSecrets(imported, [...env.entries, ...ofChart.entries])
   const wired = draft.snapshot()
-  project.takeCode(code, edits)
-  for (const { path, line, why } of edits.left)
-    draft.remarks.push({ where: `${path}:${line}`, text: why, isDetail: true })
   const opened: OpenedImport = {
     ...survey.sources,
     readings: survey.readings,
     hub: survey.hub,
     history: new Map(),
-    selection: { ...chosen.selection, entries },
+    selection: { ...selection, entries },
     dags: () => [],
   }
 
@@ -227,19 +196,16 @@ async function attempt(
     entries,
     missing,
     wires,
+    record: env.record,
     moves: [...env.moves, ...ofChart.moves],
   })
   if (declared.hub.target.kind === 'service') draftShapes(project, declared.hub, vault)
   const removes = moves && (release === undefined || options.removeOld === true)
   if (moves && !removes) emptyFreshExports(project, opened)
   const superseded = removes && release !== undefined ? await supersededEntries(survey, held, options) : []
+  const leaving = [...env.moves.map(({ name }) => name), ...env.sources]
   const copies = removes
-    ? removeLeftovers(project, opened, declared.hub, {
-        ...chosen,
-        superseded,
-        moved: [...moved, ...recovered.moved],
-        leaving: env.moves.map(({ name }) => name),
-      })
+    ? removeLeftovers(project, opened, declared.hub, { code: survey.code, superseded, leaving })
     : []
   const failed = env.remove()
   updateSamples(project, wired)
@@ -256,13 +222,12 @@ async function attempt(
     draftOldValues(project, declared.hub, { ...options, isMoving })
   const probeConsent =
     connection && draftLocation(project, declared.hub, { environment: connection.environment, wasWired }, options)
-  const isContext = containers.some(({ build }) => build?.context === project.folder)
+  const isContext = project.containers().some(({ build }) => build?.context === project.folder)
   ignoreInBuilds(draft, projectFiles(project.folder, project.env.all()).paths, isContext)
 
   const after = processesOf(project, storesAfter)
   const { compared, changes } = compareLookups(survey, {
     entries,
-    edits,
     before,
     after: withDelivered(before, after, env.moves),
   })
@@ -284,8 +249,6 @@ async function attempt(
     held: held.filter((one) => !superseded.some((other) => caselessKey(other) === caselessKey(one))),
     options: ofChart,
     copies,
-    edits,
-    moved,
     undefinedIds: missing,
     env,
     hub: declared.hub,
@@ -294,16 +257,40 @@ async function attempt(
     // `--undo` reverts them too.
     opened: { ...opened, hub: { ...opened.hub, declaring: () => ({ ...declared, changed: [] }) } },
   }
-  // An entry whose variable is still read must not have a second value in Vault.
-  const read = variablesIn(readingCode(chosen.code))
-  const direct = objects.flatMap((entry) =>
-    namesOf(entry).flatMap((id): LookupChange | [] =>
-      moves && release === undefined && read.has(id) && !isDeclared(entry.id)
-        ? { kind: 'environment', id, change: 'lost', text: `${read.get(id)} reads ${id}` }
-        : [],
-    ),
-  )
+  const direct = moves ? neededAsVariables(survey, objects, env) : []
   return { planned, changes: [...changes, ...direct], failed }
+}
+
+const isDeclared = ({ hub }: Survey, id: string): boolean =>
+  hub.current?.hub.entries.some((one) => one.id === id) === true
+
+function toImport(
+  project: Project,
+  survey: Survey,
+  { recovered, own, wasWired }: Record<'recovered' | 'own', readonly ImportedEntry[]> & { readonly wasWired: boolean },
+): readonly ImportedEntry[] {
+  const isChart = survey.release !== undefined
+  // Only a chart's secrets are copied. Earlier releases also copied those of env files, and declared them.
+  const wanted = own.filter(({ kind, id }) => kind !== 'secret' || (isChart && !wasWired) || isDeclared(survey, id))
+  const distinct = [...new Map([...recovered, ...wanted].map((one) => [`${one.kind}:${one.id}`, one])).values()]
+  return isChart ? withSharing(project, survey, distinct) : distinct
+}
+
+/** Returns the AIRFLOW_CONN_ and AIRFLOW_VAR_ variables that must remain variables, and so get no entry of their own. */
+function neededAsVariables(survey: Survey, entries: readonly ImportedEntry[], { held }: EnvPlan): LookupChange[] {
+  const read = variablesIn(survey.release === undefined ? readingCode(survey.code) : [])
+  const [unseen] = survey.unseen
+  return entries.flatMap((entry) =>
+    namesOf(entry).flatMap((id): LookupChange | [] => {
+      const inCode = read.has(id)
+        ? `${read.get(id)} reads ${id}`
+        : unseen && `Plenum cannot read ${unseen}, which may need ${id}`
+      const text = held.find(({ name }) => name === id)?.why ?? (isDeclared(survey, entry.id) ? undefined : inCode)
+      return text === undefined || objectOfName(id) === undefined
+        ? []
+        : { kind: 'environment', id, change: 'lost', text }
+    }),
+  )
 }
 
 /** A clone may get some fields of a secret from git history, and others from its own files. */
@@ -346,41 +333,4 @@ function outcomeOf(result: Connection | NotEditable): Wired {
   return result instanceof Error
     ? { connection: undefined, refusal: result }
     : { connection: result, refusal: undefined }
-}
-
-function choose(
-  { readings, facts, database, code, early, asked }: Survey,
-  processes: readonly Process[],
-  containers: readonly Container[],
-  { kept }: Limits,
-): { movable: Set<FoundEntry>; held: UnmovedEntry[] } {
-  const found = readings.flatMap((one) => one.found)
-  const scripts = [...readingCode(code), ...containers.map(({ name, command }) => ({ path: name, text: command }))]
-  const isUnchecked = (one: FoundEntry): boolean =>
-    database.state === 'unread' && one.origin.source === 'airflow-export'
-  const isInShell = (name: string): boolean => Boolean(early.env.get(name))
-  const declared = new Map(early.hub.entries.map((one) => [caselessKey(one), one.id]))
-  const declaredId = (one: FoundEntry): string | undefined =>
-    one.environmentName === undefined ? undefined : declared.get(caselessKey(one))
-  const newSpellings = (one: FoundEntry): string[] =>
-    one.environmentName === undefined || declared.has(caselessKey(one))
-      ? []
-      : [...(asked.get(one.id.toUpperCase())?.keys() ?? [])]
-  const today = { processes, uses: facts.dags.uses, scripts, isInShell, isUnchecked, newSpellings, declaredId }
-  const { movable, held } = movableOf(found, today)
-  for (const { kind, id, text } of kept) {
-    const own = found.filter((one) =>
-      kind === 'environment'
-        ? [one.id, one.environmentName].includes(id)
-        : caselessKey(one) === caselessKey({ kind, id }),
-    )
-    const [first] = own.filter((one) => movable.delete(one))
-    if (first === undefined) continue
-    const why =
-      kind === 'environment'
-        ? ({ reason: 'environment', text: 'code reads the value directly from an environment variable' } as const)
-        : ({ reason: 'differs', text } as const)
-    held.push({ kind, id, where: first.origin.where, ...why })
-  }
-  return { movable, held }
 }

@@ -19,12 +19,13 @@ import { decodeText, encodeLike } from '../../base/text/index.ts'
 import { projectFiles } from '../doctor/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { diskFilesWith, filesOfFolder } from '../import/index.ts'
-import type { EnvironmentOptions } from '../../core/runtime/open-hub.ts'
+import { type EnvironmentOptions, HUB_FILE } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
 import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
 import { append } from '../../base/collections/groups.ts'
 import { isKeyFile } from './model/file-secrets.ts'
+import { type MoveRecord, readMoveRecord } from './model/move-record.ts'
 
 /** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
@@ -183,7 +184,7 @@ export class Project {
   }
 
   /** Applies the edits of `code` to the draft. */
-  takeCode(code: readonly CodeFile[], { files, made, needs }: CodeEdits): void {
+  takeCode(code: readonly CodeFile[], { files, names }: CodeEdits): void {
     const before = new Map(code.map(({ path, text }) => [path, text]))
     for (const { path, text } of files) {
       this.draft.attempt(path, () => {
@@ -192,15 +193,11 @@ export class Project {
         this.draft.write(path, text)
       })
     }
-    this.#names.push(
-      ...made.flatMap(({ name }) =>
-        name === undefined ? [] : [name, name.replace('AIRFLOW_CONN_', '').toLowerCase()],
-      ),
-      ...needs.flatMap((need) => [
-        need.id,
-        ...(need.kind === 'connection' ? need.fields.map(({ field }) => field.replace('extra.', '')) : []),
-      ]),
-    )
+    this.#names.push(...names.flatMap((name) => [name, name.replace('AIRFLOW_CONN_', '').toLowerCase()]))
+  }
+
+  moveRecord(): MoveRecord {
+    return readMoveRecord(decodeText(this.originalFile(HUB_FILE)).text)
   }
 
   /** Tells `--undo` which entry has the current value of a variable that leaves this file. */

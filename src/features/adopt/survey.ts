@@ -219,6 +219,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
   })
   if (options.teams !== undefined && teams.rules.projects.length < 2)
     throw usageError('--teams requires at least two teams', "put each team's DAGs in dags/TEAM, or omit --teams")
+  const textAt = (file: string): CodeFile => {
+    const path = project.pathOf(file)
+    return { path, text: decodeLossy(project.originalFile(path)) }
+  }
   return {
     open,
     examination,
@@ -246,9 +250,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
     secrets: secretsInFiles({
       facts,
       code: own,
-      starters: (project.composeFiles() ?? [])
-        .map((file) => project.pathOf(file))
-        .map((one) => ({ path: one, text: decodeLossy(project.originalFile(one)) })),
+      starters: (project.composeFiles() ?? []).map(textAt),
+      envFiles: [...new Set(project.containers().flatMap(({ envFiles }) => envFiles))].map(textAt),
       entries: sources.readings.flatMap(({ found: listed }) =>
         listed.flatMap((one) => {
           const { place } = one.origin

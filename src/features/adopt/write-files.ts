@@ -45,8 +45,8 @@ export function requireAdoptionAccess(
 
 export interface WriteSteps {
   readonly fillVault: () => Promise<void>
-  /** Runs when Airflow is connected to Vault and the values are still in the files. An error reverts all edits. */
-  readonly check: (() => Promise<void>) | undefined
+  /** Runs when Airflow is connected to Vault, and again when the values have left. An error reverts all edits. */
+  readonly check: ((stage: 'wired' | 'removed') => Promise<void>) | undefined
 }
 
 /** Fills Vault, then writes the edits. @throws {CommandError | FinishError | VaultError} */
@@ -71,8 +71,9 @@ export async function writeAdoption(
     planned.connection?.write()
     journal.write([...hubFiles, ...wiring])
     // Without a check, the writes are synchronous, so Ctrl-C takes effect only after the last file.
-    if (check !== undefined) await check()
+    if (check !== undefined) await check('wired')
     journal.write(removals)
+    await check?.('removed')
   } catch (error) {
     journal.rollBack(error)
     await removeUndoRecords(planned, ids, options)

@@ -5,7 +5,7 @@ import { undoAdoption } from '../undo/undo.ts'
 import type { Observer } from '../../../core/runtime/observer.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { ask, showProposal } from './prompts.ts'
-import { showSecrets, showSummary, showVerdict } from './output.ts'
+import { showReaders, showSecrets, showSummary, showVerdict } from './output.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import { showingPlans } from '../../../terminal/plan-output.ts'
@@ -29,9 +29,10 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
       show(proposal) {
         const { oldRows = [] } = proposal
         if (oldRows.length > 0) screen.print(visible(`Rows to delete from Airflow's database: ${oldRows.join(', ')}`))
-        if (all || dryRun) return showProposal(proposal, screen, true)
-        hidden = proposal
-        showSummary(proposal, screen)
+        hidden = all || dryRun ? undefined : proposal
+        if (hidden === undefined) showProposal(proposal, screen, true)
+        else showSummary(proposal, screen)
+        showReaders(proposal, screen)
       },
       mayRun: (setting) => may(`Run the command in ${visible(setting)} to read Airflow's database?`),
       approveRows: async (ids) =>
@@ -58,7 +59,7 @@ export async function adoptCommand(given: string | undefined, options: AdoptFlag
   if (adoption.setupScript !== undefined) screen.print(adoption.setupScript)
   screen.say(`\n${results(adoption).join('\n')}`)
   showVerdict(adoption, screen, all)
-  showSecrets(adoption, screen)
+  showSecrets(adoption, screen, all || dryRun)
   return status === 'planned' ? 3 : adopted ? 0 : 1
 }
 

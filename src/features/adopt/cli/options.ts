@@ -43,7 +43,10 @@ export const ADOPT_OPTIONS = {
     help: "Airflow already uses this hub's Vault: leave its settings unchanged",
     conflicts: ['vault', 'listen'],
   },
-  '--except <pattern>': { help: 'do not move entries whose IDs match this pattern', repeat: true },
+  '--except <pattern>': {
+    help: 'keep the entries, variables or key files that match this pattern in place',
+    repeat: true,
+  },
   '--prefer <source>': 'the source to use when two sources have different values',
   '--overwrite': "overwrite values in Vault that differ from the project's",
   '--remove-rows':

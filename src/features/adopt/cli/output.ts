@@ -2,10 +2,11 @@
 import { someOf, type Step } from '../model/step.ts'
 import type { Adoption, Proposal } from '../adopt.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { plural } from '../../../base/text/plural.ts'
+import { abridged, plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { table } from '../../../base/text/table.ts'
 import { append, groupBy } from '../../../base/collections/groups.ts'
+import type { StayedSecret } from '../summary/model/secret-count.ts'
 
 /** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
@@ -80,20 +81,39 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
   screen.sayAlways(`\n${bold(title)}\n${list(left, (index) => `${index + 1}.`)}`)
 }
 
-/** The last lines of an adoption. Every secret that stays is named. */
-export function showSecrets({ secrets, status }: Adoption, screen: Screen): void {
+/** Comes before the question, so that the user can still keep a secret in place. */
+export function showReaders({ readers = [] }: Proposal, screen: Screen): void {
+  if (readers.length === 0) return
+  const rows = readers.map(({ path, command }) => ['', path, command ?? '(no command gives it the values)'])
+  const heading = 'These name a secret that moves, or load its env file. Outside the containers, run them like this:'
+  screen.say(visibleLines([heading, ...table(rows), 'To keep a secret where it is, pass --except NAME.']))
+}
+
+/** The last lines of an adoption. */
+export function showSecrets({ secrets, status }: Adoption, screen: Screen, all: boolean): void {
   if (secrets === undefined || secrets.total === 0) return
-  const { total, moved, stayed, rotate } = secrets
+  const { total, outside, moved, stayed, rotate } = secrets
   const verb = status === 'planned' ? 'would leave' : 'left'
-  const count = `${moved.length} of ${plural(total, 'secret', 'secrets')} ${verb} your files`
-  const groups = [...groupBy(stayed, ({ why, todo }) => `${why}: ${todo}`)].flatMap(([text, all]) => [
-    `  - ${all.map(({ name, where }) => `${name} (${someOf(where)})`).join(', ')}`,
-    `    ${screen.calls(text)}`,
-  ])
-  const headline = screen.stderrPaint.bold(`${count}.${stayed.length > 0 ? ' Still in a file:' : ''}`)
-  const exposed =
-    rotate.length === 0 ? [] : [`Rotate these secrets, because git history has them: ${rotate.join(', ')}.`]
-  screen.say(['', headline, ...[...groups, ...exposed].map((line) => visible(line))].join('\n'))
+  const list = (names: readonly string[]): string =>
+    all ? [...new Set(names)].join(', ') : abridged([...new Set(names)], 3)
+  const explained = (some: readonly StayedSecret[]): string[] =>
+    [...groupBy(some, ({ why, todo }) => [why, todo].filter(Boolean).join('; '))].map(([reason, group]) => {
+      const names = list(group.map(({ name, where }) => `${name} (${list(where)})`))
+      return `  - ${names}${reason && `: ${screen.calls(reason)}`}`
+    })
+  const [local, others] = [stayed.filter(({ isLocal }) => isLocal), stayed.filter(({ isLocal }) => !isLocal)]
+  const count = `${outside.moved} of ${plural(outside.total, 'secret', 'secrets')} for outside systems ${verb} your files.`
+  const lines = capped(explained(others), all, 4)
+  if (outside.inPrivateFiles > 0)
+    lines.push(`Other containers get ${outside.inPrivateFiles} of them through private env files outside the project.`)
+  if (total > outside.total)
+    lines.push(
+      `${moved.length - outside.moved} of ${plural(total - outside.total, 'local or stock password', 'local or stock passwords')} ${verb}.${all || local.length === 0 ? '' : ' --dry-run lists the others.'}`,
+      ...(all ? explained(local) : []),
+    )
+  if (rotate.length > 0) lines.push(`Rotate these secrets, because git history has them: ${rotate.join(', ')}.`)
+  const headline = screen.stderrPaint.bold(`${count}${others.length > 0 ? ' Still in a file:' : ''}`)
+  screen.say(['', headline, ...lines.map((line) => visible(line))].join('\n'))
 }
 
 function visibleLines(lines: readonly string[]): string {

@@ -16,6 +16,7 @@ import type { Project } from '../project.ts'
 import { writeFiles } from '../journal.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
+import { parseEnvFile } from '../../../sources/read/compose/env-file.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -27,27 +28,25 @@ export function processVariables(env: EnvSource): Variables {
 }
 
 /** Skips empty values, as in a copied `.env.example`, and values that are not valid UTF-8. */
-export function fileVariables(file: TextFile, env: EnvSource): EnvFile {
+export function fileVariables(file: TextFile, env: EnvSource, isForCompose = false): EnvFile {
   const { text, badLines } = decodeText(file)
-  const usable = [...parseDotenv(text, env).values].filter(
-    ([, { value, line, lastLine, references }]) =>
-      value.reveal() !== '' &&
-      references.every(({ from }) => from !== 'nowhere') &&
-      !badLines.some((bad) => bad >= line && bad <= lastLine),
+  const complete = isForCompose
+    ? [...parseEnvFile(text, (name) => env.get(name)).values].filter(([, { hasUnset }]) => !hasUnset)
+    : [...parseDotenv(text, env).values].filter(([, { references }]) =>
+        references.every(({ from }) => from !== 'nowhere'),
+      )
+  const usable = complete.filter(
+    ([, { value, line, lastLine }]) => value.reveal() !== '' && !badLines.some((bad) => bad >= line && bad <= lastLine),
   )
   const values = new Map(usable.map(([name, { value }]) => [name, value]))
   return { where: shown(file.path), names: [...values.keys()], get: (name) => values.get(name) }
 }
 
-/** Returns the env files of Airflow's containers and `.env`, in order of precedence. */
-export function envFilesOf(project: Project): EnvFile[] {
-  const paths = [
-    ...project.airflow().flatMap(({ envFiles }) => envFiles.toReversed()),
-    project.at(project.draft.dotenv),
-  ]
-  return [...new Set(paths)]
-    .flatMap((path) => diskFilesWith(new Map()).read(path) ?? [])
-    .map((file) => fileVariables(file, project.env))
+/** Returns the env files of the services and `.env`, in order of precedence. */
+export function envFilesOf(project: Project, services: readonly Container[] = project.airflow()): EnvFile[] {
+  const paths = [...services.flatMap(({ envFiles }) => envFiles.toReversed()), project.at(project.draft.dotenv)]
+  const files = [...new Set(paths)].flatMap((path) => diskFilesWith(new Map()).read(path) ?? [])
+  return files.map((file) => fileVariables(file, project.env, project.hasContainers))
 }
 
 /** Writes the drafted `.env`, or an empty one if a service loads it. Returns the files that change. */
@@ -121,13 +120,13 @@ export function warnOfFallbacks(
   )
   const listed = hub.hub.entries
     .filter(({ kind, id }) => !missing.has(`${kind}:${id}`))
-    .flatMap((entry) => variablesOf(hub.hub, entry))
+    .flatMap((entry) => variablesOf(hub.hub, entry).filter(({ isFile }) => !isFile))
   const isServed = (service: Container, name: string): boolean =>
     listed.some((one) => one.name === name && (service.isAirflow ? isForAirflow(one) : one.to?.includes(service.name)))
   const all = project.containers()
   const others = all.filter(({ isAirflow }) => !isAirflow)
   const needed = new Set(others.flatMap(({ takes }) => [...takes.values()].flat()))
-  for (const { where, get } of envFilesOf(project)) {
+  for (const { where, get } of envFilesOf(project, all)) {
     const copies = [...new Set(listed.map(({ name }) => name))].filter(
       (name) => get(name) !== undefined && !needed.has(name),
     )

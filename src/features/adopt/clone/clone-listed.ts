@@ -17,8 +17,9 @@ import { newKey } from '../fix/safe-edits.ts'
 import type { EnvVar } from '../../../hub/hub.ts'
 import { TO_AIRFLOW, isForAirflow } from '../../../hub/env-vars.ts'
 import { recipientsOf } from '../env/model/env-moves.ts'
+import { filesBeforeAdoption, HISTORY } from './history.ts'
+import { isInside } from '../../../base/system/programs.ts'
 
-const HISTORY = 'the last git commit before `plenum adopt` ran'
 const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 
 const NEW_KEYS: Variables = {
@@ -28,7 +29,7 @@ const NEW_KEYS: Variables = {
 
 /** Returns what each service got from the `old` files, with this clone's `.env`, and then new keys for Airflow itself. */
 export function earlierVariables(project: Project, old: ReadonlyMap<string, TextFile>): Variables[] {
-  const configs = [...old.values()].filter(({ shown }) => formatOf(shown) === 'cfg')
+  const configs = [...old.values()].filter(({ shown }) => formatOf(shown) === (project.hasContainers ? 'cfg' : 'env'))
   const containers = project.containers(old)
   const values = new Map([
     ...configs.flatMap((file) => settingsInText(file.shown, decodeLossy(file))),
@@ -47,7 +48,15 @@ export function earlierVariables(project: Project, old: ReadonlyMap<string, Text
       get: (name) => usable(name, environment.get(name)?.reveal()),
     }),
   )
+  const [record, deleted] = [project.moveRecord(), filesBeforeAdoption(project, 'D')]
+  const keyFile = (name: string, read: (path: string) => TextFile | undefined) => {
+    const file = record.get(name)?.includes('$') === false ? read(project.at(record.get(name) ?? '')) : undefined
+    // The record is text from git, so it must not name a file outside the project.
+    return file && isInside(project.folder, file.path) ? sensitive(decodeLossy(file)) : undefined
+  }
   return [
+    { where: 'its key file', get: (name) => keyFile(name, (path) => diskFilesWith(new Map()).read(path)) },
+    { where: HISTORY, get: (name) => keyFile(name, (path) => deleted.get(path)) },
     { recipient: TO_AIRFLOW, where: HISTORY, get: (name) => usable(name, values.get(name)) },
     ...ofServices,
     NEW_KEYS,
@@ -100,6 +109,8 @@ function keyFileAt(project: Project, given: string): string | undefined {
   const alike = paths.filter((path) => posix.basename(path) === posix.basename(given))
   return [given, ...(alike.length === 1 ? alike : [])]
     .flatMap((path) => diskFilesWith(new Map()).read(project.at(path)) ?? [])
-    .map((file) => decodeLossy(file))
-    .find((text) => isKeyFile('key.json', text))
+    .flatMap((file) =>
+      isKeyFile(file.path, decodeLossy(file)) || isKeyFile('key.json', decodeLossy(file)) ? decodeLossy(file) : [],
+    )
+    .at(0)
 }

@@ -1,8 +1,7 @@
 /**
- * The first half of `plenum up` with `vault: service`: gives a clone the values and files that git does not have.
+ * The first half of `plenum up` with a Vault on this machine: gives a clone the values and files that git does not have.
  *
- * Invariant: only an entry that never had a value in this store is filled, or a missing field under `env_vars`. If the folder has lost a store, `.env` and
- * git history are not used, because the lost values may have been newer.
+ * Invariant: only an entry that never had a value in this store is filled, or a missing field under `env_vars`.
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -11,15 +10,14 @@ import { mapBounded } from '../../../base/concurrency/index.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { withLease } from '../../../core/lease/lease.ts'
 import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
-import { type Observer, type OperationOptions, silent, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub, reopenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
+import { commandLineFor, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { versionOf } from '../../../core/entries/entry.ts'
 import { readInventory } from '../../../core/entries/inventory.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
-import type { ImportedEntry } from '../../../sources/read/index.ts'
-import { diskFilesWith, readLocalSources } from '../../import/index.ts'
+import { diskFilesWith } from '../../import/index.ts'
 import { promote } from '../../promote/index.ts'
 import {
   containerVariables,
@@ -27,23 +25,22 @@ import {
   envFilesOf,
   fileVariables,
   isEnvCopy,
-  processVariables,
   unsetForCompose,
   warnOfFallbacks,
   warnOfOwnVariables,
   writeDotenv,
 } from './clone-files.ts'
-import { filesBeforeAdoption, rebuildEntries } from './clone.ts'
+import { filesBeforeAdoption } from './history.ts'
+import { findValues, ownVariables, suppliedVariables } from './find-values.ts'
 import { createMissing, type StoreSession } from './create-missing.ts'
 import { readSavedKeys, restoreKeys, saveKeys } from './dotenv-keys.ts'
-import { givenValue, type Held, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
+import { type Held, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
 import { someOf } from '../model/step.ts'
 import { copyOldStore, retireOldStore } from '../upgrade/move-store.ts'
-import { findUnmoved, hadOtherStore, projectOf, readOldStore } from '../upgrade/old-store.ts'
-import { processesOf } from '../processes.ts'
+import { findUnmoved, projectOf, readOldStore } from '../upgrade/old-store.ts'
 import type { Project } from '../project.ts'
-import { readEntryOrNothing, surveyProject } from '../survey.ts'
-import { earlierVariables, lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
+import { readEntryOrNothing } from '../survey.ts'
+import { lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -73,11 +70,6 @@ export interface FilledClone {
   readonly files: readonly string[]
 }
 
-interface Found {
-  readonly entry: ImportedEntry
-  readonly from: string
-}
-
 const addressOf = ({ kind, id }: Pick<DeclaredEntry, 'kind' | 'id'>): string => `${kind}:${id}`
 
 /** @throws {CommandError | VaultError} */
@@ -103,7 +95,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     files: await supplyKeys(session, project, dryRun),
     ...(await readExternal(session)),
   }))
-  const supplied = [source.file ?? [], processVariables(hub.env), envFilesOf(project)].flat()
+  const supplied = suppliedVariables(project, source.file, envFilesOf(project))
   for (const text of unusedValues(
     held.filter(({ entry }) => !entry.envVars?.some(({ isFile }) => isFile)),
     hub.hub.entries,
@@ -128,9 +120,11 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   }
   if (source.hub !== undefined && left().length > 0)
     filled.push(...(await promoteMissing(source.hub, hub, left(), options)))
+  const partial = held.filter(({ entry, data }) => lackingVariables(hub.hub, entry, data).length > 0)
+  const own = partial.length === 0 ? [] : suppliedVariables(project, source.file, ownVariables(project))
   const found = [
     ...(await findValues(hub, project, left(), { ...options, file: source.file })),
-    ...held.flatMap(({ entry, data }) => listedSecret(project, hub.hub, entry, supplied, data) ?? []),
+    ...partial.flatMap(({ entry, data }) => listedSecret(project, hub.hub, entry, own, data) ?? []),
   ]
   const entries = found.map(({ entry }) => entry)
   const refused =
@@ -177,7 +171,7 @@ function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; fi
 /** Moves this machine's own old store, after a teammate has moved the project to the service. */
 async function carryOver(hub: OpenHub, project: Project, options: FillOptions): Promise<FilledEntry[]> {
   const { observer, dryRun } = options
-  const from = findUnmoved(hub, project)
+  const from = hub.target.kind === 'service' ? findUnmoved(hub, project) : undefined
   if (from === undefined) return []
   const old = await readOldStore(hub, { ...options, from }).catch((error: unknown) => {
     if (!(error instanceof CommandError) || error.code !== 'store-vanished') throw error
@@ -254,95 +248,6 @@ async function promoteMissing(
   return plan.steps
     .filter(({ action }) => action === 'create')
     .map((step) => ({ address: addressOf(step), from: `environment ${from.environment}` }))
-}
-
-async function findValues(
-  hub: OpenHub,
-  project: Project,
-  wanted: readonly DeclaredEntry[],
-  options: OperationOptions & { readonly file: EnvFile | undefined },
-): Promise<Found[]> {
-  if (wanted.length === 0) return []
-  const { file, observer } = options
-  const isLost = hadOtherStore(hub, project)
-  const sources = [file ?? [], processVariables(hub.env), isLost ? [] : envFilesOf(project)].flat()
-  const found: Found[] = []
-  const rest: DeclaredEntry[] = []
-  let earlier: Variables[] | undefined = isLost ? [] : undefined
-  for (const entry of wanted) {
-    if (entry.kind === 'secret' && variablesOf(hub.hub, entry).length > 0) {
-      earlier ??= earlierVariables(project, filesBeforeAdoption(project))
-      const listed = listedSecret(project, hub.hub, entry, [...sources, ...earlier])
-      if (listed === undefined) rest.push(entry)
-      else found.push(listed)
-      continue
-    }
-    const given = givenValue(
-      entry,
-      hub.hub.entries,
-      isEnvCopy(entry) ? [...sources, ...containerVariables(project)] : sources,
-    )
-    if (given === undefined) rest.push(entry)
-    else if ('problem' in given) warn(observer, given.problem)
-    else found.push(given)
-  }
-  if (rest.length === 0) return found
-  if (!isLost) return [...found, ...(await fromHistory(hub, project, rest, options))]
-  warn(
-    observer,
-    'this folder had another store, so the older values in .env and in git history were not used',
-    'restore a backup, or pass `--from .env` if that file is current',
-  )
-  return found
-}
-
-/** Builds entries from the files before the adoption, such as a URI in the compose file that contains `${PASSWORD}`. */
-async function fromHistory(
-  hub: OpenHub,
-  project: Project,
-  wanted: readonly DeclaredEntry[],
-  { file, observer, signal }: OperationOptions & { readonly file: EnvFile | undefined },
-): Promise<Found[]> {
-  const old = filesBeforeAdoption(project)
-  if (old.size === 0 || !project.hasContainers) return []
-  // Only the old files see the variables of `--from FILE`.
-  const variables = Object.fromEntries((file?.names ?? []).map((name) => [name, file?.get(name)?.reveal()]))
-  const { environment, consent } = hub
-  const options = {
-    environment,
-    consent,
-    processEnv: hub.env.all(),
-    skip: ['database'] as const,
-    observer: silent,
-    signal,
-    mayRun: async () => false,
-  }
-  const survey = await surveyProject(project.folder, project.deployment, options)
-  const withFile = { ...survey.importOptions, processEnv: { ...options.processEnv, ...variables } }
-  const sources = await readLocalSources('folder', [project.at(project.deployment.home)], withFile, signal)
-  const rebuilt = await rebuildEntries({ ...survey, sources }, project, {
-    wanted,
-    old,
-    processes: processesOf(project, survey.stores),
-    env: envSourceOf(withFile),
-  })
-  if (rebuilt.fromGit.length > 0)
-    observer.tell({
-      kind: 'warning',
-      code: 'clone-old-value',
-      text: `${rebuilt.fromGit.join(', ')}: taken in whole or in part from the last git commit before \`plenum adopt\` ran`,
-      hint: 'if a teammate has changed a value since then, enter the current one with `plenum set`',
-      isUrgent: true,
-    })
-  return rebuilt.entries.map((entry) => {
-    const places = [
-      ...(rebuilt.fromGit.includes(entry.id) ? ["git history (with this clone's variables)"] : []),
-      ...entry.origins.map(({ place, where }) =>
-        place.kind === 'lines' ? `${place.name} in ${shown(place.file)}` : where,
-      ),
-    ]
-    return { entry, from: [...new Set(places)].join(', ') }
-  })
 }
 
 function describeMissing(

@@ -12,17 +12,18 @@ import { isMapping } from '../../../hub/value.ts'
 import { passthroughNames } from '../../../sources/clean-up/compose-names.ts'
 import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
 import { withoutComments } from '../../../sources/clean-up/index.ts'
-import type { Container } from '../../../sources/read/index.ts'
-import type { EnvReaders } from './env-readers.ts'
+import { type Container, decodeText } from '../../../sources/read/index.ts'
 import { environmentOf, setEnvironment, textOf } from '../model/compose.ts'
 import { listItem, type PlacedMove } from './model/env-entries.ts'
 import { withoutVariables } from './model/env-lines.ts'
-import { type EnvMove } from './model/env-moves.ts'
-import { setSetting } from '../model/settings.ts'
+import { type EnvMove, isReader } from './model/env-moves.ts'
+import { formatOf, setSetting } from '../model/settings.ts'
 import { SharedYaml } from '../model/shared-yaml.ts'
 import { KWARGS } from '../wiring/model/wiring.ts'
 import type { Project } from '../project.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
+import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
+import { isStock, secretParts } from '../model/file-secrets.ts'
 
 export const composeFilesOf = ({ deployment, hasContainers }: Project): string[] =>
   hasContainers ? [...deployment.files, ...(deployment.included ?? [])] : []
@@ -53,7 +54,7 @@ export function wireMoves(
       const old = service.environment.get(SKIP_VARIABLE)?.reveal() ?? ''
       const lacking = [
         ...(old === '*' ? listed : old.split(',').filter(Boolean)),
-        ...variables.flatMap(({ name, readers, isListed }) => (isListed || readers.includes(service.name) ? [] : name)),
+        ...variables.flatMap((move) => (move.isListed || isReader(move, service.name) ? [] : move.name)),
       ]
       const isAll = [...listed, ...variables.map(({ name }) => name)].every((name) => lacking.includes(name))
       return [service.name, isAll ? '*' : lacking.join() || undefined]
@@ -118,36 +119,33 @@ function setForServices(
 function requireSame(
   project: Project,
   before: readonly Container[],
-  mayChange: (container: Container, name: string, now: string | undefined) => boolean,
+  mayChange: (container: Container, name: string) => boolean,
 ): void {
   const after = new Map(project.containers().map(({ name, environment }) => [name, environment]))
   for (const container of before) {
     const now = after.get(container.name)
     for (const name of new Set([...container.environment.keys(), ...(now?.keys() ?? [])])) {
       const value = now?.get(name)?.reveal()
-      if (value !== container.environment.get(name)?.reveal() && !mayChange(container, name, value))
+      if (value !== container.environment.get(name)?.reveal() && !mayChange(container, name))
         throw new NotEditable(`the edit would change ${name} in the service ${container.name}`)
     }
   }
 }
 
 /** Removes the variables from the files that set them, and deletes their key files. @throws {NotEditable} */
-export function removeMoves(
-  project: Project,
-  { envFiles, containers, configs, needed }: EnvReaders,
-  moves: readonly EnvMove[],
-): void {
+export function removeMoves(project: Project, all: readonly EnvMove[]): void {
   const { draft } = project
-  const [before, services] = [project.containers(), [...project.airflow(), ...containers]]
-  const namesFor = (service: string): string[] => {
-    const isAirflow = services.some((one) => one.name === service && one.isAirflow)
-    return moves.flatMap((move) => ((isAirflow ? isForAirflow(move) : move.to?.includes(service)) ? move.name : []))
-  }
-  const names = new Set(moves.map(({ name }) => name))
-  const keyFiles = moves.flatMap(({ keyFile }) => keyFile ?? [])
+  const before = project.containers()
+  // Another container may share the path of a key file without having the file. Airflow's module replaces that path.
+  const moves = all.filter(
+    (move) =>
+      move.keyFile === undefined || before.every((one) => isReader(move, one.name) || !one.environment.has(move.name)),
+  )
+  const namesFor = (service: string): string[] => moves.flatMap((move) => (isReader(move, service) ? move.name : []))
+  const keyFiles = all.flatMap(({ keyFile }) => keyFile ?? [])
   for (const path of composeFilesOf(project)) {
     const yaml = new SharedYaml(draft.read(path))
-    for (const { name: service, mounts, isAirflow } of services) {
+    for (const { name: service, mounts, isAirflow } of before) {
       for (const name of namesFor(service))
         if (environmentOf(yaml, service).has(name)) setEnvironment(yaml, service, name, undefined)
       const gone = mounts.flatMap(({ source, target }) =>
@@ -159,61 +157,60 @@ export function removeMoves(
     }
     draft.write(path, yaml.text)
   }
-  const removeFrom = (path: string, gone: readonly string[]): void =>
-    draft.write(
-      path,
-      withoutVariables(draft.read(path), (name) => gone.includes(name)),
-    )
-  const ofAirflow = moves.filter(isForAirflow).map(({ name }) => name)
-  for (const path of envFiles) removeFrom(path, ofAirflow)
-  for (const one of containers) for (const file of one.envFiles) removeFrom(project.pathOf(file), namesFor(one.name))
-  for (const path of configs)
-    for (const { name, option } of moves) if (option !== undefined) setSetting(draft, path, name, undefined)
+  for (const move of moves)
+    for (const path of new Set(move.readers.flatMap(({ files }) => files))) removeFromFile(project, path, move)
   for (const path of keyFiles) draft.write(path, '')
-  const isNeeded = (name: string): boolean => needed.some((one) => one.name === name)
-  requireSame(
-    project,
-    before,
-    ({ name: service }, name, now) =>
-      names.has(name) && now === undefined && (namesFor(service).includes(name) || !isNeeded(name)),
-  )
-  const left = project.containers().flatMap((one) => namesFor(one.name).filter((name) => one.environment.has(name)))
+  requireSame(project, before, ({ name: service }, name) => namesFor(service).includes(name))
+  const after = project.containers()
+  const left = after.flatMap((one) => namesFor(one.name).filter((name) => one.environment.has(name)))
   if (left.length > 0) throw new NotEditable(`a file that Plenum does not edit sets ${left[0]}`)
-  const mounted = project.containers().flatMap(({ mounts }) => mounts.map(({ source }) => project.pathOf(source)))
-  const kept = keyFiles.find((path) => mounted.includes(path))
+  const kept = keyFiles.find((path) =>
+    after.some(({ mounts }) => mounts.some(({ source }) => source === project.at(path))),
+  )
   if (kept !== undefined) throw new NotEditable(`a service still mounts ${posix.basename(kept)}`)
 }
 
-/** Returns the variables that the compose and env files refer to. */
-export function referencedNames(project: Project, envFiles: readonly string[]): Set<string> {
+/** @throws {NotEditable} */
+function removeFromFile(project: Project, path: string, { name, value, option }: EnvMove): void {
   const { draft } = project
-  const compose = composeFilesOf(project)
-  return new Set([
-    ...mentions([...compose, ...envFiles].map((path) => withoutComments(path, draft.read(path)))),
-    ...compose.flatMap((path) => passthroughNames(draft.read(path))),
-  ])
+  if (formatOf(path) === 'cfg') return option === undefined ? undefined : setSetting(draft, path, name, undefined)
+  const written = parseEnvTemplates(decodeText(project.draftedFile(path)).text)
+    .values.get(name)
+    ?.value.reveal()
+  if (written === undefined) return
+  if (written !== value.reveal() && !written.includes('$') && !isStock(secretParts(name, written)))
+    throw new NotEditable(`${path} has a second value for it, which would be lost`)
+  draft.write(
+    path,
+    withoutVariables(draft.read(path), (one) => one === name),
+  )
 }
 
-/**
- * Removes the secrets that only the removed lines referred to, such as the password in a connection's URI. `before` is
- * the earlier result of `referencedNames`.
- */
-export function removeSources(
-  project: Project,
-  envFiles: readonly string[],
-  before: ReadonlySet<string>,
-  mayLeave: (name: string) => boolean,
-): void {
+/** Removes from `.env` those of `names` that no container gets and no line refers to any more. */
+export function removeSources(project: Project, envFiles: readonly string[], names: readonly string[]): void {
   const { draft } = project
-  for (let count = -1, used = referencedNames(project, envFiles); used.size !== count; ) {
-    count = used.size
-    const given = new Set(project.airflow().flatMap(({ environment }) => [...environment.keys()]))
-    const isOrphan = (name: string): boolean =>
-      before.has(name) && !used.has(name) && !given.has(name) && mayLeave(name)
-    for (const path of envFiles)
-      draft.attempt(path, () => draft.write(path, withoutVariables(draft.read(path), isOrphan)))
-    used = referencedNames(project, envFiles)
-  }
+  const compose = composeFilesOf(project)
+  const textAt = (path: string): string => decodeText(project.draftedFile(path)).text
+  const used = new Set([
+    ...mentions([...compose, ...envFiles].map((path) => withoutComments(path, textAt(path)))),
+    ...compose.flatMap((path) => passthroughNames(textAt(path))),
+  ])
+  const orphans = names.filter((name) => !used.has(name))
+  if (orphans.length === 0) return
+  const before = project.containers()
+  for (const name of orphans.filter((one) => textAt(draft.dotenv).includes(one)))
+    draft.attempt(draft.dotenv, () => {
+      draft.write(
+        draft.dotenv,
+        withoutVariables(draft.read(draft.dotenv), (one) => one === name),
+      )
+      requireSame(project, before, () => false)
+    })
+  removeSources(
+    project,
+    envFiles,
+    names.filter((name) => used.has(name)),
+  )
 }
 
 /** Lists the variables and options in plenum.yaml, or in their project's file. */

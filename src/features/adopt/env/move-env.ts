@@ -1,28 +1,26 @@
 /** Plans how the secrets in the containers' environment move to Vault, and drafts the edits in an adoption's order. */
-import { READ_BY_OTHERS } from '../../../sources/dags/edits/index.ts'
-import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
-import { type Container, decodeText, type ImportedEntry, projectAssigner } from '../../../sources/read/index.ts'
-import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { type ChosenEntries, namesOf } from '../entries.ts'
-import { composeFilesOf, hasModule, referencedNames, removeMoves, removeSources, wireMoves } from './env-edits.ts'
-import { usesOutsideAirflow } from './env-limits.ts'
-import { filesIn, findEnvReaders } from './env-readers.ts'
-import { type EnvOptions, ownReasons, whyNoDelivery } from './env-reasons.ts'
-import { isNameTaken, listedField, type PlacedMove, placeMoves } from './model/env-entries.ts'
-import { type EnvMove, type HeldValue, KEEP, KEEP_OR_EXEC, planEnvMoves, type Reason } from './model/env-moves.ts'
-import type { UnmovedEntry } from '../model/movable.ts'
-import { namesInCode } from './model/names-in-code.ts'
-import { pythonPathOf } from '../trial/model/observed.ts'
+import { containersOf, envFileName, isForAirflow, TO_AIRFLOW } from '../../../hub/env-vars.ts'
+import { readingCode } from '../../../sources/clean-up/index.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
+import { type ImportedEntry, projectAssigner } from '../../../sources/read/index.ts'
+import { namesOf } from '../entries.ts'
+import { isStock } from '../model/file-secrets.ts'
+import type { MoveRecord } from '../model/move-record.ts'
+import { formatOf } from '../model/settings.ts'
 import type { Project } from '../project.ts'
 import type { Survey } from '../survey.ts'
-import { objectOfName } from '../../../sources/dags/index.ts'
-import { environmentOf } from '../model/compose.ts'
-import { SharedYaml } from '../model/shared-yaml.ts'
-import { isDistinctive } from '../model/file-secrets.ts'
-import { envFileName, containersOf, isForAirflow } from '../../../hub/env-vars.ts'
+import { pythonPathOf } from '../trial/model/observed.ts'
+import { removeMoves, removeSources, wireMoves } from './env-edits.ts'
+import { type EnvOptions, reasonsToStay } from './env-reasons.ts'
+import { isNameTaken, type PlacedMove, placeMoves } from './model/env-entries.ts'
+import { AGAIN, type EnvMove, type HeldValue, planEnvMoves, type Reason, type Recipient } from './model/env-moves.ts'
+import { hasWord } from './model/other-readers.ts'
+import { type Origins, originsOf } from './origins.ts'
+import { otherUses } from './other-uses.ts'
+import { findRecipients, foreignServices, withConfigKeys } from './recipients.ts'
 import { addEnvFile } from './wire-containers.ts'
-import { groupBy } from '../../../base/collections/groups.ts'
 
 export interface EnvPlan {
   readonly moves: readonly PlacedMove[]
@@ -30,8 +28,9 @@ export interface EnvPlan {
   readonly entries: readonly ImportedEntry[]
   /** The values that stay in the files, each with a reason. */
   readonly held: readonly HeldValue[]
-  /** Returns what needs a variable outside Airflow, or before it starts. */
-  readonly outside: (name: string) => Reason | undefined
+  readonly record: MoveRecord
+  /** The variables that the moved variables and connections were built from. */
+  readonly sources: readonly string[]
   /** Call after the connections and variables have left the files. Returns the variables that need a new plan. */
   remove(): ReadonlyMap<string, Reason>
 }
@@ -40,171 +39,150 @@ export const NO_ENV_PLAN: EnvPlan = {
   moves: [],
   entries: [],
   held: [],
-  outside: () => undefined,
+  record: new Map(),
+  sources: [],
   remove: () => new Map(),
 }
 
-export interface EnvInput {
-  readonly chosen: ChosenEntries
+export interface EnvInput extends EnvOptions {
   /** The connections and variables that this run writes to Vault. */
   readonly entries: readonly ImportedEntry[]
-  readonly held: readonly UnmovedEntry[]
   /** The variables that an earlier plan could not edit. */
   readonly refused: ReadonlyMap<string, Reason>
 }
 
-/** Libraries read such variables without the project's code naming them. */
-const FOR_LIBRARIES = /_(?:API_KEY|TOKEN)$/
-
 const NAME_TAKEN: Reason = {
   why: 'env_vars already lists this name, but not for every service that gets it',
-  todo: 'add those services to its `to`, or rename the variable, then run adopt again',
+  todo: `add those services to its \`to\`, or rename the variable, ${AGAIN}`,
 }
 
 /** Drafts the wiring at once, and leaves the values in place. */
-export function planEnv(project: Project, survey: Survey, input: EnvInput, options: EnvOptions): EnvPlan {
-  const { chosen, refused } = input
+export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvPlan {
   const { draft } = project
-  const { early, stores, teams, observed } = survey
-  const found = findEnvReaders(project, survey, options.writesEnvFiles)
-  const { readers, containers } = found
-  const envFiles = [
-    ...new Set(containers.flatMap((one) => one.envFiles.map((file) => project.pathOf(file)))),
-    ...found.envFiles,
-  ]
-  const services = project.airflow()
-  const outside = usesOutsideAirflow(project, survey, found)
-  const { sourcesOf, inFiles } = originsOf(project, envFiles, containers)
-  const general = whyNoDelivery(project, survey, options)
-  const own = ownReasons(project, survey, { held: input.held, sourcesOf, inFiles }, options)
-  const reasonToStay = (move: EnvMove): Reason | undefined => {
-    const { name, option } = move
-    const isServed = listedField(early.hub, move) !== undefined && (option !== undefined || services.every(hasModule))
-    const reason = refused.get(name) ?? own(move) ?? outside(name)
-    return reason ?? (isServed || !isForAirflow(move) ? undefined : general)
-  }
-  const leaving = new Set([...input.entries.flatMap(namesOf).filter(objectOfName), ...chosen.moved])
-  const names = new Set(readers.flatMap(({ environment }) => [...environment.keys()]))
-  const inCode = namesInCode(chosen.code)
-  const inAirflow = services.map((service) => filesIn(project, service))
-  const inOtherCode = namesInCode(chosen.code.filter(({ path }) => !inAirflow.some((has) => has(path))))
-  const needed = [...inFiles].flatMap(([name, value]): HeldValue | [] => {
-    const isGiven = [...readers, ...containers].some(({ environment }) => environment.has(name))
-    const isForOthers = !isGiven && inOtherCode(name) && !leaving.has(name)
-    const reason =
-      outside(name) ?? (isForOthers ? { why: 'code outside Airflow reads it', todo: KEEP_OR_EXEC } : undefined)
-    return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
-  })
-  needed.unshift(...found.needed)
-  const { moves: all, held } = planEnvMoves({ readers, containers, needed, leaving, reasonToStay })
-  // A variable that only builds another one, and that no code reads, need not arrive.
-  const built = new Set(
-    [...leaving, ...all.filter(isForAirflow).map(({ name }) => name)].flatMap((name) =>
-      sourcesOf(name).filter((one) => one !== name),
-    ),
+  const { early, secrets } = survey
+  const recipients = withConfigKeys(project, survey, findRecipients(project, survey.code))
+  const dotenv = project.deployment.kind === 'compose' ? [draft.dotenv] : []
+  const envFiles = [...new Set(recipients.flatMap(({ files }) => files)), ...dotenv].filter(
+    (one) => formatOf(one) !== 'cfg',
   )
-  const isSource = ({ name, option, to }: EnvMove): boolean =>
-    (option ?? to) === undefined &&
-    built.has(name) &&
-    !inCode(name) &&
-    !READ_BY_OTHERS.test(name) &&
-    !FOR_LIBRARIES.test(name)
+  const origins = originsOf(project, envFiles)
+  const { sourcesOf, inFiles } = origins
+  const otherUse = otherUses(project, survey)
+  const reasonOf = reasonsToStay({ ...input, ...origins, project, survey, otherUse })
+  const needed: HeldValue[] = [
+    ...[...inFiles].flatMap(([name, value]) => {
+      const reason = otherUse(name)
+      return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
+    }),
+    ...foreignServices(project, survey).flatMap(({ name: service, file, environment }) =>
+      [...environment].map(([name, value]) => ({ name, value, why: `the service ${service} in ${file} gets it` })),
+    ),
+  ]
+  const leaving = new Set(input.entries.flatMap(namesOf).filter(objectOfName))
+  const { moves, held } = planEnvMoves({
+    recipients: [...recipients, hostPrograms(survey, recipients, origins)],
+    secrets,
+    needed,
+    leaving,
+    reasonToStay: (move) => input.refused.get(move.name) ?? reasonOf(move),
+  })
+  const airflow = recipients.filter(({ to }) => to === TO_AIRFLOW)
+  const variables = [...[...leaving].map((name) => ({ name, readers: airflow, keyFile: undefined })), ...moves]
+  const family = new Map(variables.map((one) => [one.name, [one.name, ...sourcesOf(one)]]))
+  const { placed, entries } = placeMoves(moves, {
+    hub: early.hub,
+    vault: survey.stores.vault,
+    entries: input.entries,
+    projectOf: projectChooser(survey),
+    holding: survey.teams.rules.holding,
+    areLinked: (a, b) => family.get(a)?.some((one) => family.get(b)?.includes(one)) === true,
+  })
+
+  const failed = new Map<string, Reason>()
+  const attempt = (some: readonly EnvMove[], edit: () => void): boolean => {
+    const refusal = some.length === 0 ? undefined : draft.refusalOf('environment', edit)
+    if (refusal !== undefined) for (const { name } of some) failed.set(name, { why: refusal.message })
+    return refusal === undefined
+  }
+  const [forAirflow, services] = [placed.filter(isForAirflow), project.airflow()]
+  if (project.hasContainers)
+    attempt(forAirflow, () =>
+      wireMoves(project, early.hub, forAirflow, (one) => pythonPathOf(survey.observed, one, services)),
+    )
+  for (const service of new Set(placed.flatMap(containersOf))) {
+    const given = placed.filter((move) => containersOf(move).includes(service))
+    for (const [owner, own] of groupBy(given, ({ at }) => at.project))
+      attempt(own, () => addEnvFile(project, service, envFileName(owner, service)))
+  }
+  for (const move of placed) if (!move.isListed && isNameTaken(early.hub, move)) failed.set(move.name, NAME_TAKEN)
+  const sources = [...new Set(variables.flatMap(sourcesOf))]
+  return {
+    moves: placed,
+    entries,
+    held,
+    sources,
+    record: recordOf(survey, origins, variables),
+    remove() {
+      if (failed.size === 0 && !attempt(moves, () => removeMoves(project, moves))) {
+        // Find out which variable is in the way.
+        const together = new Map(failed)
+        failed.clear()
+        for (const move of moves.toSorted((a, b) => sourcesOf(b).length - sourcesOf(a).length))
+          attempt([move], () => removeMoves(project, [move]))
+        if (failed.size === 0) return together
+      }
+      const isHeld = (name: string): boolean =>
+        held.some((one) => one.name === name && one.value.reveal() === inFiles.get(name))
+      const isSecret = (name: string): boolean =>
+        secrets.some((one) => one.name === name) || placed.some(({ value }) => value.reveal() === inFiles.get(name))
+      removeSources(
+        project,
+        envFiles,
+        sources.filter((name) => isSecret(name) && !isHeld(name)),
+      )
+      return failed
+    },
+  }
+}
+
+/** A variable that only builds others need not arrive anywhere, unless a file names it. Then `plenum exec` sets it. */
+function hostPrograms({ code }: Survey, recipients: readonly Recipient[], { sourcesOf, inFiles }: Origins): Recipient {
+  const given = new Set(recipients.flatMap(({ environment }) => [...environment.keys()]))
+  const sources = new Set([...given].flatMap((name) => sourcesOf({ name, readers: recipients })))
+  const reading = readingCode(code)
+  const named = [...inFiles].filter(
+    ([name]) => sources.has(name) && !given.has(name) && reading.some(({ text }) => hasWord(text, name)),
+  )
+  const environment = new Map(named.map(([name, value]) => [name, sensitive(value)]))
+  return { name: 'plenum exec', to: undefined, environment, files: [], keyFiles: new Map() }
+}
+
+function projectChooser({ teams, early }: Survey): (move: EnvMove) => string {
   const assign = projectAssigner(teams.rules)
-  const projectOf = (move: EnvMove): string => {
+  return (move) => {
     const [first, ...others] = containersOf(move).map((service) => assign(service, 'name'))
     // With teams apart, the project also decides which of Airflow's workers get the variable.
     const isFree = early.hub.teams !== 'apart' || !isForAirflow(move)
     const isNamed = isFree && first?.because === 'name' && others.every((one) => one.project === first.project)
     return (isNamed ? first : assign(move.name, 'name')).project
   }
-  const { placed, entries } = placeMoves(
-    all.filter((one) => !isSource(one)),
-    {
-      hub: early.hub,
-      vault: stores.vault,
-      entries: input.entries,
-      projectOf,
-      holding: teams.rules.holding,
-      areLinked: (a, b) => [a, ...sourcesOf(a)].some((one) => one === b || sourcesOf(b).includes(one)),
-    },
-  )
-  const failed = new Map<string, Reason>()
-  const attempt = (moves: readonly EnvMove[], edit: () => void): boolean => {
-    const refusal = moves.length === 0 ? undefined : draft.refusalOf('environment', edit)
-    if (refusal !== undefined) for (const { name } of moves) failed.set(name, { why: refusal.message, todo: KEEP })
-    return refusal === undefined
-  }
-  const forAirflow = placed.filter(isForAirflow)
-  if (project.hasContainers)
-    attempt(forAirflow, () => wireMoves(project, early.hub, forAirflow, (one) => pythonPathOf(observed, one, services)))
-  for (const { name: service } of containers) {
-    const given = placed.filter((move) => containersOf(move).includes(service))
-    for (const [owner, moves] of groupBy(given, ({ at }) => at.project))
-      attempt(moves, () => addEnvFile(project, service, envFileName(owner, service)))
-  }
-  for (const move of placed) if (!move.isListed && isNameTaken(early.hub, move)) failed.set(move.name, NAME_TAKEN)
-  const referenced = referencedNames(project, envFiles)
-  return {
-    moves: placed,
-    entries,
-    held: [...held, ...needed],
-    outside,
-    remove() {
-      if (failed.size === 0 && !attempt(all, () => removeMoves(project, found, all))) {
-        // Find out which variable is in the way.
-        const together = new Map(failed)
-        failed.clear()
-        for (const move of all.toSorted((a, b) => sourcesOf(b.name).length - sourcesOf(a.name).length))
-          attempt([move], () => removeMoves(project, found, [move]))
-        if (failed.size === 0) return together
-      }
-      // A variable that nothing reads may repeat a secret that has moved.
-      const repeats = survey.secrets.flatMap(({ name, parts }) =>
-        parts
-          .reveal()
-          .every((part) => isDistinctive(part) && placed.some(({ value }) => value.reveal().includes(part))) &&
-        !inCode(name)
-          ? name
-          : [],
-      )
-      const kept = project.containers().filter(({ name }) => containers.some((one) => one.name === name))
-      removeSources(project, envFiles, new Set([...referenced, ...repeats]), (name) => {
-        if (kept.some(({ environment }) => environment.has(name))) return false
-        const value = inFiles.get(name) ?? ''
-        const isSecret = survey.secrets.some((one) => one.name === name || sourcesOf(name).includes(one.name))
-        return isSecret && !names.has(name) && !needed.some((one) => one.name === name && one.value.reveal() === value)
-      })
-      return failed
-    },
-  }
 }
 
-/** Traces each variable to those that `${NAME}` puts into it, in compose files and env files. */
-function originsOf(project: Project, envFiles: readonly string[], containers: readonly Container[]) {
-  const takes = new Map<string, string[]>()
-  const add = (name: string, used: Iterable<string>): unknown => takes.set(name, [...(takes.get(name) ?? []), ...used])
-  const inFiles = new Map<string, string>()
-  for (const path of envFiles) {
-    for (const [name, { value }] of parseEnvTemplates(decodeText(project.draftedFile(path)).text).values)
-      inFiles.set(name, value.reveal())
-  }
-  const isSet = (name: string): boolean => inFiles.has(name) || project.env.get(name) !== undefined
-  for (const [name, value] of inFiles) add(name, [...mentions([value])].filter(isSet))
-  const services = [...project.airflow(), ...containers]
-  const isTraced = (one: Container, name: string): boolean => one.isAirflow || one.environment.has(name)
-  for (const one of services) for (const [name, used] of one.takes) if (isTraced(one, name)) add(name, used)
-  // `takes` omits a variable that is unset here and has a default.
-  for (const path of composeFilesOf(project))
-    project.draft.attempt(path, () => {
-      const yaml = new SharedYaml(project.draft.read(path))
-      for (const one of services)
-        for (const [name, text] of environmentOf(yaml, one.name))
-          if (isTraced(one, name)) add(name, mentions([text.replaceAll('$$', '')]))
-    })
-  const sourcesOf = (name: string): string[] => {
-    const all = new Set(takes.get(name))
-    for (const one of all) for (const next of takes.get(one) ?? []) all.add(next)
-    return [...all]
-  }
-  return { sourcesOf, inFiles }
+/** Records only text that git has already, and none that has a secret. */
+function recordOf(
+  { facts, secrets }: Survey,
+  { linesOf }: Origins,
+  variables: readonly Pick<EnvMove, 'name' | 'readers' | 'keyFile'>[],
+): MoveRecord {
+  return new Map(
+    variables.flatMap((one): [string, string][] => {
+      if (one.keyFile !== undefined) return [[one.name, one.keyFile]]
+      const line = linesOf(one).find(({ path }) => facts.isShared(path))
+      const parts = secrets.flatMap((it) => (it.name === one.name && it.file === line?.path ? it.parts.reveal() : []))
+      const text = line?.text ?? ''
+      const names = text.replaceAll('$$', '').match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []
+      const isPassedOn = names.join() === one.name && /^\$(?:\w+|\{\w+(?::?-|:?\?.*)?\})$/.test(text)
+      return names.length === 0 || isPassedOn || !isStock(parts) ? [] : [[one.name, text]]
+    }),
+  )
 }

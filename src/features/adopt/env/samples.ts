@@ -11,20 +11,29 @@ import type { Project } from '../project.ts'
 
 const NOTE = '# Secrets are in Vault. plenum.yaml lists them, and `plenum up` shows how to supply the missing ones.'
 
-/** `wired` is the draft before any value was removed. */
-export function updateSamples(project: Project, wired: Snapshot): void {
+/** Returns the variables that leave each env file. `wired` is the draft before any value was removed. */
+export function departedNames(project: Project, wired: Snapshot): Map<string, Set<string>> {
   const { draft } = project
   const namesIn = (text: string): string[] => [...parseEnvTemplates(text).values.keys()]
-  const edited = draft.changed().filter((path) => formatOf(path) === 'env')
-  if (edited.length === 0) return
+  const edited = draft.changed().filter((path) => formatOf(path) === 'env' && !isSampleFile(path))
+  return new Map(
+    edited.map((path) => {
+      const left = new Set(namesIn(draft.read(path)))
+      const before = wired.get(path) ?? decodeText(project.originalFile(path)).text
+      return [path, new Set(namesIn(before).filter((name) => !left.has(name)))]
+    }),
+  )
+}
+
+export function updateSamples(project: Project, wired: Snapshot): void {
+  const { draft } = project
+  const departed = departedNames(project, wired)
+  if (departed.size === 0) return
   const samples = projectFiles(project.folder, project.env.all()).paths.filter(
     (path) =>
       isSampleFile(path) && /env(?:[._-]|$)/i.test(posix.basename(path)) && !/\.(?:py|sh|json|ya?ml)\b/.test(path),
   )
-  for (const path of edited) {
-    const left = new Set(namesIn(draft.read(path)))
-    const before = wired.get(path) ?? decodeText(project.originalFile(path)).text
-    const gone = new Set(namesIn(before).filter((name) => !left.has(name)))
+  for (const [path, gone] of departed) {
     for (const sample of samples.filter((one) => posix.dirname(one) === posix.dirname(path)))
       draft.attempt(sample, () => {
         const text = withoutVariables(draft.read(sample), (name) => gone.has(name))

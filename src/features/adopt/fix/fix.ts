@@ -1,6 +1,6 @@
 /**
- * `plenum doctor --fix`: makes the same edits as `plenum adopt`, except for those that need Vault. It saves no undo
- * data, so users revert the edits with git.
+ * `plenum doctor --fix`: corrects settings and DAG code without Vault. It saves no undo data, so users revert the edits
+ * with git.
  */
 import { isAcceptedRead } from '../model/accepted.ts'
 import { declareConnection, escapeDollar, intendedOption, respelt } from './model/corrections.ts'
@@ -51,7 +51,6 @@ export async function fixFindings(path: string, options: FixOptions): Promise<Pi
   correctEntries(project, findings, options)
   const reported = new Set(findings.map(({ at }) => `${at?.file}:${at?.line}`))
   const made = await editDagCode(code, {
-    airflow: airflow?.startsWith('3') === true ? 3 : 2,
     mounts: facts.dags.mounts,
     stays: (read) => !reported.has(`${read.file}:${read.line}`) || isAcceptedRead(silenced, read),
   })

@@ -10,8 +10,7 @@ const ON_READS = /^dag-(?:reads|replaces)-|^secret-read-from-environment$/
 export function isAcceptedRead(silenced: readonly DoctorFinding[], read: Use): boolean {
   return silenced.some(({ code, at, id }) =>
     // A `connection-kept-as-loose-values` finding covers several variables but has only one location. So match it by
-    // its ID, which is the name of the password variable. Skipping the password is enough, because adopt never builds a
-    // connection without its password.
+    // its ID, which is the name of the password variable.
     code === 'connection-kept-as-loose-values'
       ? id === read.id
       : ON_READS.test(code) && at?.file === read.file && at.line === read.line,

@@ -10,6 +10,7 @@ import { readConnectionText } from '../../../sources/read/written-connection.ts'
 import { type Facts, isLiteral, isSample, withDefaults } from '../../doctor/index.ts'
 import { textOf } from './compose.ts'
 import { assignmentsIn } from './written-secrets.ts'
+import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
 
 export interface FileSecret {
   /** The name of a variable, the ID of an entry, or the path of a key file. */
@@ -28,18 +29,22 @@ export interface WrittenValues {
   readonly code: readonly CodeFile[]
   /** The compose files. */
   readonly starters: readonly CodeFile[]
+  /** The env files that Compose loads, wherever they are. */
+  readonly envFiles: readonly CodeFile[]
 }
 
 const SOURCES = ['env', 'compose', 'cfg', 'dockerfile', 'helm']
 const REFERENCE = /(?<!\$)\$(?:\{[^{}]*\}|[A-Za-z_]\w*)/g
 const URL_PASSWORD = /:\/\/[^\s/?#@:]*:([^\s@]+)@/
 /** The default passwords of common images. */
-export const WELL_KNOWN: RegExp = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
+const WELL_KNOWN = /^(?:airflow|postgres|admin|guest|root|password|minioadmin|airflow_jwt_secret)$/
 /** One word with a long run of letters and digits. Under a name that says nothing, it is more often a token than a setting. */
 const TOKEN_LIKE = /^(?=[\w-]{16,}$).*?(?<![^_-])(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{10}/i
-const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)id_\w+$/
+const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)[\w-]+$/
+const KEY_CONTENT =
+  /^\s*-----BEGIN [\w ]*PRIVATE KEY-----|"(?:client_secret|private_key|refresh_token)"\s*:|^aws_secret_access_key *=/m
 
-export function secretsInFiles({ facts, entries, code, starters }: WrittenValues): FileSecret[] {
+export function secretsInFiles({ facts, entries, code, starters, envFiles }: WrittenValues): FileSecret[] {
   const settings = [...facts.settings, ...facts.unused.settings].flatMap(({ name, value, at, source, isFilledIn }) => {
     if (!SOURCES.includes(source) || isSampleFile(at.file) || (isSample(at) && facts.isShared(at.file))) return []
     const text = isFilledIn === true ? withDefaults(value) : value
@@ -48,6 +53,16 @@ export function secretsInFiles({ facts, entries, code, starters }: WrittenValues
     const parts = own.length < text.replaceAll('$$', '$').length ? secretParts('value', own) : secretParts(name, own)
     return { name, file: at.file, line: at.line, parts }
   })
+  const loaded = envFiles.flatMap(({ path: file, text }) =>
+    settings.some((one) => one.file === file)
+      ? []
+      : [...parseEnvTemplates(text).values].map(([name, { value, line }]) => ({
+          name,
+          file,
+          line,
+          parts: secretParts(name, value.reveal()),
+        })),
+  )
   const listed = entries.map(([file, { id, data, origin }]) => ({
     name: id,
     file,
@@ -56,8 +71,8 @@ export function secretsInFiles({ facts, entries, code, starters }: WrittenValues
   }))
   const keys = code
     .filter(({ path, text }) => isKeyFile(path, text) && !listed.some(({ file }) => file === path))
-    .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: secretParts('key', text) }))
-  const parsed = [...settings, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
+    .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: secretParts('password', text) }))
+  const parsed = [...settings, ...loaded, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
   const whole = new Set([...listed, ...keys].map(({ file }) => file))
   const taken = new Set(parsed.map(({ file, line }) => `${file}:${line}`))
   const written = [
@@ -79,7 +94,8 @@ export function secretsInFiles({ facts, entries, code, starters }: WrittenValues
 }
 
 export function isKeyFile(path: string, text: string): boolean {
-  return KEY_FILE.test(path) && !isSampleFile(path) && /PRIVATE KEY-----|"(?:client_secret|private_key)"\s*:/.test(text)
+  if (isSampleFile(path) || text.startsWith('#!')) return false
+  return path.endsWith('pgpass') || (KEY_FILE.test(path) && KEY_CONTENT.test(text))
 }
 
 /** Returns the option that a variable such as AIRFLOW__CORE__FERNET_KEY sets. */
@@ -105,6 +121,29 @@ export function secretParts(name: string, text: string): string[] {
   const isSecret =
     option !== undefined || kind === 'secret' || (kind === 'unknown' && name !== 'value' && TOKEN_LIKE.test(text))
   return [password ?? (isSecret ? text.trim() : '')].filter(isValue)
+}
+
+/** Also finds the `known` secrets in a variable whose own name and value suggest none. */
+export function variableParts(name: string, text: string, known: readonly FileSecret[]): string[] {
+  const own = secretParts(name, text)
+  if (own.length > 0) return own
+  return known.flatMap(({ parts, isInCode }) =>
+    parts.reveal().filter((part) => !isInCode && isDistinctive(part) && text.includes(part)),
+  )
+}
+
+export function entryParts(
+  { kind, id, data }: Pick<FoundEntry, 'kind' | 'id' | 'data'>,
+  known: readonly FileSecret[],
+): string[] {
+  const { value, password } = data.reveal()
+  if (kind === 'variable' || kind === 'name') return variableParts(id, textOf(value), known)
+  return [...(password ? [textOf(password)] : []), ...variableParts('value', textOf(data.reveal()), known)]
+}
+
+/** Whether there are no parts but the default passwords of common images. */
+export function isStock(parts: readonly string[]): boolean {
+  return parts.every((part) => WELL_KNOWN.test(part))
 }
 
 function partsOfJson(name: string, tree: Json): string[] {

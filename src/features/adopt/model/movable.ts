@@ -31,8 +31,8 @@ export interface CurrentState {
   readonly uses: readonly Use[]
   /** Code and commands that may set one of Airflow's environment variables at run time. */
   readonly scripts: readonly CodeFile[]
-  /** Whether the calling shell has a value for this variable. */
-  readonly isInShell: (name: string) => boolean
+  /** Whether the entry's secret is the default for a variable that is not set. */
+  readonly isOnlyDefault: (found: FoundEntry) => boolean
   /**
    * Whether the entry is a copy of a database row that Plenum could not check. The row may have changed since the copy
    * was made.
@@ -79,12 +79,11 @@ function settersIn(scripts: readonly CodeFile[]): Map<string, string> {
 
 function whyHeld(
   found: FoundEntry,
-  { processes, uses, isInShell, isUnchecked, newSpellings }: CurrentState,
+  { processes, uses, isOnlyDefault, isUnchecked, newSpellings }: CurrentState,
   setter: string | undefined,
 ): Pick<UnmovedEntry, 'reason' | 'text'> | undefined {
-  const { kind, id, data, fromShell = [] } = found
-  const unset = fromShell.filter((name) => !isInShell(name))
-  if (unset.length > 0)
+  const { kind, id, data } = found
+  if (isOnlyDefault(found))
     return {
       reason: 'shell',
       text: 'the value is only a default, which the shell can override each time Airflow starts. Set the variable in .env so that `plenum adopt` can move it',

@@ -1,21 +1,42 @@
-/** The steps and notes about the secrets that adopt takes out of Airflow's environment. */
-import { namesOf } from '../entries.ts'
-import { filesIn } from '../env/env-readers.ts'
+/** The steps and notes about the secrets that adopt takes out of the containers' environment. */
+import { posix } from 'node:path'
+import { decodeLossy } from '../../../base/text/index.ts'
+import { containersOf } from '../../../hub/env-vars.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
 import { isEnvCopy } from '../clone/clone-files.ts'
-import { followUps } from '../env/model/follow-ups.ts'
-import type { SecretCount } from './model/secret-count.ts'
+import { namesOf } from '../entries.ts'
+import { astroCommands, CI_FILE, type Departure, type OtherReader, otherReaders } from '../env/model/other-readers.ts'
+import { departedNames } from '../env/samples.ts'
+import { isDistinctive } from '../model/file-secrets.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from '../model/step.ts'
 import type { Planned, PlanOptions } from '../plan.ts'
-import { objectOfName } from '../../../sources/dags/index.ts'
-import { isForAirflow } from '../../../hub/env-vars.ts'
-import { isDistinctive } from '../model/file-secrets.ts'
+import type { SecretCount } from './model/secret-count.ts'
+
+export function readersOf({ survey, project, env, hub, wired }: Planned): OtherReader[] {
+  const departed = [...departedNames(project, wired)]
+  const moves = env.moves.filter(({ option }) => option === undefined)
+  const names = new Set([
+    ...moves.flatMap(({ name, keyFile }) => (keyFile === undefined ? name : [name, posix.basename(keyFile)])),
+    ...departed.flatMap(([, gone]) => [...gone]),
+  ])
+  const departures = [...names].map((name): Departure => {
+    const owner = moves.find((one) => one.name === name)?.at.project
+    const exec =
+      owner && inEnvironment(hub.hub.projects.length > 1 ? `plenum exec --project ${owner}` : 'plenum exec', hub)
+    return { name, exec, files: departed.flatMap(([path, gone]) => (gone.has(name) ? path : [])) }
+  })
+  const code = survey.code.filter(({ path }) => !moves.some(({ keyFile }) => keyFile === path))
+  const astro =
+    project.deployment.kind === 'astro' ? astroCommands(departures.filter(({ files }) => files.length > 0)) : []
+  return [...astro, ...otherReaders(code, survey.facts.dags.files, departures)]
+}
 
 export function* secretItems(
   planned: Planned,
-  { moved, stayed }: SecretCount,
+  { moved, stayed, rotate }: SecretCount,
   { skip = [] }: PlanOptions,
 ): Generator<Item> {
-  const { survey, project, env, hub, opened, after } = planned
+  const { survey, project, env, opened, after } = planned
   const blocked = skip.includes('proof') ? undefined : stayed.find(({ couldMove }) => couldMove)
   // In an adopted project, the secrets left the files in an earlier run.
   const isAdopted = survey.early.hub.entries.some(({ external }) => external)
@@ -23,43 +44,58 @@ export function* secretItems(
   if (blocked !== undefined && moved.length === 0 && !isAdopted && !hasRows)
     yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
-  const delivered = env.moves.filter(isForAirflow).map(({ name }) => name)
-  if (delivered.length > 0)
+  const jobs = survey.code.filter(
+    ({ path, text }) => CI_FILE.test(path) && /\bdocker[ -]compose\b|\bastro dev\b|\bmake |\.sh\b/.test(text),
+  )
+  const history = rotate.some((name) => moved.includes(name)) ? ', in a clone with full history' : ''
+  if (project.hasContainers && jobs.length > 0)
+    yield [
+      'notes',
+      'deployment',
+      `If a job in ${someOf(jobs.map(({ path }) => path))} uses the containers, run this first${history}`,
+      'plenum up',
+    ]
+  const services = someOf(env.moves.flatMap(containersOf))
+  if (env.moves.length > 0)
     yield [
       'notes',
       'value',
-      `Airflow gets ${someOf(delivered)} from Vault when it starts, so restart it after you change a value`,
+      `After you change a variable in Vault, restart Airflow${services && ` and recreate ${services}`}`,
     ]
-  const served = project
-    .containers()
-    .filter((one) => !one.isAirflow && env.moves.some(({ to }) => to?.includes(one.name)))
-  for (const { name: service } of served) {
-    const names = someOf(env.moves.flatMap(({ name, to }) => (to?.includes(service) ? name : [])))
+  const repeated = env.moves.flatMap(({ name, value, at }) =>
+    env.moves.flatMap((one) =>
+      one.at !== at && isDistinctive(value.reveal()) && one.value.reveal().includes(value.reveal())
+        ? [name, one.name]
+        : [],
+    ),
+  )
+  const entries = opened.selection.entries.filter(({ kind }) => kind !== 'secret')
+  const copied = env.moves.flatMap(({ name, at }) =>
+    at.kind === 'secret' && entries.flatMap(namesOf).includes(name) ? name : [],
+  )
+  if (repeated.length + copied.length > 0)
     yield [
       'notes',
       'value',
-      `The service ${service} gets ${names} from an env file that Plenum keeps current, so recreate it after you change a value`,
+      `Vault has these secrets more than once, so change them together: ${someOf([...repeated, ...copied])}`,
     ]
-  }
-  for (const { name, value } of env.moves.filter((one) => isDistinctive(one.value.reveal()))) {
-    const part = value.reveal()
-    const wholes = env.moves.filter((one) => one.value.reveal() !== part && one.value.reveal().includes(part))
-    if (wholes.length > 0)
-      yield [
-        'notes',
-        'value',
-        `${name} is also inside ${someOf(wholes.map((one) => one.name))}, so change them together`,
-      ]
-  }
+  const dotenv = decodeLossy(project.draftedFile(project.draft.dotenv))
+  const settings = env.sources.filter(
+    (name) => dotenv.split(/[\s=]/).includes(name) && !env.moves.some((one) => one.name === name),
+  )
+  if (settings.length > 0)
+    yield [
+      'notes',
+      'value',
+      `Editing ${someOf(settings)} in ${project.draft.dotenv} no longer changes the values that moved`,
+    ]
   const copies = survey.early.hub.entries.filter(isEnvCopy).map(({ id }) => id)
-  if (delivered.length > 0 && copies.length > 0)
+  if (env.moves.length > 0 && copies.length > 0)
     yield ['notes', 'value', `${someOf(copies)} may hold old copies of these secrets. Airflow does not read them`]
-  const unnamed = opened.selection.entries.filter(
+  const unnamed = entries.filter(
     (entry) =>
-      entry.kind !== 'secret' &&
       namesOf(entry).some((name) => objectOfName(name)) &&
       !survey.asked.has(entry.id.toUpperCase()) &&
-      !planned.edits.files.some(({ text }) => text.includes(entry.id)) &&
       !entry.id.endsWith('_default'),
   )
   if (unnamed.length > 0)
@@ -68,13 +104,4 @@ export function* secretItems(
       'value',
       `No code names ${someOf(unnamed.map(({ id }) => id))}. Vault is case-sensitive, so look it up with this spelling`,
     ]
-  const inAirflow = [...project.airflow(), ...served].map((service) => filesIn(project, service))
-  const owner = hub.hub.projects.length > 1 ? ` --project ${env.moves[0]?.at.project}` : ''
-  yield* followUps({
-    code: survey.code,
-    delivered: env.moves.flatMap(({ name, option }) => (option === undefined ? name : [])),
-    isInAirflow: (path) => inAirflow.some((has) => has(path)),
-    hasContainers: project.hasContainers,
-    exec: `${inEnvironment(`plenum exec${owner}`, hub)} -- COMMAND`,
-  })
 }

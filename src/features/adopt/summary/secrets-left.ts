@@ -1,23 +1,22 @@
 /** Reports which secrets a plan takes out of the project's files. */
-import { posix } from 'node:path'
 import { git } from '../../../base/system/git.ts'
 import { decodeLossy } from '../../../base/text/index.ts'
 import { isSampleFile } from '../../../hub/index.ts'
 import { caselessKey } from '../../../sources/clean-up/index.ts'
 import { type CodeFile, objectOfName } from '../../../sources/dags/index.ts'
 import { projectFiles } from '../../doctor/index.ts'
-import { KEEP, type Reason } from '../env/model/env-moves.ts'
+import { type Reason } from '../env/model/env-moves.ts'
 import { type FileSecret, holds, isDistinctive } from '../model/file-secrets.ts'
 import { countSecrets, type SecretCount } from './model/secret-count.ts'
 import { formatOf } from '../model/settings.ts'
 import type { Planned, PlanOptions } from '../plan.ts'
-import { hasOtherEnvFile } from '../fix/safe-edits.ts'
+import { containersOf } from '../../../hub/env-vars.ts'
+import { localSecrets } from '../model/local-secrets.ts'
 
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
   const after = (path: string): string => decodeLossy(planned.project.draftedFile(path))
-  const starters = planned.survey.code.filter(({ text }) => hasOtherEnvFile(text))
-  return count(planned, after, (one) => reasonFor(one, planned, starters, options))
+  return count(planned, after, (one) => reasonFor(one, planned, options))
 }
 
 /** The count for an adoption whose edits were reverted. */
@@ -27,9 +26,9 @@ export function secretsKept(planned: Planned): SecretCount {
 }
 
 function count(
-  { project, survey }: Planned,
+  { project, survey, env }: Planned,
   after: (path: string) => string,
-  reasonOf: (secret: FileSecret) => Reason,
+  reasonOf: (secret: FileSecret) => Reason | undefined,
 ): SecretCount {
   const files = projectFiles(project.folder, project.env.all())
   function* all(): Generator<CodeFile> {
@@ -53,21 +52,24 @@ function count(
     )
   }
   const before = (path: string): string => decodeLossy(project.originalFile(path))
-  return countSecrets(survey.secrets, { before, after, all: all(), isCommitted }, reasonOf)
+  const local = localSecrets(survey.open().containers())
+  const isLocal = ({ name, parts }: FileSecret): boolean => local(name, parts.reveal())
+  const isInPrivateFile = ({ parts }: FileSecret): boolean =>
+    env.moves.some((one) => containersOf(one).length > 0 && holds(one.name, one.value.reveal(), parts.reveal()))
+  return countSecrets(survey.secrets, { before, after, all: all(), isCommitted, isLocal, isInPrivateFile }, reasonOf)
 }
 
-/** `starters` are the scripts that give Compose another env file. */
+/** Returns undefined if no step of the plan gave a reason. */
 function reasonFor(
   { name, file, line, parts, isInCode }: FileSecret,
   planned: Planned,
-  starters: readonly CodeFile[],
   { skip = [], removeOld }: PlanOptions,
-): Reason {
+): Reason | undefined {
   const { project, survey, env, held, after } = planned
-  if (isInCode === true && project.deployment.kind !== 'helm')
-    return { why: 'it is written in code or a command', todo: 'move it to a variable in .env, then run adopt again' }
+  if (isInCode === true && project.deployment.kind !== 'helm') return { why: 'it is written in code or a command' }
+  if (file.startsWith('../')) return { why: 'its file is outside the project, where adopt changes nothing' }
   if (skip.includes('secrets')) return { why: 'you passed --skip secrets', todo: 'run adopt again without it' }
-  if (after.some(({ readsHub }) => !readsHub) || survey.unseen.length > 0)
+  if (after.some(({ readsHub }) => !readsHub))
     return { why: 'Airflow does not get its values from Vault yet', todo: 'see the steps above' }
   const isImported = planned.opened.selection.entries.some(({ origins }) =>
     origins.some(
@@ -79,27 +81,12 @@ function reasonFor(
   if (survey.release !== undefined && removeOld !== true && (isImported || /FERNET_KEY$|metadataConnection/.test(name)))
     return { why: 'a rollback needs it', todo: 'after the upgrade, run `plenum adopt --remove-old`' }
   const same = env.held.filter((one) => holds(one.name, one.value.reveal(), parts.reveal()))
-  const own =
-    env.held.find((one) => one.name === name && same.includes(one)) ?? env.held.find((one) => one.name === name)
+  const own = same.find((one) => one.name === name)
   const entry = held.find((one) =>
     [name, objectOfName(name)?.id].some((id) => id && caselessKey({ ...one, id }) === caselessKey(one)),
   )
   const remark = project.draft.remarks.find(({ where }) => `${where}:`.startsWith(`${file}:${line}:`))
   const detail = entry?.text ?? remark?.text.replace(/^\S+ was not removed:? /, '')
-  const known: Reason | undefined =
-    own ??
-    (detail === undefined
-      ? (same[0] ?? (formatOf(file) === 'env' ? env.outside(name) : undefined))
-      : { why: detail, todo: KEEP })
-  if (known !== undefined) return { why: known.why, todo: known.todo, ...(known.couldMove && { couldMove: true }) }
-  if (project.deployment.kind === 'helm') return { why: 'the chart needs it', todo: 'use a Kubernetes Secret' }
-  if (name === file)
-    return {
-      why: "none of Airflow's variables has a path at which Airflow can open this file",
-      todo: 'pass such a path, then run adopt again',
-    }
-  if (formatOf(file) === 'cfg') return { why: 'Airflow may read it from this file', todo: KEEP }
-  const starter = starters.find(({ text }) => text.includes(posix.basename(file)))
-  if (starter !== undefined) return { why: `${starter.path} may pass this file to Compose with --env-file`, todo: KEEP }
-  return { why: 'this Airflow does not get it', todo: `delete it if nothing reads it, or ${KEEP}` }
+  if (own !== undefined || detail === undefined) return own ?? same[0]
+  return { why: detail }
 }

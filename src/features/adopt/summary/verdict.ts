@@ -15,7 +15,7 @@ import { isComposeServer } from '../database.ts'
 import { chartFlags } from '../chart/chart-release.ts'
 import { REMOVE_OLD, RERUN_ADOPT, inEnvironment, type Item, NotWirable, someOf, type Step } from '../model/step.ts'
 import { shellQuote } from '../../../airflow/index.ts'
-import { caselessKey, isTest, readingCode } from '../../../sources/clean-up/index.ts'
+import { caselessKey, isTest } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import type { Finding } from '../../../sources/read/index.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
@@ -23,14 +23,11 @@ import type { Planned, PlanOptions } from '../plan.ts'
 import type { AdoptionVerification } from '../trial/verify.ts'
 import type { UndefinedEntry } from '../undefined-ids.ts'
 import { append } from '../../../base/collections/groups.ts'
-import { namesOf } from '../entries.ts'
-import { CI_FILE } from '../env/model/follow-ups.ts'
 import type { Difference } from '../trial/model/observed.ts'
 import type { SecretCount } from './model/secret-count.ts'
 import { oldValueItems } from '../chart/old-values.ts'
 import { usesKubectl } from '../survey.ts'
 import { secretItems } from './secret-items.ts'
-import { hasOtherEnvFile } from '../fix/safe-edits.ts'
 
 export interface Verdict {
   readonly adopted: boolean
@@ -279,19 +276,6 @@ function* values(
       `These entries are in Vault, but are still defined in a file too: ${someOf(copies)}. To see why, run`,
       'plenum adopt --dry-run',
     ]
-  if (survey.unseen.length > 0) {
-    const starter = survey.code.find(({ text }) => hasOtherEnvFile(text))
-    const advice =
-      starter === undefined
-        ? 'Move that code into the project'
-        : `If the --env-file in ${starter.path} sets these paths, export its variables and run adopt again. Otherwise move that code into the project`
-    yield [
-      'left',
-      'source',
-      `All values remain in their files, because Plenum cannot read some code that may need them: ${someOf(survey.unseen)}. ${advice}, or skip importing secrets`,
-      `${RERUN_ADOPT} --skip secrets`,
-    ]
-  }
   const filled = new Set(opened.selection.entries.map(caselessKey))
   const lacking = survey.valueless.filter((one) => one.kind !== 'secret' && !filled.has(caselessKey(one)))
   if (lacking.length === 0) return
@@ -404,7 +388,7 @@ function* undefinedValues({ undefinedIds, survey, connection, hub, project }: Pl
 }
 
 /** Reports how the adoption affects the project's tests and other deployments of the same code. */
-function* sideEffects({ survey, edits, after, moved, opened, project, env }: Planned): Generator<Item> {
+function* sideEffects({ survey, after, project }: Planned): Generator<Item> {
   if (!after.every(({ readsHub }) => readsHub)) return
   const tests = survey.code.filter(isTest)
   const mocking = tests.filter(({ text }) => /AIRFLOW_(?:CONN|VAR)_/.test(text)).map(({ path }) => path)
@@ -415,35 +399,7 @@ function* sideEffects({ survey, edits, after, moved, opened, project, env }: Pla
       `Tests set AIRFLOW_VAR_* or AIRFLOW_CONN_* (${someOf(mocking)}). When run with Airflow's settings, they will get the real values from Vault instead. Disable the secrets backend for tests`,
       'AIRFLOW__SECRETS__BACKEND= pytest',
     ]
-  const edited = edits.made.flatMap(({ name }) => (name !== undefined && moved.includes(name) ? name : []))
-  const setting = tests.filter(({ text }) => edited.some((name) => text.includes(name))).map(({ path }) => path)
-  const ids = someOf(edits.needs.map(({ id }) => id))
-  if (setting.length > 0)
-    yield [
-      'notes',
-      'tests',
-      `Tests set environment variables that the code no longer reads (${someOf(setting)}). Update the tests to set AIRFLOW_VAR_* or AIRFLOW_CONN_* variables for ${ids}`,
-    ]
-  if (edits.needs.length > 0)
-    yield [
-      'notes',
-      'deployment',
-      `The code now looks up ${ids} through Airflow. Every other deployment of this code also needs these entries`,
-    ]
-  const names = [
-    ...opened.selection.entries.flatMap((entry) => (entry.kind === 'secret' ? [] : namesOf(entry))),
-    ...env.moves.map(({ name }) => name),
-  ]
-  const reading = new Set(readingCode(survey.code).map(({ path }) => path))
-  const others = survey.code.filter(
-    (file) =>
-      /\.(?:ya?ml|tf)$/.test(file.path) &&
-      !CI_FILE.test(file.path) &&
-      !reading.has(file.path) &&
-      !isTest(file) &&
-      names.some((name) => file.text.includes(name)),
-  )
-  const unchanged = [...(project.deployment.others ?? []), ...others.map(({ path }) => path)]
+  const unchanged = project.deployment.others ?? []
   if (unchanged.length > 0 && project.draft.changed().length > 0)
     yield [
       'notes',
@@ -473,9 +429,9 @@ function* verificationItems(
     yield [
       'left',
       'proof',
-      `These DAGs no longer load: ${someOf(lostDags)}. Undo the adoption, then adopt again without moving values or editing code`,
+      `These DAGs no longer load: ${someOf(lostDags)}. Undo the adoption, then adopt again without moving values`,
       'plenum adopt --undo',
-      'plenum adopt --skip secrets --skip code',
+      'plenum adopt --skip secrets',
     ]
   else if (dags?.loaded === 0)
     yield [

@@ -15,15 +15,16 @@ import { lookupOf, lookupsOf } from '../../../sources/clean-up/index.ts'
 import { ImportError } from '../../../sources/read/index.ts'
 import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../../import/index.ts'
 import { holdServer } from '../../lifecycle/index.ts'
-import { type Reason } from '../env/model/env-moves.ts'
+import { AGAIN, type Reason } from '../env/model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from '../model/file-secrets.ts'
 import { type Difference, differencesIn, idsOfMoves, type Observed } from './model/observed.ts'
 import type { Planned } from '../plan.ts'
 import type { Survey } from '../survey.ts'
 import { askServices, withTrialStack } from './trial-stack.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
+import { resolveOthers } from './resolved.ts'
+import { stackOf } from '../database.ts'
 
-const AGAIN = 'then run adopt again'
 const INSTALLS_AT_START = /\bpip3? +install\b/
 
 /** `planned` is a first plan, which assumed that Airflow can be asked. */
@@ -43,14 +44,20 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
     ...[...names].map((id): ProbedId => ({ kind: 'env', id })),
     ...[...settings].filter((id) => SECRET_OPTION.test(id)).map((id): ProbedId => ({ kind: 'option', id })),
   ]
-  const envFiles: string[] = []
   try {
-    const answers = await withTrialStack(project, { airflow: hub.hub.airflow.version, signal }, async (stack) => {
-      envFiles.push(...envFilesOfStack(stack))
-      await requireContainerConsent(stack.cwd, options, 'ask Airflow for its values')
-      const order = { key, lookups, trial: { unset: [] } }
-      return withStep(observer, 'ask Airflow', () => askServices(project, stack, () => order))
-    })
+    const { answers, ...seen } = await withTrialStack(
+      project,
+      { airflow: hub.hub.airflow.version, signal },
+      async (stack) => {
+        await requireContainerConsent(stack.cwd, options, 'ask Airflow for its values')
+        const order = { key, lookups, trial: { unset: [] } }
+        return {
+          answers: await withStep(observer, 'ask Airflow', () => askServices(project, stack, () => order)),
+          envFiles: envFilesOfStack(stack),
+          resolved: await resolveOthers(stack),
+        }
+      },
+    )
     // An idle container has not run the command or entry point that installs packages.
     const late = services.find(
       ({ name, command, environment, dockerfile }) =>
@@ -60,7 +67,7 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
           INSTALLS_AT_START.test(command) ||
           /hashicorp/.test(environment.get('_PIP_ADDITIONAL_REQUIREMENTS')?.reveal() ?? '')),
     )
-    if (late === undefined) return { key, answers, envFiles }
+    if (late === undefined) return { key, answers, ...seen }
     const why = `the image of ${late.name} lacks the HashiCorp provider`
     return { key, answers: new Map(), unasked: { why, todo: `install it in a Dockerfile, ${AGAIN}` } }
   } catch (error) {
@@ -131,4 +138,19 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
     if (!(error instanceof ImportError)) throw error
     return [{ text: [error.message, error.hint].filter(Boolean).join('; ') }]
   }
+}
+
+/** Returns how the other containers differ, once all edits are on disk. */
+export async function observeOthers({ survey }: Planned, { signal }: OperationOptions): Promise<Difference[]> {
+  const { resolved = [] } = survey.observed
+  if (resolved.length === 0) return []
+  const stack = await stackOf(survey.open(), signal)
+  const now = new Map(
+    (await resolveOthers(stack)).map(({ service, name, value }) => [`${service} ${name}`, value.reveal()]),
+  )
+  // The wiring removes or replaces a Vault dev server.
+  const kept = stack.services.flatMap(({ name }) => (name === VAULT_SERVICE ? [] : name))
+  return resolved
+    .filter(({ service, name, value }) => kept.includes(service) && now.get(`${service} ${name}`) !== value.reveal())
+    .map(({ service, name }) => ({ id: name, text: `${service} would not get the same ${name}` }))
 }

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { isInside } from '../../../base/system/programs.ts'
-import type { Answered } from '../../../core/probe/answer.ts'
 import { explainFailure } from '../../../core/probe/causes.ts'
 import { type ProbeOrder, runProbe } from '../../../core/probe/run.ts'
 import type { Container } from '../../../sources/read/index.ts'
@@ -20,8 +19,9 @@ import {
 } from '../../import/index.ts'
 import { stackOf } from '../database.ts'
 import { astroBase } from '../model/astro.ts'
-import { answerKey } from './model/observed.ts'
+import { answerKey, type ServiceAnswer } from './model/observed.ts'
 import type { Project } from '../project.ts'
+import { readStart } from './entry-point.ts'
 
 const PROBE_MS = 300_000
 
@@ -77,17 +77,18 @@ export async function askServices(
   project: Project,
   stack: Stack,
   orderFor: (service: Container) => ProbeOrder,
-): Promise<Map<string, Answered>> {
+): Promise<Map<string, ServiceAnswer>> {
   const services = project.airflow().filter((one) => componentOf(one) !== undefined)
   const ordered = services.toSorted((a, b) => Number(b.runsDags) - Number(a.runsDags))
-  const answers = new Map<string, Answered>()
+  const answers = new Map<string, ServiceAnswer>()
   for (const group of groupBy(ordered, answerKey).values()) {
     const [service] = group
     const answer = await withMountedFolders(project, service, async () => {
       const entered = await enterTemporary(stack, service, ['--build'])
       const limits = { timeoutMs: PROBE_MS, signal: stack.signal }
       try {
-        return await runProbe(entered.workload, orderFor(service), limits)
+        const start = await readStart(stack, entered.id, group)
+        return { ...(await runProbe(entered.workload, orderFor(service), limits)), start }
       } finally {
         await entered.leave()
       }

@@ -1,6 +1,6 @@
 /**
  * Keeps `plenum adopt --undo` from bringing back a value that was replaced after the adoption. Drafts the current value
- * on top of the restored files, and warns about each entry for which it cannot.
+ * on top of the restored files. Where it cannot, it leaves the secret empty, and warns.
  */
 import { type JsonObject, providerOf } from '../../../airflow/index.ts'
 import { exportedConnection } from '../../../airflow/exported.ts'
@@ -23,12 +23,14 @@ import { connectionJson } from '../../export/index.ts'
 import { textOf } from '../model/compose.ts'
 import { airflowName } from '../clone/model/given-values.ts'
 import { someOf } from '../model/step.ts'
-import { passToService, passVariable } from './pass-variable.ts'
+import { passListed, passVariable, replaceSource } from './pass-variable.ts'
 import { NO_STORES, type Process, processesOf } from '../processes.ts'
 import { notedMoves, type Project } from '../project.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
-import type { Draft } from '../model/draft.ts'
-import { containersOf, isForAirflow } from '../../../hub/env-vars.ts'
+import { mapBounded } from '../../../base/concurrency/index.ts'
+import { decodeLossy } from '../../../base/text/index.ts'
+import { entryParts, secretParts } from '../model/file-secrets.ts'
+import { withoutReplaced } from './model/replaced.ts'
 
 interface Undo extends OperationOptions {
   readonly hub: OpenHub
@@ -53,10 +55,16 @@ export async function draftCurrentValues(
   const processes = processesOf(project, NO_STORES).filter(({ runsDags }) => runsDags)
   // A shared Vault's values do not belong in one user's files, and a secrets backend would hide the variables.
   const mayWrite = hub.target.kind !== 'remote' && !processes.some(({ readsHub }) => readsHub)
+  const { code } = project.code()
   const fates = new Map<Fate, string[]>()
   const entries = await readInventory({ hub: hub.hub, client, signal })
   const keptRows = entries.some(isFromRow) ? await undo.readRows() : undefined
-  for (const entry of entries) {
+  const versions = await mapBounded(
+    entries,
+    client.pace,
+    async (entry) => [entry, await readVersions(entry, since, undo)] as const,
+  )
+  for (const [entry, data] of versions) {
     const names = moved.flatMap(({ name, path }) => (path === `${hub.hub.vault.mount}/${entry.path}` ? name : []))
     const row = await stateOfRow(entry, keptRows, undo)
     const change = row === 'differs' ? 'replaced' : changeOf(entry, since)
@@ -64,23 +72,21 @@ export async function draftCurrentValues(
     const note = (fate: Fate): void =>
       append(fates, names.length + listed.length === 0 ? withRow(fate, row) : fate, titleOf(entry))
     if (mayWrite && listed.length > 0 && isLive(entry.stored)) {
-      const { current, adopted } = await readVersions(entry, since, undo)
+      const { current, adopted } = data
       let isKept = false
-      const isDrafted = draft.attempt(entry.id, () => {
-        for (const variable of listed) {
-          const { name, field, isFile } = variable
-          const [was, is] = [adopted, current].map((data) => data && flattenData(entry.kind, data).get(field)?.reveal())
-          const text = textOf(is)
-          if (is === undefined || text === textOf(was) || [...restored.values()].some((one) => one.includes(text)))
-            continue
-          if (variable.to?.length === 0) throw new NotEditable(`only \`plenum exec\` gets ${name}`)
-          for (const service of containersOf(variable)) passToService(project, service, name, text)
-          if (isFile) draft.write(restoredFileWith(draft, textOf(was)), text)
-          else if (isForAirflow(variable)) passVariable(project, name, text)
-          isKept = true
-        }
-      })
-      if (isDrafted && isKept) note('kept')
+      // Each variable has its own attempt, so that one that cannot be written does not cost the others their value.
+      const isDrafted = listed
+        .map((variable) =>
+          draft.attempt(entry.id, () => {
+            const [was, is] = [adopted, current].map(
+              (one) => one && flattenData(entry.kind, one).get(variable.field)?.reveal(),
+            )
+            if (is !== undefined && passListed(project, code, variable, { was: textOf(was), is: textOf(is) }))
+              isKept = true
+          }),
+        )
+        .every(Boolean)
+      if (isKept) note('kept')
       if (!isDrafted) note('replaced')
       else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
       if (entry.kind === 'secret' || names.length === 0) continue
@@ -97,15 +103,20 @@ export async function draftCurrentValues(
     if (!mayWrite || entry.kind === 'secret' || !isLive(entry.stored)) {
       if (change !== undefined) note(change)
     } else if (change !== undefined || names.length > 0) {
-      const data = await readVersions(entry, since, undo)
       const isDrafted = draft.attempt(entry.id, () => {
         const variables = outdatedVariables(entry, names, data, processes, hub)
-        for (const [name, value] of variables) passVariable(project, name, value)
+        const now = fieldsOf(data.current)
+        for (const [name, value] of variables) {
+          for (const [key, was] of fieldsOf(data.adopted))
+            if (now.get(key) !== was) replaceSource(project, name, { was, is: now.get(key) ?? '' })
+          passVariable(project, name, value)
+        }
         if (variables.length > 0) note('kept')
       })
       if (!isDrafted) note('replaced')
     } else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
   }
+  for (const path of dropReplaced(project, versions)) append(fates, 'emptied', path)
   for (const [fate, titles] of fates) warn(observer, WARNINGS[fate](someOf(titles)), HINTS[fate])
   const paths = [...new Set([...restored.keys(), ...draft.changed()])]
   const updated = paths.filter((path) => draft.read(path) !== restored.get(path))
@@ -138,18 +149,33 @@ async function stateOfRow(
   return current.kind === 'found' && isSameData(row, current.data) ? 'equal' : 'differs'
 }
 
-/** @throws {NotEditable} */
-function restoredFileWith(draft: Draft, text: string): string {
-  const path = draft.changed().find((one) => draft.read(one) === text)
-  if (path === undefined) throw new NotEditable('the adoption deleted no such key file')
-  return path
+/** Empties the replaced secrets that are still in the restored files. Returns those files. */
+function dropReplaced(project: Project, entries: readonly (readonly [Entry, Versions])[]): string[] {
+  const { draft } = project
+  const partsOf = (which: keyof Versions): string[] =>
+    entries.flatMap(([{ kind, id }, versions]) => {
+      const data = versions[which]
+      if (data === undefined || versions.current === undefined) return []
+      if (kind !== 'secret') return entryParts({ kind, id, data }, [])
+      return Object.values(data.reveal()).flatMap((value) => secretParts('password', textOf(value)))
+    })
+  const current = partsOf('current')
+  const replaced = partsOf('adopted').filter(
+    (part) => !current.some((one) => one.includes(part) && (one === part || !/^[\w-]+$/.test(one))),
+  )
+  return draft.changed().filter((path) => {
+    const restored = draft.read(path)
+    draft.write(path, withoutReplaced(restored, decodeLossy(project.originalFile(path)), replaced))
+    return draft.read(path) !== restored
+  })
 }
 
 const WARNINGS = {
   kept: (ids: string) =>
     `Vault has a newer value for ${ids}; the undo writes it to an env file, so that the project keeps getting it`,
   replaced: (ids: string) =>
-    `Vault has a newer value for ${ids}; after the undo, the project will use the value from before the adoption`,
+    `Vault has a newer value for ${ids}, which the undo cannot write to a private env file, so the project will not get it`,
+  emptied: (files: string) => `the undo leaves the secrets that were replaced empty in ${files}`,
   row: (ids: string) => `after the undo, tasks will get rows in Airflow's database that differ from Vault: ${ids}`,
   unchecked: (ids: string) => `after the undo, tasks will get these entries only if their rows still exist: ${ids}`,
   removed: (ids: string) => `the undo will restore values that were removed from Vault after the adoption: ${ids}`,
@@ -159,6 +185,7 @@ const EXPORT = 'the values remain in Vault; to save them, run `plenum export` be
 const HINTS = {
   kept: "an AIRFLOW_CONN_ or AIRFLOW_VAR_ variable overrides what you save under the same ID in Airflow's UI",
   replaced: EXPORT,
+  emptied: 'fill in the current values if anything reads them there',
   row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",
   unchecked: EXPORT,
   removed: undefined,
@@ -173,7 +200,8 @@ async function readVersions({ path, stored }: Entry, since: number, { hub, clien
     return secret.kind === 'found' ? secret.data : undefined
   }
   const adopted = stored?.versions.findLast(({ createdAt }) => createdAt <= since) ?? stored?.versions[0]
-  return { current: await read(), adopted: await read(adopted?.version) }
+  const current = isLive(stored) ? await read() : undefined
+  return { current, adopted: adopted === stored?.versions.at(-1) ? current : await read(adopted?.version) }
 }
 
 /**

@@ -8,8 +8,7 @@ import { setValue } from '../../../hub/index.ts'
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
 import { type Container, decodeText } from '../../../sources/read/index.ts'
 import { hasModule } from '../env/env-edits.ts'
-import { replacerOfPythonPath } from '../env/env-limits.ts'
-import { baseImage } from '../env/env-readers.ts'
+import { replacerOfPythonPath } from '../env/env-reasons.ts'
 import type { Project } from '../project.ts'
 import type { VaultRoute } from './reach-vault.ts'
 import type { Survey } from '../survey.ts'
@@ -38,8 +37,8 @@ function obstacle(project: Project, survey: Survey, isNew: boolean): string | un
   if (services.some((one) => one.environment.get('AIRFLOW__SECRETS__BACKEND')?.reveal() === PLENUM_BACKEND))
     return undefined
   const code = readingCode(survey.code)
-  const script = replacerOfPythonPath(project, code)
-  if (script !== undefined) return `${script.path} replaces PYTHONPATH`
+  const script = replacerOfPythonPath(project, survey)
+  if (script !== undefined) return `${script} replaces PYTHONPATH`
   // This is only a guess, which the user overrules by setting the key.
   const task =
     isNew && code.find(({ path, text }) => path.endsWith('.py') && LOSES_PYTHON_PATH.test(withoutComments(path, text)))
@@ -49,9 +48,9 @@ function obstacle(project: Project, survey: Survey, isNew: boolean): string | un
 }
 
 /** These base images set none. */
-function showsPythonPath(service: Container): boolean {
-  const { environment, dockerfile } = service
+function showsPythonPath({ environment, dockerfile, image = '' }: Container): boolean {
   if (environment.has('PYTHONPATH')) return true
-  const isPlain = /(?:^|\/)(?:apache\/airflow|python|debian|ubuntu)(?:[:@]|$)/.test(baseImage(service))
-  return isPlain && !(dockerfile !== undefined && decodeText(dockerfile).text.includes('PYTHONPATH'))
+  const built = dockerfile === undefined ? `FROM ${image}` : decodeText(dockerfile).text
+  const base = [...built.matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? ''
+  return /(?:^|\/)(?:apache\/airflow|python|debian|ubuntu)(?:[:@]|$)/.test(base) && !built.includes('PYTHONPATH')
 }

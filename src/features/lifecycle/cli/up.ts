@@ -41,6 +41,7 @@ import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { chooseServed, warnOfKeptRows, withContainers } from '../choose-served.ts'
 import { findCheckoutContainers } from '../../../core/workloads/checkout-containers.ts'
+import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { fillClone, warnOfUnwiredServices } from '../../adopt/index.ts'
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
@@ -64,7 +65,13 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
   if (options.from !== undefined)
     throw usageError('--from requires `vault: service`', 'use `plenum promote` or `plenum import env-file` instead')
   const place = await placeToBringUp(hub, { port: options.port, observer: screen, dryRun: options.dryRun })
-  if (options.dryRun === true) return upDryRun(hub, place, options, screen)
+  const { dryRun } = options
+  const clone =
+    options.reportToParent !== true && mayBeAdoptedClone(hub)
+      ? await interruptible((signal) => fillClone(hub, { port: 0, dryRun, observer: screen, signal }))
+      : undefined
+  if (dryRun === true) return upDryRun(hub, place, options, screen, clone && plannedFills(clone))
+  if (clone?.filled.length) screen.say(`${filledLines(clone).join('\n')}\n`)
   if (place.kind === 'there') {
     const { endpoint, running } = place
     if (running !== undefined)
@@ -81,6 +88,11 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
     await reportFailureToParent(error)
     throw error
   }
+}
+
+/** A folder's files have the development values, so no other embedded environment is filled from them. */
+function mayBeAdoptedClone(open: OpenHub): boolean {
+  return usesEmbedded(open) && open.environment === 'dev' && open.hub.entries.some(({ external }) => external)
 }
 
 /** The host must not get every role's credentials, so this needs no login. */

@@ -21,6 +21,8 @@ export interface Container {
   readonly args: ReadonlyMap<string, Sensitive<string>>
   /** The entrypoint and the command, joined with a space. */
   readonly command: string
+  /** Whether the service replaces the image's entry point. */
+  readonly hasEntrypoint: boolean
   /** The variables from the Dockerfile, the env files and the service, applied in that order. Omits unset variables. */
   readonly environment: ReadonlyMap<string, Sensitive<string>>
   /**
@@ -69,6 +71,7 @@ export function readContainers(files: readonly TextFile[], options: ComposeOptio
       dockerfile,
       args: new Map(settingsOf(service.args).flatMap(valueOf)),
       command,
+      hasEntrypoint: service.commands.has('entrypoint'),
       environment: new Map([...built, ...settings].flatMap(valueOf)),
       takes: new Map(settings.map(({ name: one, written }) => [one, written.kind === 'text' ? written.used : [one]])),
       lacking: settings.flatMap(({ name: one, written }) =>

@@ -10,6 +10,7 @@ import { entryWithId } from '../../../../sources/read/environment-object.ts'
 import type { ImportedEntry, Origin } from '../../../../sources/read/index.ts'
 import { isSameData } from '../../../../sources/clean-up/index.ts'
 import { connectionEnvName, variableEnvName } from '../../../../airflow/index.ts'
+import { TO_AIRFLOW } from '../../../../hub/env-vars.ts'
 
 export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape' | 'envVars'>
 
@@ -17,6 +18,8 @@ export type Wanted = Pick<DeclaredEntry, 'kind' | 'id' | 'project' | 'shape' | '
 export interface Variables {
   /** Set if these are the variables of one name under `to`. */
   readonly recipient?: string
+  /** Whether the values are only defaults from git. */
+  readonly isDefault?: boolean
   readonly where: string
   readonly get: (name: string) => Sensitive<string> | undefined
 }
@@ -54,8 +57,9 @@ export function givenValue(
   all: readonly Wanted[],
   sources: readonly Variables[],
 ): GivenValue | undefined {
-  for (const [index, source] of sources.entries()) {
-    const given = whole(entry, all, source) ?? fromFields(entry, sources.slice(0, index + 1))
+  const own = sources.filter(({ recipient = TO_AIRFLOW }) => recipient === TO_AIRFLOW)
+  for (const [index, source] of own.entries()) {
+    const given = whole(entry, all, source) ?? fromFields(entry, own.slice(0, index + 1))
     if (given !== undefined) return given
   }
   return undefined
@@ -69,7 +73,11 @@ export interface Held {
 /** Describes the supplied values that differ from the store's, as on a CI runner that keeps its store between jobs. */
 export function unusedValues(held: readonly Held[], all: readonly Wanted[], sources: readonly Variables[]): string[] {
   return held.flatMap(({ entry, data }) => {
-    const given = givenValue(entry, all, sources)
+    const given = givenValue(
+      entry,
+      all,
+      sources.filter(({ isDefault }) => !isDefault),
+    )
     if (given === undefined || ('entry' in given && isSameData(given.entry.data, data))) return []
     return 'problem' in given ? given.problem : `${given.from} was not used: ${entry.id} already has another value`
   })
@@ -78,7 +86,7 @@ export function unusedValues(held: readonly Held[], all: readonly Wanted[], sour
 function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables): GivenValue | undefined {
   const { kind, id } = entry
   if (kind === 'secret') return undefined
-  // Adopt turns API_TOKEN into the variable `api_token`. A variable named `user` must not get the shell's USER.
+  // Earlier releases turned API_TOKEN into the variable `api_token`. A variable named `user` must not get the shell's USER.
   const former = kind === 'variable' && isSecretName(id.toUpperCase()) ? [id.toUpperCase()] : []
   const own = airflowName(entry)
   const listed = kind === 'variable' ? (entry.envVars ?? []).map((one) => one.name) : []
@@ -95,7 +103,7 @@ function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables)
   return { entry: imported(entry, read.found.data), from }
 }
 
-/** Builds a service secret, or a connection that adopt made of variables such as PG_HOST and PG_PASSWORD. */
+/** Builds a service secret, or a connection that an earlier release made of variables such as PG_HOST and PG_PASSWORD. */
 function fromFields(entry: Wanted, sources: readonly Variables[]): GivenValue | undefined {
   const { kind, id, shape } = entry
   if (shape === undefined || shape.fields.length === 0) return undefined

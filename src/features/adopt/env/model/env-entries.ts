@@ -1,4 +1,4 @@
-/** Chooses the entry and field for each secret that moves out of Airflow's environment. One value gets one field. Pure. */
+/** Chooses the entry and field for each secret that moves out of Airflow's environment. Pure. */
 import { groupBy } from '../../../../base/collections/groups.ts'
 import { type Json, type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
@@ -7,7 +7,6 @@ import type { Store } from '../../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../../sources/dags/index.ts'
 import type { ImportedEntry } from '../../../../sources/read/index.ts'
 import { type EnvMove, recipientsOf } from './env-moves.ts'
-import { isDistinctive } from '../../model/file-secrets.ts'
 import { environmentName } from '../../../../airflow/index.ts'
 import type { EnvVar } from '../../../../hub/hub.ts'
 import { isForAirflow } from '../../../../hub/env-vars.ts'
@@ -102,12 +101,13 @@ export function placeMoves(
     .map((move): PlacedMove => {
       const text = move.value.reveal()
       const listed = listedField(hub, move)
+      // Two variables that are equal only on this machine may differ in a clone.
       const twin = known.find(
         ({ at, names, text: other }) =>
           other === text &&
           /^[\w./-]+$/.test(at.id) &&
           (move.option === undefined || at.kind === 'secret') &&
-          (isDistinctive(text) || isVariableOf(move, at) || names.some((name) => areLinked(name, move.name))),
+          (move.keyFile !== undefined || isVariableOf(move, at) || names.some((name) => areLinked(name, move.name))),
       )
       const at = listed ?? twin?.at ?? newField(move, placing, known)
       known.push({ at, text, names: [move.name] })

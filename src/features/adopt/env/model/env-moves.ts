@@ -1,27 +1,30 @@
 /**
- * Decides which secrets of Airflow and the project containers move to Vault and arrive under the same name. Pure.
+ * Decides which secret variables move to Vault, and arrive under the same name. Pure.
  *
  * Invariant: a secret moves only if it then leaves the files. A copy in Vault beside one in a file would go stale.
  */
+import { groupBy } from '../../../../base/collections/groups.ts'
 import { type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
-import { isReservedName } from '../../../../base/text/reserved-variables.ts'
-import type { CodeFile } from '../../../../sources/dags/index.ts'
-import { holds, optionOf, SECRET_OPTION, secretParts } from '../../model/file-secrets.ts'
 import { TO_AIRFLOW } from '../../../../hub/env-vars.ts'
+import type { CodeFile } from '../../../../sources/dags/index.ts'
+import { type FileSecret, holds, optionOf, variableParts } from '../../model/file-secrets.ts'
 
-/** Why a secret stays in its file, and what the user can do. */
+/** Why a secret stays in its file, and what the user can do about it. */
 export interface Reason {
   readonly why: string
-  readonly todo: string
-  /** True if only Airflow needs the secret, and it would move after `todo`. */
+  readonly todo?: string | undefined
+  /** True if the secret would move after `todo`. */
   readonly couldMove?: true
 }
 
-/** An Airflow service, or the Airflow on this machine. */
-export interface EnvReader {
+/** A compose service, or the Airflow on this machine. */
+export interface Recipient {
   readonly name: string
-  /** Includes the env files that its code loads, and the keys in its airflow.cfg. */
+  /** Its name under `to` in `env_vars`. Undefined for the programs that `plenum exec` starts. */
+  readonly to: string | undefined
   readonly environment: ReadonlyMap<string, Sensitive<string>>
+  /** The env files and airflow.cfg files that set its variables. */
+  readonly files: readonly string[]
   /** The project's key files that its variables point to, by the variable's name. */
   readonly keyFiles: ReadonlyMap<string, CodeFile>
 }
@@ -38,93 +41,81 @@ export interface EnvMove {
   readonly keyFile: string | undefined
   /** Set for Airflow's own keys, which `airflow.options` serves. */
   readonly option: string | undefined
-  /** The readers that have the variable. */
-  readonly readers: readonly string[]
-  /** As in `env_vars`. Set only if a project container has the variable. */
+  /** Those who have this value today. */
+  readonly readers: readonly Recipient[]
+  /** As in `env_vars`. */
   readonly to?: readonly string[] | undefined
 }
 
 export const recipientsOf = ({ to = [TO_AIRFLOW] }: Pick<EnvMove, 'to'>): readonly string[] => to
 
+export const isReader = ({ readers }: EnvMove, service: string): boolean => readers.some(({ name }) => name === service)
+
 export interface EnvSituation {
-  readonly readers: readonly EnvReader[]
-  /** The project containers. Their values never differ from another reader's. */
-  readonly containers: readonly Omit<EnvReader, 'keyFiles'>[]
-  /** The variables that leave as connections, Airflow variables or their parts. */
+  readonly recipients: readonly Recipient[]
+  readonly secrets: readonly FileSecret[]
+  /** The variables that Airflow will look up as connections or Airflow variables. */
   readonly leaving: ReadonlySet<string>
-  /** The values that other containers, or compose itself, take from the files. */
+  /** The values that must stay, whoever gets them. */
   readonly needed: readonly HeldValue[]
   readonly reasonToStay: (move: EnvMove) => Reason | undefined
 }
 
-export const KEEP = 'keep it in a file that git ignores'
-export const KEEP_OR_EXEC: string = `${KEEP}, or list it under env_vars and start its reader with \`plenum exec\``
-export const OWN_NAME = 'give each value its own name, then run adopt again'
-
-const DIFFERS: Reason = {
-  why: "Airflow's services have different values for it",
-  todo: OWN_NAME,
-}
-const RESERVED: Reason = {
-  why: 'its name affects how programs start, so Plenum does not set it',
-  todo: KEEP,
-}
-const STARTUP: Reason = {
-  why: 'it is a setting that Airflow needs to start',
-  todo: `${KEEP}, or map it under airflow.options in plenum.yaml`,
-}
+export const AGAIN = 'then run adopt again'
 
 export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held: HeldValue[] } {
-  const { readers, containers, leaving, needed, reasonToStay } = situation
-  const names = new Set([...readers, ...containers].flatMap(({ environment }) => [...environment.keys()]))
-  const held: HeldValue[] = []
-  // These are held back last, so that a reason that the user cannot remove is the one reported.
-  const blocked = new Map<string, HeldValue>()
-  let moves = [...names].flatMap((name): EnvMove | [] => {
-    const having = readers.filter(({ environment }) => environment.has(name))
-    const values = having.map(
-      ({ environment, keyFiles }) => keyFiles.get(name)?.text ?? environment.get(name)?.reveal(),
+  const { recipients, secrets, needed, reasonToStay } = situation
+  const reasons: HeldValue[] = [...needed]
+  let moves = [...new Set(recipients.flatMap(({ environment }) => [...environment.keys()]))].flatMap((name) => {
+    const [first, ...rivals] = candidates(name, situation)
+    if (first === undefined) return []
+    // A name has one value in `env_vars`, which Airflow has the first claim to.
+    const differs = { why: 'services have different values for it', todo: `give each its own name, ${AGAIN}` }
+    const isSplit = recipients.some(
+      (one) => one.to === TO_AIRFLOW && one.environment.has(name) && !first.readers.includes(one),
     )
-    const others = containers.filter(({ environment }) => environment.has(name))
-    values.push(...others.map(({ environment }) => environment.get(name)?.reveal()))
-    const secrets = [...new Set(values)].flatMap((text = '') => (secretParts(name, text).length > 0 ? text : []))
-    const [first] = secrets
-    if (first === undefined || leaving.has(name)) return []
-    const option = optionOf(name)
-    const keyFile = having[0]?.keyFiles.get(name)?.path
-    const to =
-      others.length === 0 ? undefined : [...(having.length > 0 ? [TO_AIRFLOW] : []), ...others.map((one) => one.name)]
-    const move = { name, value: sensitive(first), keyFile, option, to, readers: having.map((one) => one.name) }
-    const reason = new Set(values).size > 1 ? DIFFERS : (reasonInName(move) ?? reasonToStay(move))
-    if (reason?.couldMove) blocked.set(name, { name, value: move.value, ...reason })
-    if (reason === undefined || reason.couldMove) return move
-    held.push(...secrets.map((text) => ({ name, value: sensitive(text), ...reason })))
-    return []
+    const reason = isSplit && recipientsOf(first).includes(TO_AIRFLOW) ? differs : reasonToStay(first)
+    if (reason !== undefined) reasons.push({ name, value: first.value, ...reason })
+    reasons.push(...rivals.map((one) => ({ name, value: one.value, ...(reasonToStay(one) ?? differs) })))
+    return first
   })
-  // A value that stays can hold back another one that contains it, such as a URL.
-  const holdBack = (first: readonly HeldValue[]): void => {
-    for (let known = first; known.length > 0; ) {
+  const held: HeldValue[] = []
+  // A value that stays holds back every other one with the same secret, such as a URL. Lasting reasons come first.
+  for (const start of [reasons.filter(({ couldMove }) => !couldMove), reasons])
+    for (let known = start; known.length > 0; ) {
       const found = moves.flatMap(({ name, value }) => {
-        const parts = secretParts(name, value.reveal())
+        const parts = [value.reveal(), ...variableParts(name, value.reveal(), secrets)]
         const keepers = known.filter((one) => holds(one.name, one.value.reveal(), parts))
         const keeper = keepers.find((one) => one.name === name) ?? keepers[0]
         if (keeper === undefined) return []
-        const why = keeper.name === name ? keeper.why : `${keeper.name} has the same secret, and ${keeper.why}`
-        return { ...keeper, name, value, why }
+        return keeper.name === name
+          ? keeper
+          : { ...keeper, name, value, why: `it is also in ${keeper.name} (${keeper.why})` }
       })
       moves = moves.filter(({ name }) => !found.some((one) => one.name === name))
       held.push(...found)
       known = found
     }
-  }
-  const staying = [...needed, ...held]
-  holdBack(staying.filter(({ couldMove }) => !couldMove))
-  holdBack([...moves.flatMap(({ name }) => blocked.get(name) ?? []), ...staying])
-  return { moves, held }
+  return { moves, held: [...held, ...reasons] }
 }
 
-function reasonInName({ name, option }: EnvMove): Reason | undefined {
-  if (option !== undefined) return SECRET_OPTION.test(option) ? undefined : STARTUP
-  if (name.startsWith('_AIRFLOW')) return { ...RESERVED, why: "the image's entry point reads it before Airflow starts" }
-  return isReservedName(name) || !/^[A-Za-z_]\w*$/.test(name) ? RESERVED : undefined
+/** Returns one move for each secret value that the variable has. */
+function candidates(name: string, { recipients, secrets, leaving }: EnvSituation): EnvMove[] {
+  const having = recipients.filter(
+    ({ to, environment }) => environment.has(name) && (to !== TO_AIRFLOW || !leaving.has(name)),
+  )
+  const byValue = groupBy(having, (one) => one.keyFiles.get(name)?.text ?? one.environment.get(name)?.reveal() ?? '')
+  return [...byValue].flatMap(([text, readers]) => {
+    const keyFile = readers[0].keyFiles.get(name)?.path
+    if (keyFile === undefined && !leaving.has(name) && variableParts(name, text, secrets).length === 0) return []
+    const to = [...new Set(readers.flatMap((one) => one.to ?? []))]
+    return {
+      name,
+      value: sensitive(text),
+      keyFile,
+      option: optionOf(name),
+      readers,
+      to: to.join() === TO_AIRFLOW ? undefined : to,
+    }
+  })
 }

@@ -3,17 +3,22 @@ import { groupBy } from '../../../../base/collections/groups.ts'
 import { linesOf } from '../../../../sources/clean-up/text-edit.ts'
 import type { CodeFile } from '../../../../sources/dags/index.ts'
 import type { Reason } from '../../env/model/env-moves.ts'
-import { type FileSecret, isDistinctive, WELL_KNOWN } from '../../model/file-secrets.ts'
+import { type FileSecret, isDistinctive, isStock } from '../../model/file-secrets.ts'
 import { hunksBetween } from '../../model/diff.ts'
 
 export interface StayedSecret extends Reason {
   readonly name: string
+  /** Empty if there is no advice. `why` is empty if Plenum does not know the reason. */
+  readonly todo: string
+  readonly isLocal: boolean
   /** `file:line` */
   readonly where: readonly string[]
 }
 
 export interface SecretCount {
   readonly total: number
+  /** Those that are for outside systems. `inPrivateFiles` of the moved ones are also in a service's env file. */
+  readonly outside: Readonly<Record<'total' | 'moved' | 'inPrivateFiles', number>>
   /** The names of the secrets that are in no file afterwards. */
   readonly moved: readonly string[]
   readonly stayed: readonly StayedSecret[]
@@ -27,12 +32,16 @@ export interface Files {
   /** Every file of the project, as it will be. */
   readonly all: Iterable<CodeFile>
   readonly isCommitted: (secret: FileSecret) => boolean
+  readonly isLocal: (secret: FileSecret) => boolean
+  readonly isInPrivateFile: (secret: FileSecret) => boolean
 }
+
+const COPY: Reason = { why: 'it moved to Vault, but a copy remains' }
 
 export function countSecrets(
   secrets: readonly FileSecret[],
-  { before, after, all, isCommitted }: Files,
-  reasonFor: (secret: FileSecret) => Reason,
+  { before, after, all, isCommitted, isLocal, isInPrivateFile }: Files,
+  reasonFor: (secret: FileSecret) => Reason | undefined,
 ): SecretCount {
   const shifts = new Map(
     [...groupBy(secrets, ({ file }) => file).keys()].map((file) => {
@@ -58,25 +67,25 @@ export function countSecrets(
   )
   const stayed = new Map<FileSecret, StayedSecret>()
   for (const group of groups) {
-    const [own, places] = [group.filter((one) => set.has(one)), copies.get(group[0])]
-    const { name } = group[0]
-    if (own[0] !== undefined)
-      stayed.set(group[0], {
-        name,
-        where: [...new Set(own.map((one) => `${one.file}:${lineOf(one)}`))],
-        ...reasonFor(own[0]),
-      })
-    else if (places !== undefined)
-      stayed.set(group[0], {
-        name,
-        where: places,
-        why: 'it moved to Vault, but a copy remains',
-        todo: 'delete the copy',
-      })
+    const [[first], own] = [group, group.filter((one) => set.has(one))]
+    const where = own.length > 0 ? own.map((one) => `${one.file}:${lineOf(one)}`) : copies.get(first)
+    if (where === undefined) continue
+    const { why = '', todo = '', couldMove } = (own[0] === undefined ? COPY : reasonFor(own[0])) ?? {}
+    stayed.set(first, {
+      name: first.name,
+      where: [...new Set(where)],
+      why,
+      todo,
+      isLocal: isLocal(first),
+      ...(couldMove && { couldMove }),
+    })
   }
-  const exposed = secrets.filter((one) => one.parts.reveal().some((part) => !WELL_KNOWN.test(part)) && isCommitted(one))
+  const exposed = secrets.filter((one) => !isStock(one.parts.reveal()) && isCommitted(one))
+  const outside = groups.flatMap(([first]) => (isLocal(first) ? [] : first))
+  const gone = outside.filter((one) => !stayed.has(one))
   return {
     total: groups.length,
+    outside: { total: outside.length, moved: gone.length, inPrivateFiles: gone.filter(isInPrivateFile).length },
     moved: groups.flatMap(([first]) => (stayed.has(first) ? [] : first.name)),
     stayed: [...stayed.values()],
     rotate: [...new Set(exposed.map(({ name }) => name))],
@@ -85,14 +94,16 @@ export function countSecrets(
 
 function copiesOf(secrets: readonly FileSecret[], files: Iterable<CodeFile>): Map<FileSecret, string[]> {
   const wanted = secrets.flatMap((secret) =>
-    secret.parts.reveal().flatMap((part) => (isDistinctive(part) ? { secret, part } : [])),
+    secret.parts.reveal().flatMap((part) => (part.length < 4 ? [] : { secret, part })),
   )
   const copies = new Map<FileSecret, string[]>()
   for (const { path, text } of wanted.length === 0 ? [] : files)
     for (const { secret, part } of wanted) {
-      const at = [part, encodeURIComponent(part.toWellFormed())]
-        .map((one) => text.indexOf(one))
-        .find((one) => one !== -1)
+      // A plain word counts only as a whole value.
+      const forms = isDistinctive(part)
+        ? [part, encodeURIComponent(part.toWellFormed()), JSON.stringify(part).slice(1, -1)]
+        : [`=${part}\n`, `=${part}\r`, `: ${part}\n`, `:${part}@`, `"${part}"`, `'${part}'`]
+      const at = forms.map((one) => `${text}\n`.indexOf(one)).find((one) => one !== -1)
       if (at !== undefined)
         copies.set(secret, [...(copies.get(secret) ?? []), `${path}:${text.slice(0, at).split('\n').length}`])
     }

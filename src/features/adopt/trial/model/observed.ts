@@ -1,15 +1,39 @@
 /** What the probe saw in Airflow's containers before the adoption, and how a later answer differs from that. Pure. */
 import { getsEnvVars } from '../../../../airflow/env-vars.ts'
-import { type FingerprintKey, fingerprint, isSameJson, type Sensitive } from '../../../../base/sensitive/index.ts'
+import {
+  type FingerprintKey,
+  fingerprint,
+  isSameJson,
+  type Json,
+  type Sensitive,
+} from '../../../../base/sensitive/index.ts'
 import { type Answered, type ProbedId, subjectOf } from '../../../../core/probe/answer.ts'
 import { explainFailure } from '../../../../core/probe/causes.ts'
-import type { Container } from '../../../../sources/read/index.ts'
-import type { EnvMove, Reason } from '../../env/model/env-moves.ts'
+import { type Container, decodeText } from '../../../../sources/read/index.ts'
+import { type EnvMove, isReader, type Reason } from '../../env/model/env-moves.ts'
+
+export interface Start {
+  /** Whether the image has the entry point of apache/airflow. */
+  readonly isOfficial: boolean
+  readonly scripts: string
+}
+
+export interface ServiceAnswer extends Answered {
+  readonly start: Start
+}
+
+/** A variable as Compose gives it to a service. */
+export interface Resolved {
+  readonly service: string
+  readonly name: string
+  readonly value: Sensitive<Json>
+}
 
 export interface Observed {
   readonly key: FingerprintKey
   /** By service. Empty in a dry run, which assumes that Airflow can be asked. */
-  readonly answers: ReadonlyMap<string, Answered>
+  readonly answers: ReadonlyMap<string, ServiceAnswer>
+  readonly resolved?: readonly Resolved[]
   /** The `--env-file` arguments of the project's existing containers. */
   readonly envFiles?: readonly string[]
   /** Set if Airflow cannot be asked after it is connected to Vault. */
@@ -38,6 +62,16 @@ export function pythonPathOf({ answers }: Observed, service: Container, services
   return alike.flatMap(({ name }) => answers.get(name)?.pythonPath ?? [])[0] ?? written(service) ?? ''
 }
 
+/** Another entry point may make up a key if the variable is unset. A dry run has only the files to go by. */
+export function hasOfficialEntryPoint({ answers }: Observed, service: Container): boolean {
+  const { name, image = '', dockerfile, mounts, hasEntrypoint } = service
+  const built = dockerfile === undefined ? `FROM ${image}` : decodeText(dockerfile).text
+  const isReplaced =
+    mounts.some(({ target }) => target === '/entrypoint') || /^\s*(?:COPY|ADD)\b.*\s\/entrypoint\s*$/im.test(built)
+  if (hasEntrypoint || isReplaced) return false
+  return answers.get(name)?.start.isOfficial ?? (/\bapache\/airflow\b/.test(built) && !/^\s*ENTRYPOINT\b/im.test(built))
+}
+
 function hasValue(answer: Answered, id: ProbedId, value: Sensitive<string> | undefined, key: FingerprintKey): boolean {
   const expected = value?.reveal() ? fingerprint(value, key) : undefined
   return answer.results.get(subjectOf(id))?.digests['value'] === expected
@@ -52,7 +86,7 @@ export function objection(
   move: EnvMove,
   services: readonly Container[],
 ): Reason | undefined {
-  const { name, option, value, readers } = move
+  const { name, option, value } = move
   for (const { name: service, environment } of services) {
     const answer = answers.get(service)
     if (answer === undefined) continue
@@ -60,7 +94,7 @@ export function objection(
       return { why: `Airflow ${answer.airflow} cannot read this option from Vault`, todo: 'delete it if it is unused' }
     if (option === undefined && !getsEnvVars(answer.airflow))
       return { why: `Airflow ${answer.airflow} cannot get variables from Vault`, todo: 'upgrade to 2.6.2 or later' }
-    if (!readers.includes(service)) continue
+    if (!isReader(move, service)) continue
     // A variable that code loads from a file is not in the container's environment.
     if (!hasValue(answer, probedId(move), option === undefined ? environment.get(name) : value, key))
       return { why: `${service} has another value than Plenum read from the files`, todo: 'find out where it is set' }
@@ -100,10 +134,8 @@ export function differencesIn({ service, key, before, after, lookups, moves }: T
     return was?.source === 'environment' && !isSameJson(was.digests, is?.digests ?? {})
   })
   const wrong = moves.filter((move) => {
-    const isReader = move.readers.includes(service)
-    if (!isReader && (move.option !== undefined || resultOf(after, probedId(move))?.delivery === 'skipped'))
-      return false
-    return !isReader || !hasValue(after, probedId(move), move.value, key)
+    if (isReader(move, service)) return !hasValue(after, probedId(move), move.value, key)
+    return move.option === undefined && resultOf(after, probedId(move))?.delivery !== 'skipped'
   })
   return [
     ...changed.map(({ kind, id }) => ({ id, text: `${service} would get another value for the ${kind} ${id}` })),

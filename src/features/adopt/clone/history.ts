@@ -1,0 +1,41 @@
+/** Reads the project's files as they were before the commit that added plenum.yaml. */
+import { git, type GitCommand } from '../../../base/system/git.ts'
+import { decodeLossy } from '../../../base/text/index.ts'
+import { HUB_FILE } from '../../../core/runtime/open-hub.ts'
+import type { TextFile } from '../../../sources/read/index.ts'
+import type { Project } from '../project.ts'
+
+export const HISTORY = 'the last git commit before `plenum adopt` ran'
+
+function run({ folder, env }: Project, command: GitCommand, ...args: string[]): Buffer | undefined {
+  return git(command, args, { cwd: folder, env: env.all() }).stdout
+}
+
+function adoptionCommit(project: Project): string {
+  return run(project, 'log', '-1', '--diff-filter=A', '--format=%H', '--', HUB_FILE)?.toString().trim() ?? ''
+}
+
+/** Returns the files that the commit modified, or with `D` those that it deleted, by absolute path. */
+export function filesBeforeAdoption(project: Project, change: 'M' | 'D' = 'M'): Map<string, TextFile> {
+  const commit = adoptionCommit(project)
+  const flags = ['-r', '-z', '--relative', '--name-only', `--diff-filter=${change}`]
+  const changed = commit && run(project, 'diff-tree', ...flags, `${commit}^`, commit)
+  return new Map(
+    (changed?.toString().split('\0') ?? []).filter(Boolean).flatMap((name) => {
+      const [path, bytes] = [project.at(name), run(project, 'cat-file', 'blob', `${commit}^:./${name}`)]
+      return bytes === undefined ? [] : [[path, { path, shown: name, bytes }] as const]
+    }),
+  )
+}
+
+/** Earlier releases replaced reads in Python with lookups. Returns the names that those reads had. */
+export function rewrittenNames(project: Project, old: ReadonlyMap<string, TextFile>): string[] {
+  const quoted = (bytes: Buffer): string[] => decodeLossy({ bytes }).match(/(?<=["'])\w+(?=["'])/g) ?? []
+  const python = [...old.values()].filter(({ shown }) => shown.endsWith('.py'))
+  const commit = python.length === 0 ? '' : adoptionCommit(project)
+  return python.flatMap(({ shown, bytes }) => {
+    const after = quoted(run(project, 'cat-file', 'blob', `${commit}:./${shown}`) ?? bytes)
+    const count = (all: string[], name: string): number => all.filter((one) => one === name).length
+    return quoted(bytes).filter((name, _, before) => count(before, name) > count(after, name))
+  })
+}

@@ -1,0 +1,32 @@
+/** Lets `plenum adopt` fill a clone as `plenum up` does. An entry that once had a value in this Vault is left alone. */
+import { type OperationOptions, silent } from '../../../core/runtime/observer.ts'
+import { withVault } from '../../../core/runtime/with-vault.ts'
+import type { ImportedEntry } from '../../../sources/read/index.ts'
+import type { Project } from '../project.ts'
+import type { Survey } from '../survey.ts'
+import { readSavedKeys, restoreKeys } from './dotenv-keys.ts'
+import { findValues } from './find-values.ts'
+import { filesBeforeAdoption } from './history.ts'
+
+export async function recoverInClone(
+  survey: Survey,
+  project: Project,
+  { signal }: OperationOptions,
+): Promise<ImportedEntry[]> {
+  const { hub, early, deleted, valueless, stores } = survey
+  if (hub.current === undefined || early.target.kind === 'remote') return []
+  const saved =
+    early.target.kind === 'service'
+      ? await withVault({
+          hub: early,
+          observer: silent,
+          readOnly: true,
+          work: (_, client) => readSavedKeys({ hub: early.hub, client }),
+        })
+      : {}
+  restoreKeys(project, { saved, old: filesBeforeAdoption(project), isFresh: stores.vault.size === 0 })
+  const wanted = valueless.filter(({ kind, id }) => !deleted.has(`${kind}:${id}`))
+  const found = await findValues(early, project, wanted, { observer: silent, signal })
+  for (const { entry, from } of found) project.draft.remarks.push({ where: entry.id, text: `taken from ${from}` })
+  return found.map(({ entry }) => entry)
+}

@@ -1,0 +1,73 @@
+/** Finds the project's files that a container has, starts with, or loads as an env file. */
+import { join, posix, relative } from 'node:path'
+import { isInside } from '../../../base/system/programs.ts'
+import { isSampleFile } from '../../../hub/index.ts'
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import { buildSteps, type Container, copiesIn, decodeText } from '../../../sources/read/index.ts'
+import { matchesText } from '../../../sources/read/patterns.ts'
+import { projectFiles } from '../../doctor/index.ts'
+import { diskFilesWith } from '../../import/index.ts'
+import { formatOf } from '../model/settings.ts'
+import type { Project } from '../project.ts'
+import { withImports } from './model/imported-files.ts'
+import { loadsEnvFile } from './model/other-readers.ts'
+
+/** Returns a test for the project's files that are mounted in the container, or copied into its image. */
+export function filesIn(project: Project, { mounts, build, dockerfile, args }: Container): (path: string) => boolean {
+  const steps =
+    dockerfile === undefined ? [] : buildSteps(decodeText(dockerfile).text, (name) => args.get(name)?.reveal())
+  const copied = copiesIn(steps).flatMap(({ sources }) =>
+    sources.map((source) => join(build?.context ?? '', source.replace(/[^/]*[*?$].*/, ''))),
+  )
+  const context = build?.context ?? ''
+  const ignoreFile = copied.length === 0 ? undefined : diskFilesWith(new Map()).read(join(context, '.dockerignore'))
+  const rules =
+    ignoreFile === undefined
+      ? []
+      : decodeText(ignoreFile)
+          .text.split('\n')
+          .map((line) => line.trim())
+  // Only env files matter here, and an unrecognised rule ignores nothing.
+  const isIgnored = (file: string): boolean =>
+    formatOf(file) === 'env' &&
+    rules
+      .findLast((rule) => matchesText(rule.replace(/^!?\/?(?:\*\*\/)?/, ''), relative(context, file)))
+      ?.startsWith('!') === false
+  return (path) =>
+    mounts.some(({ source }) => isInside(source, project.at(path))) ||
+    (copied.some((root) => isInside(root, project.at(path))) && !isIgnored(project.at(path)))
+}
+
+/** Returns the container's command, followed by the project's scripts and modules that the command runs. */
+export function startScripts({ name, command, dockerfile, mounts }: Container, code: readonly CodeFile[]): CodeFile[] {
+  const built = dockerfile === undefined ? '' : decodeText(dockerfile).text
+  const start = [command, ...(built.match(/^\s*(?:ENTRYPOINT|CMD)\b.*/gim) ?? [])].join('\n')
+  // A script may have another name in the container, or replace the image's entry point.
+  const renamed = [
+    ...mounts.map(({ source, target }) => [source, target]),
+    ...[...built.matchAll(/^\s*COPY\s+(?:--\S+\s+)*(\S+)\s+(\S+)\s*$/gim)].map((found) => found.slice(1)),
+  ].flatMap(([source = '', target = '']) =>
+    target.startsWith('/entrypoint') || (/\.(?:ba)?sh$/.test(target) && start.includes(target)) ? source : [],
+  )
+  const modules = [...start.matchAll(/ -m +([\w.]+)/g)].map(([, module]) => `import ${module}`)
+  const texts = [{ path: `the command of ${name}`, text: [start, ...renamed, ...modules].join('\n') }]
+  const scripts = code.filter(({ path }) => /\.(?:sh|bash|py)$|entrypoint[^/.]*$/.test(path))
+  for (const { path: from, text } of texts) {
+    const words = new Set(from.endsWith('.py') ? [] : text.match(/[\w.-]+/g))
+    texts.push(...scripts.filter((one) => words.has(posix.basename(one.path)) && !texts.includes(one)))
+  }
+  return withImports(texts, code)
+}
+
+/** Returns a function that finds the env files that a container has, and that its own code loads. */
+export function loadedEnvFiles(project: Project, code: readonly CodeFile[]): (container: Container) => string[] {
+  const { paths } = projectFiles(project.folder, project.env.all())
+  const envFiles = paths.filter((path) => formatOf(path) === 'env' && !isSampleFile(path))
+  return (container) => {
+    const has = filesIn(project, container)
+    // A ready-made image runs only the files that its command names.
+    const own =
+      container.isAirflow || container.build ? code.filter(({ path }) => has(path)) : startScripts(container, code)
+    return envFiles.filter((path) => has(path) && own.some(({ text }) => loadsEnvFile(text, path)))
+  }
+}

@@ -1,0 +1,82 @@
+/** Lists the files that name a moved secret or load its env file, each with the command that runs it now. Pure. */
+import { posix } from 'node:path'
+import { shellQuote } from '../../../../airflow/index.ts'
+import { isSampleFile } from '../../../../hub/index.ts'
+import { isTest, withoutComments } from '../../../../sources/clean-up/index.ts'
+import type { CodeFile } from '../../../../sources/dags/index.ts'
+
+export interface OtherReader {
+  readonly path: string
+  /** Absent if no command can give the file its values. */
+  readonly command?: string | undefined
+}
+
+export interface Departure {
+  /** A variable, or the name of a key file. */
+  readonly name: string
+  /** The env files that it leaves. */
+  readonly files: readonly string[]
+  /** The `plenum exec` that sets it. */
+  readonly exec: string | undefined
+}
+
+export const CI_FILE: RegExp =
+  /(?:^|\/)(?:\.github\/workflows\/|\.circleci\/|\.gitlab-ci|bitbucket-pipelines|azure-pipelines|cloudbuild|buildspec|Jenkinsfile)/
+const LOADS_BY_DEFAULT = /\b(?:load_dotenv|dotenv_values|read_env)\(|\bdecouple\b|["']dotenv\b|\bdotenv-load\b/
+/** Matches code that takes the values from the file alone, whatever the environment has. */
+export const OPENS_ENV_FILE: RegExp = /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b/
+const NOT_RUN = /ignore$|(?:^|\/)plenum[^/]*\.(?:ya?ml|json)$|\.(?:txt|html|lock|svg)$|(?:^|\/)\.astro\//
+
+export function hasWord(text: string, word: string): boolean {
+  return text.includes(word) && new RegExp(String.raw`(?<!\w)${word.replaceAll(/\W/g, '.')}(?!\w)`).test(text)
+}
+
+export function loadsEnvFile(text: string, path: string): boolean {
+  const name = posix.basename(path)
+  return (
+    (name === '.env' && LOADS_BY_DEFAULT.test(text)) || (text.includes(name) && text.split(/[^\w.-]+/).includes(name))
+  )
+}
+
+/** `dagFiles` run in Airflow, which still has the variables. They are listed only if they load the env file. */
+export function otherReaders(
+  code: readonly CodeFile[],
+  dagFiles: readonly string[],
+  departures: readonly Departure[],
+): OtherReader[] {
+  const envFiles = [...new Set(departures.flatMap(({ files }) => files))]
+  return code.flatMap((file) => {
+    const { path } = file
+    if (NOT_RUN.test(path) || isSampleFile(path)) return []
+    const text = withoutComments(path, file.text)
+    const loaded = envFiles.filter((one) => loadsEnvFile(text, one))
+    const named = dagFiles.includes(path) ? [] : departures.filter(({ name }) => hasWord(text, name))
+    const needed = [...named, ...departures.filter(({ files }) => files.some((one) => loaded.includes(one)))]
+    if (needed.length === 0) return []
+    if (CI_FILE.test(path)) return { path, command: 'plenum up' }
+    const execs = [...new Set(needed.flatMap(({ exec }) => exec ?? []))]
+    const ignoresEnvironment =
+      loaded.length > 0 && (OPENS_ENV_FILE.test(text) || /\benv_file:|\brun\b.*--env-file/.test(text))
+    const isServed = execs.length > 0 && !ignoresEnvironment && named.every(({ exec }) => exec !== undefined)
+    return { path, command: isServed ? [...execs, commandFor(file)].join(' -- ') : undefined }
+  })
+}
+
+function commandFor(file: CodeFile): string {
+  const [path, folder] = [file.path, posix.dirname(file.path)].map(shellQuote)
+  if (file.path.endsWith('.py')) return `${isTest(file) ? 'pytest' : 'python'} ${path}`
+  if (/\.(?:ba)?sh$/.test(file.path)) return `bash ${path}`
+  if (/[Mm]akefile$/.test(file.path)) return folder === '.' ? 'make' : `make -C ${folder}`
+  if (/compose[^/]*\.ya?ml$/.test(file.path)) return `docker compose -f ${path} up`
+  return file.text.includes('env_var(') ? 'dbt COMMAND' : 'COMMAND'
+}
+
+/** Astro passes its env file to `docker create`, which takes a name without a value from the environment. */
+export function astroCommands(departures: readonly Departure[]): OtherReader[] {
+  const served = departures.filter(({ exec }) => exec !== undefined)
+  const path = 'astro dev parse, astro dev pytest, astro deploy'
+  if (served.length === 0) return departures.length === 0 ? [] : [{ path }]
+  const write = String.raw`(cat .env; printf '\n%s' ${served.map(({ name }) => name).join(' ')}) >.plenum/astro.env`
+  const execs = [...new Set(served.map(({ exec }) => exec))].join(' -- ')
+  return [{ path, command: `${write}; ${execs} -- astro dev parse --env .plenum/astro.env` }]
+}

@@ -1,0 +1,84 @@
+/** Finds what needs a variable in its file: Compose itself, a build, or a script that runs before Airflow. */
+import { isMapping } from '../../../hub/value.ts'
+import { passthroughNames } from '../../../sources/clean-up/compose-names.ts'
+import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
+import type { CodeFile } from '../../../sources/dags/index.ts'
+import { instructionsOf } from '../../../sources/read/compose/dockerfile-lines.ts'
+import { decodeText } from '../../../sources/read/index.ts'
+import { formatOf } from '../model/settings.ts'
+import { SharedYaml } from '../model/shared-yaml.ts'
+import type { Project } from '../project.ts'
+import type { Survey } from '../survey.ts'
+import { filesIn, startScripts } from './container-files.ts'
+import { composeFilesOf } from './env-edits.ts'
+import { AGAIN, type Reason } from './model/env-moves.ts'
+import { hasWord, OPENS_ENV_FILE } from './model/other-readers.ts'
+
+/** Other containers have their env file before they start, so only Airflow's scripts count. */
+export function airflowStartScripts(project: Project, { code, observed }: Survey): CodeFile[] {
+  const reading = readingCode(code)
+  return project
+    .airflow()
+    .flatMap((service) => [
+      ...startScripts(service, reading),
+      { path: `the entry point of ${service.name}`, text: observed.answers.get(service.name)?.start.scripts ?? '' },
+    ])
+}
+
+/** Returns a function that says why a variable must stay where it is set. */
+export function otherUses(project: Project, survey: Survey): (name: string) => Reason | undefined {
+  const interpolating = interpolations(project)
+  const started = airflowStartScripts(project, survey)
+  const inAirflow = project.airflow().map((one) => filesIn(project, one))
+  const openers = readingCode(survey.code).filter(
+    ({ path, text }) => OPENS_ENV_FILE.test(text) && (!project.hasContainers || inAirflow.some((has) => has(path))),
+  )
+  return (name) => {
+    const user = interpolating.find(({ names }) => names.has(name))
+    if (user !== undefined) return { why: `another line of ${user.path} uses it` }
+    const script = started.find(({ text }) => hasWord(text, name))
+    if (script !== undefined) return { why: `${script.path} names it, and runs before Airflow` }
+    const opener = openers.find(({ text }) => hasWord(text, name))
+    return (
+      opener && {
+        why: `${opener.path} opens the env file itself`,
+        todo: `use os.environ there, ${AGAIN}`,
+        couldMove: true,
+      }
+    )
+  }
+}
+
+/** Returns the variables that each file interpolates, other than to set a container's variable. */
+function interpolations(project: Project): { path: string; names: Set<string> }[] {
+  const { draft } = project
+  const texts: CodeFile[] = []
+  for (const path of composeFilesOf(project))
+    draft.attempt(path, () => {
+      const yaml = new SharedYaml(draft.read(path) || '{}')
+      const airflow = project.airflow().map(({ name }) => name)
+      const text = [
+        ...yaml.keysAt([]).flatMap((key) => (/^(?:x-|services$)/.test(key) ? [] : JSON.stringify(yaml.at([key])))),
+        ...yaml.keysAt(['services']).map((name) => {
+          const service = yaml.at(['services', name])
+          const rest = JSON.stringify(isMapping(service) ? { ...service, environment: null } : null)
+          // `$$NAME` is for the container's shell, which has the variables of its env file.
+          return airflow.includes(name) ? rest : rest.replaceAll('$$', '')
+        }),
+      ].join()
+      const bare = passthroughNames(draft.read(path)).filter((name) => text.includes(`"${name}"`))
+      texts.push({ path, text: [text, ...bare].join(' $') })
+    })
+  for (const path of project.settings.filter((one) => formatOf(one) === 'cfg'))
+    texts.push({ path, text: withoutComments(path, decodeText(project.draftedFile(path)).text) })
+  for (const { dockerfile, environment } of project.containers()) {
+    for (const [name, value] of environment)
+      if (name.startsWith('AIRFLOW__')) texts.push({ path: "Airflow's settings", text: value.reveal() })
+    if (dockerfile === undefined) continue
+    // A build gets variables from an env file only if a step loads that file.
+    for (const { keyword, rest } of instructionsOf(decodeText(dockerfile).text).instructions)
+      if (keyword === 'RUN' && /\.env\b/i.test(rest)) texts.push({ path: project.pathOf(dockerfile.path), text: rest })
+  }
+  return texts.map(({ path, text }) => ({ path, names: mentions([text]) }))
+}
