@@ -8,6 +8,8 @@ import { movableOf, type UnmovedEntry } from './model/movable.ts'
 import type { Process } from './processes.ts'
 import type { Project } from './project.ts'
 import type { Survey } from './survey.ts'
+import { findStandIn } from '../../airflow/detect/index.ts'
+import { textOf } from './model/compose.ts'
 
 /** Returns the names of the environment variables that an entry comes from. */
 export function namesOf({ origins }: ImportedEntry): string[] {
@@ -69,12 +71,13 @@ function withoutSettings({ readings, secrets, early }: Survey, declared: Readonl
   if (early.hub.teams !== undefined) return all
   const isEntry = ({ kind }: FoundEntry): boolean => kind === 'connection' || kind === 'variable'
   const isRow = (one: FoundEntry): boolean => one.origin.place.kind === 'row' || isFreshExport(one)
+  // The import reports ciphertext, and references to other stores.
+  const mayBeSecret = (one: FoundEntry): boolean =>
+    !isStock(entryParts(one, secrets)) || findStandIn(textOf(one.data.reveal()['value'])) !== undefined
   // In Vault, a row would override the variable that hides it today.
   const inEnvironment = new Set(all.filter((one) => one.environmentName !== undefined).map(caselessKey))
   const wanted = new Set(
-    all
-      .filter((one) => (isRow(one) ? !inEnvironment.has(caselessKey(one)) : !isStock(entryParts(one, secrets))))
-      .map(caselessKey),
+    all.filter((one) => (isRow(one) ? !inEnvironment.has(caselessKey(one)) : mayBeSecret(one))).map(caselessKey),
   )
   return all.filter((one) => !isEntry(one) || wanted.has(caselessKey(one)) || declared.has(caselessKey(one)))
 }

@@ -303,7 +303,11 @@ function withSecrets(entries: readonly ImportedEntry[], secrets: readonly Import
 }
 
 /** A delivered variable has the value that it had before. */
-function withDelivered(before: readonly Process[], after: readonly Process[], moves: readonly EnvMove[]): Process[] {
+export function withDelivered(
+  before: readonly Process[],
+  after: readonly Process[],
+  moves: readonly EnvMove[],
+): Process[] {
   const names = new Set(moves.map(({ name }) => name))
   return after.map((one) => {
     const old = [...(before.find(({ name }) => name === one.name)?.environment ?? [])]

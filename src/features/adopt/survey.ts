@@ -50,6 +50,7 @@ import { NO_STORES, processesOf, type Stores } from './processes.ts'
 import { Project } from './project.ts'
 import { withoutSavedRows } from './saved-rows.ts'
 import { decodeLossy } from '../../base/text/index.ts'
+import { mountedFromOutside } from './env/container-files.ts'
 
 export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
@@ -250,6 +251,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     secrets: secretsInFiles({
       facts,
       code: own,
+      mounted: mountedFromOutside(project).map(textAt),
       starters: (project.composeFiles() ?? []).map(textAt),
       envFiles: [...new Set(project.containers().flatMap(({ envFiles }) => envFiles))].map(textAt),
       entries: sources.readings.flatMap(({ found: listed }) =>

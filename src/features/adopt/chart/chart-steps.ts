@@ -61,7 +61,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding, in
     yield [
       'notes',
       'value',
-      `Not in Vault: ${someOf(unknown)}. If the values are in Kubernetes Secrets, import them`,
+      `Not in Vault: ${someOf(unknown)}. Ordinary settings can stay. If any is a secret in a Kubernetes Secret, import it`,
       `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --yes`, open)}`,
       RERUN_ADOPT,
     ]

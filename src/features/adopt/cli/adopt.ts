@@ -95,14 +95,10 @@ function results({ status, adopted, files, compared, proof, pods }: Adoption): s
     lines.push(visible(`Airflow was not asked whether it can log in and gets its values: ${unasked}.`))
   if (proof === undefined) return lines
   const { dags, findings } = proof
-  lines.push(
-    dags === undefined
-      ? 'The DAGs were not loaded. Pass --airflow PYTHON to load them before and after the changes.'
-      : `Airflow loads ${plural(dags.loaded, 'DAG', 'DAGs')}.`,
-  )
-  if (findings.some(({ severity }) => severity !== 'note'))
-    lines.push('Run `plenum doctor` to see the remaining findings.')
-  return lines
+  const loaded =
+    dags === undefined ? 'The DAGs were not loaded.' : `Airflow loads ${plural(dags.loaded, 'DAG', 'DAGs')}.`
+  const hasFindings = findings.some(({ severity }) => severity !== 'note')
+  return [...lines, loaded + (hasFindings ? ' Run `plenum doctor` to see the remaining findings.' : '')]
 }
 
 async function undo(

@@ -11,6 +11,15 @@ import type { StayedSecret } from '../summary/model/secret-count.ts'
 /** The maximum number of files, remarks, or commands per step to show without `--all`. */
 const MAX_LINES = 12
 
+const MAX_NOTE_LINES = 8
+
+/** The notes that every later run repeats, so a long summary only names their topics. */
+const LASTING: ReadonlyMap<Step['kind'], string> = new Map([
+  ['undefined', 'entries without a value'],
+  ['defect', 'problems from before the adoption'],
+  ['tests', 'tests'],
+])
+
 const IN_WORK_TREE =
   'The imported values exist only in .plenum, which `git clean -fdx` deletes. To store them elsewhere, add `store: NAME` to plenum.yaml and run `plenum init` (docs/reference/cli.md#the-embedded-store). To save a copy, run `plenum backup`.'
 
@@ -73,7 +82,17 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
     screen.say(
       `\n${bold(status === 'planned' ? 'Without --dry-run, the project would be adopted.' : good('Adopted.'))}`,
     )
-  if (notes.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(notes, () => '-')}`)
+  const fits =
+    all || status === 'planned' || notes.flatMap(({ text, commands }) => [text, ...commands]).length <= MAX_NOTE_LINES
+  const shown = notes.filter(({ kind }) => fits || !LASTING.has(kind))
+  const topics = new Set(notes.flatMap(({ kind }) => (fits ? [] : (LASTING.get(kind) ?? []))))
+  if (topics.size > 0)
+    shown.push({
+      kind: 'skipped',
+      text: `\`plenum adopt --dry-run --all\` has notes on ${[...topics].join(', ')}`,
+      commands: [],
+    })
+  if (shown.length > 0) screen.say(`${adopted ? '' : '\nNotes:\n'}${list(shown, () => '-')}`)
   if (next.length > 0 && !left.some(({ kind }) => kind === 'wiring' || kind === 'proof')) screen.say(`\n${start}`)
   if (adopted && adoption.isStoreInWorkTree === true) screen.say(`\n${IN_WORK_TREE}`)
   if (adopted) return
@@ -98,17 +117,22 @@ export function showSecrets({ secrets, status }: Adoption, screen: Screen, all: 
     all ? [...new Set(names)].join(', ') : abridged([...new Set(names)], 3)
   const explained = (some: readonly StayedSecret[]): string[] =>
     [...groupBy(some, ({ why, todo }) => [why, todo].filter(Boolean).join('; '))].map(([reason, group]) => {
-      const names = list(group.map(({ name, where }) => `${name} (${list(where)})`))
+      const names = list(
+        group.map(({ name, where }) => (where.join() === `${name}:1` ? name : `${name} (${list(where)})`)),
+      )
       return `  - ${names}${reason && `: ${screen.calls(reason)}`}`
     })
   const [local, others] = [stayed.filter(({ isLocal }) => isLocal), stayed.filter(({ isLocal }) => !isLocal)]
-  const count = `${outside.moved} of ${plural(outside.total, 'secret', 'secrets')} for outside systems ${verb} your files.`
+  const count =
+    outside.total === 0
+      ? 'Found no secrets for outside systems in your files.'
+      : `${outside.moved} of ${plural(outside.total, 'secret', 'secrets')} for outside systems ${verb} your files.`
   const lines = capped(explained(others), all, 4)
   if (outside.inPrivateFiles > 0)
     lines.push(`Other containers get ${outside.inPrivateFiles} of them through private env files outside the project.`)
   if (total > outside.total)
     lines.push(
-      `${moved.length - outside.moved} of ${plural(total - outside.total, 'local or stock password', 'local or stock passwords')} ${verb}.${all || local.length === 0 ? '' : ' --dry-run lists the others.'}`,
+      `${moved.length - outside.moved} of ${plural(total - outside.total, 'local or stock password', 'local or stock passwords')} ${status === 'planned' ? 'would move' : 'moved'}.${all || local.length === 0 ? '' : ' --dry-run lists the others.'}`,
       ...(all ? explained(local) : []),
     )
   if (rotate.length > 0) lines.push(`Rotate these secrets, because git history has them: ${rotate.join(', ')}.`)

@@ -71,3 +71,28 @@ export function loadedEnvFiles(project: Project, code: readonly CodeFile[]): (co
     return envFiles.filter((path) => has(path) && own.some(({ text }) => loadsEnvFile(text, path)))
   }
 }
+
+/** The working directories of the official image and of Astro's. */
+const AIRFLOW_FOLDERS = ['/opt/airflow', '/usr/local/airflow']
+
+/** Returns where a path in the container may be on this machine. */
+export function onHost({ mounts }: Container, path: string): string[] {
+  return AIRFLOW_FOLDERS.flatMap((folder) => {
+    const inside = posix.resolve(folder, path)
+    const mount = mounts.findLast(({ target }) => isInside(target, inside))
+    return mount === undefined ? [] : join(mount.source, posix.relative(mount.target, inside))
+  })
+}
+
+/** Returns the paths outside the project that a container mounts, or that one of its variables points to. */
+export function mountedFromOutside(project: Project): string[] {
+  const paths = project
+    .containers()
+    .flatMap((one) => [
+      ...one.mounts.flatMap(({ source }) => [source, join(source, 'credentials')]),
+      ...[...one.environment.values()].flatMap((value) =>
+        value.reveal().startsWith('/') ? onHost(one, value.reveal()) : [],
+      ),
+    ])
+  return [...new Set(paths)].filter((path) => !isInside(project.folder, path))
+}

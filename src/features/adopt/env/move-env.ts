@@ -131,10 +131,14 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvP
           attempt([move], () => removeMoves(project, [move]))
         if (failed.size === 0) return together
       }
+      // A variable may be held only because another file has it too.
+      const isLoaded = recipients.some(({ files }) => files.includes(draft.dotenv))
       const isHeld = (name: string): boolean =>
+        (isLoaded || !input.refused.has(name)) &&
         held.some((one) => one.name === name && one.value.reveal() === inFiles.get(name))
       const isSecret = (name: string): boolean =>
-        secrets.some((one) => one.name === name) || placed.some(({ value }) => value.reveal() === inFiles.get(name))
+        secrets.some((one) => [name, ...sourcesOf({ name, readers: [] })].includes(one.name)) ||
+        placed.some(({ value }) => value.reveal() === inFiles.get(name))
       removeSources(
         project,
         envFiles,

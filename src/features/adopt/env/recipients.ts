@@ -1,7 +1,6 @@
 /** Lists who gets which variables today: Airflow's processes, and every other container of the compose project. */
-import { dirname, join, posix } from 'node:path'
+import { dirname } from 'node:path'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { isInside } from '../../../base/system/programs.ts'
 import { componentOfCommand } from '../../../core/workloads/components.ts'
 import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import { parseDotenv } from '../../../hub/index.ts'
@@ -14,12 +13,9 @@ import { formatOf } from '../model/settings.ts'
 import { NO_STORES, processesOf } from '../processes.ts'
 import type { Project } from '../project.ts'
 import type { Survey } from '../survey.ts'
-import { filesIn, loadedEnvFiles, startScripts } from './container-files.ts'
+import { filesIn, loadedEnvFiles, onHost, startScripts } from './container-files.ts'
 import { composeFilesOf } from './env-edits.ts'
 import type { Recipient } from './model/env-moves.ts'
-
-/** The working directories of the official image and of Astro's. */
-const AIRFLOW_FOLDERS = ['/opt/airflow', '/usr/local/airflow']
 
 /** Airflow's processes come first. */
 export function findRecipients(project: Project, all: readonly CodeFile[]): Recipient[] {
@@ -40,22 +36,24 @@ export function findRecipients(project: Project, all: readonly CodeFile[]): Reci
       files: project.settings.filter((path) => formatOf(path) === 'env'),
       keyFiles: pointedTo(environment, (path) => [project.at(path)]),
     }))
+  const airflow = project.airflow()
   const loadedBy = loadedEnvFiles(project, code)
   const recipientOf = (container: Container, to: string): Recipient => {
     const loaded = loadedBy(container)
     // Airflow has read its settings by the time that code loads a file.
     const inFiles = loaded.flatMap((path) => valuesIn(project, path)).filter(([name]) => optionOf(name) === undefined)
     const environment = new Map([...inFiles, ...container.environment])
+    // A service such as airflow-init may share a key's path without its mount.
+    const mounting = to === TO_AIRFLOW ? airflow : [container]
     const files = [...loaded, ...container.envFiles.map((file) => project.pathOf(file))]
     return {
       name: container.name,
       to,
       environment,
       files,
-      keyFiles: pointedTo(environment, (path) => onHost(container, path)),
+      keyFiles: pointedTo(environment, (path) => mounting.flatMap((one) => onHost(one, path))),
     }
   }
-  const airflow = project.airflow()
   const others = project
     .containers()
     .filter((one) => !airflow.some(({ name }) => name === one.name) || runsOtherProgram(one, code))
@@ -65,15 +63,6 @@ export function findRecipients(project: Project, all: readonly CodeFile[]): Reci
 function valuesIn(project: Project, path: string): [string, Sensitive<string>][] {
   const { values } = parseDotenv(decodeText(project.draftedFile(path)).text, project.env)
   return [...values].map(([name, { value }]) => [name, value])
-}
-
-/** Returns where a path in the container may be on this machine. */
-function onHost({ mounts }: Container, path: string): string[] {
-  return AIRFLOW_FOLDERS.flatMap((folder) => {
-    const inside = posix.resolve(folder, path)
-    const mount = mounts.findLast(({ target }) => isInside(target, inside))
-    return mount === undefined ? [] : join(mount.source, posix.relative(mount.target, inside))
-  })
 }
 
 /** A service may have Airflow's image and settings, but start a program that never loads Plenum's module. */

@@ -1,6 +1,6 @@
 /**
- * Finds the code and settings whose `plenum doctor` findings are suppressed by a comment. `plenum adopt` leaves them
- * unchanged. Pure.
+ * Finds the code and settings whose `plenum doctor` findings are suppressed by a comment. Neither `doctor --fix` nor
+ * `plenum adopt` edits them. Pure.
  */
 import { objectOfName, type Use } from '../../../sources/dags/index.ts'
 import type { DoctorFinding } from '../../doctor/index.ts'

@@ -27,6 +27,8 @@ export interface WrittenValues {
   /** The entries of exports, airflow_settings.yaml and chart values, each with its file. */
   readonly entries: readonly (readonly [file: string, found: FoundEntry])[]
   readonly code: readonly CodeFile[]
+  /** Files outside the project, which count only if they are key files. */
+  readonly mounted: readonly CodeFile[]
   /** The compose files. */
   readonly starters: readonly CodeFile[]
   /** The env files that Compose loads, wherever they are. */
@@ -44,7 +46,7 @@ const KEY_FILE = /\.(?:json|pem|p8|key)$|(?:^|\/)[\w-]+$/
 const KEY_CONTENT =
   /^\s*-----BEGIN [\w ]*PRIVATE KEY-----|"(?:client_secret|private_key|refresh_token)"\s*:|^aws_secret_access_key *=/m
 
-export function secretsInFiles({ facts, entries, code, starters, envFiles }: WrittenValues): FileSecret[] {
+export function secretsInFiles({ facts, entries, code, starters, envFiles, mounted }: WrittenValues): FileSecret[] {
   const settings = [...facts.settings, ...facts.unused.settings].flatMap(({ name, value, at, source, isFilledIn }) => {
     if (!SOURCES.includes(source) || isSampleFile(at.file) || (isSample(at) && facts.isShared(at.file))) return []
     const text = isFilledIn === true ? withDefaults(value) : value
@@ -69,9 +71,9 @@ export function secretsInFiles({ facts, entries, code, starters, envFiles }: Wri
     line: Number(/:(\d+)(?::\d+)?$/.exec(origin.where)?.[1] ?? 1),
     parts: partsOfJson(id, data.reveal()),
   }))
-  const keys = code
+  const keys = [...code, ...mounted]
     .filter(({ path, text }) => isKeyFile(path, text) && !listed.some(({ file }) => file === path))
-    .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: secretParts('password', text) }))
+    .map(({ path, text }) => ({ name: path, file: path, line: 1, parts: keyParts(text) }))
   const parsed = [...settings, ...loaded, ...listed, ...keys].filter(({ parts }) => parts.length > 0)
   const whole = new Set([...listed, ...keys].map(({ file }) => file))
   const taken = new Set(parsed.map(({ file, line }) => `${file}:${line}`))
@@ -96,6 +98,12 @@ export function secretsInFiles({ facts, entries, code, starters, envFiles }: Wri
 export function isKeyFile(path: string, text: string): boolean {
   if (isSampleFile(path) || text.startsWith('#!')) return false
   return path.endsWith('pgpass') || (KEY_FILE.test(path) && KEY_CONTENT.test(text))
+}
+
+/** Returns the secret parts of a text that is known to be a secret. */
+export function keyParts(text: string): string[] {
+  const parts = secretParts('key', text)
+  return parts.length > 0 ? parts : [text.trim()].filter(Boolean)
 }
 
 /** Returns the option that a variable such as AIRFLOW__CORE__FERNET_KEY sets. */
@@ -167,6 +175,6 @@ export function isDistinctive(part: string): boolean {
 
 /** Checks whether `value`, the value of the variable `name`, has one of the parts. */
 export function holds(name: string, value: string, parts: readonly string[]): boolean {
-  const own = [value, ...secretParts(name, value)]
+  const own = [value, ...secretParts(name, value), ...keyParts(value)]
   return parts.some((part) => own.includes(part) || (isDistinctive(part) && value.includes(part)))
 }

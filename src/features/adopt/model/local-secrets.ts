@@ -2,7 +2,8 @@
 import type { Container } from '../../../sources/read/index.ts'
 import { isStock, secretParts } from './file-secrets.ts'
 
-const OF_AIRFLOW = /^_?AIRFLOW_(?!_|CONN_|VAR_)|FERNET|^AIRFLOW__.*(?:SECRET_KEY|JWT_SECRET|BASIC_AUTH)$|^--password$/
+const OF_AIRFLOW =
+  /^_?AIRFLOW_(?!_|CONN_|VAR_)|FERNET|^AIRFLOW__.*(?:SECRET_KEY|JWT_SECRET|BASIC_AUTH)$|^--password$|^(?:VAULT|BAO)_DEV_/
 const HOST = /@([\w.-]+)[^@]*$|"host": *"([\w.-]+)"/
 const PREFIXES = new Map(
   Object.entries({ gf: 'grafana', mb: 'metabase', mysql: 'mariadb', postgres: 'postgis|timescale|pgvector' }),

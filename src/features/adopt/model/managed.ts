@@ -32,11 +32,11 @@ function soleEnvironment({ kind, files }: Deployment, { managed }: Facts): Envir
 }
 
 /**
- * Adds `-e` to a suggested command. Managed services cannot reach the embedded server. For an embedded environment, the
+ * Adds `-e` to a suggested command. Managed services cannot reach a Vault on this machine. For such an environment, the
  * command therefore gets a placeholder instead of the environment's name.
  */
 function inRemoteEnvironment(command: string, { early }: Surveyed): string {
-  return early.target.kind === 'embedded' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
+  return early.target.kind !== 'remote' ? `${command} -e ENVIRONMENT` : inEnvironment(command, early)
 }
 
 const configCommand = (service: ManagedService, survey: Surveyed): string =>
@@ -60,8 +60,8 @@ function howToConnect(service: ManagedService, { facts, early }: Surveyed): stri
       : [
           `Plenum's settings replace the secrets backend in ${other.at.file}, so copy that backend's secrets to Vault first, with \`plenum import backend\` and a local Airflow that has the same backend settings`,
         ]),
-    early.target.kind === 'embedded'
-      ? "The managed service cannot reach the embedded server. Add an environment with a reachable Vault to plenum.yaml. Run the commands below, replacing ENVIRONMENT with the new environment's name. Then load the generated settings into the service"
+    early.target.kind !== 'remote'
+      ? "The managed service cannot reach a Vault on this machine. Add an environment with a reachable Vault to plenum.yaml. Run the commands below, replacing ENVIRONMENT with the new environment's name. Then load the generated settings into the service"
       : 'Load the generated settings into the managed service',
     ...(service === 'astro' &&
     facts.settings.some(({ source, name }) => source === 'dockerfile' && /^AIRFLOW_(?:CONN|VAR)_/.test(name))
@@ -88,9 +88,9 @@ export function requireUnmanaged(deployment: Deployment, survey: Surveyed): void
  */
 export function requireReachableVault(deployment: Deployment, { facts, early }: Surveyed): void {
   const service = soleEnvironment(deployment, facts)?.service
-  if (service === undefined || early.target.kind !== 'embedded') return
+  if (service === undefined || early.target.kind === 'remote') return
   throw usageError(
-    `--wired means that Airflow already uses this Vault, but ${SERVICE_TITLES[service]} cannot reach the embedded server`,
+    `--wired means that Airflow already uses this Vault, but ${SERVICE_TITLES[service]} cannot reach a Vault on this machine`,
     'use -e to select the environment that Airflow uses',
   )
 }
@@ -107,10 +107,10 @@ export function withManagedSteps(
 ): Item[] {
   const sole = soleEnvironment(deployment, survey.facts)
   const { environments } = survey.facts.managed
-  const isEmbedded = survey.early.target.kind === 'embedded'
-  // Suggest `plenum promote` to copy the values from the embedded server. Running `plenum adopt` for the new
+  const isLocal = survey.early.target.kind !== 'remote'
+  // Suggest `plenum promote` to copy the values from the local Vault. Running `plenum adopt` for the new
   // environment would miss any values that were already removed from the files.
-  const promotes = isEmbedded && hub.hub.entries.some(({ external }) => external)
+  const promotes = isLocal && hub.hub.entries.some(({ external }) => external)
   const fill = promotes ? [`plenum promote --from ${hub.environment} --to ENVIRONMENT`] : []
   const caution = promotes
     ? '. `plenum promote` copies your local values. If the managed service needs different values, use `plenum add` instead'
@@ -121,7 +121,7 @@ export function withManagedSteps(
     if (items.some((item) => item.includes(config))) continue
     const text = `${title} (${at.file}) does not get its Vault settings from these files. ${howToConnect(service, survey)}${caution}`
     const commands = connectCommands(service, survey, ...fill)
-    if (wired && !isEmbedded)
+    if (wired && !isLocal)
       all.push([
         'notes',
         'deployment',
@@ -134,8 +134,7 @@ export function withManagedSteps(
     all.push([
       'notes',
       'deployment',
-      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro needs its own settings. ${howToConnect('astro', survey)}${caution}`,
-      ...connectCommands('astro', survey, ...fill),
+      `Only \`astro dev\` reads ${deployment.files.join(', ')}. A Deployment on Astro is unchanged; to connect it, see docs/operate/managed-services.md`,
     ])
   return all
 }

@@ -18,7 +18,7 @@ const QUOTED = new RegExp(
   String.raw`${NAME}["']?\]? *(?::|=|(?<=(?:getenv|\.get)\(["']\w+["']),) *["']([^"'\s{}$<>%]+)["']`,
   'gi',
 )
-const PLAIN = new RegExp(String.raw`^\s*(?:export )?${NAME}(?:: +|=)([^"'\s{}$<>%|&*\[(]+)\s*$`, 'gi')
+const PLAIN = new RegExp(String.raw`^\s*(?:export )?${NAME}(?:: +| *= *)([^"'\s{}$<>%|&*\[(]+)\s*$`, 'gi')
 const URL = /\b([a-z][\w+]*):\/\/[^\s/:@{$]*:(?!pass(?:word)?@)[^\s/@{}$<%]+@[\w.-]+/g
 const FLAG = /(?:^|\s)--([a-z-]*password)[ =]["']?([^\s"'{}$<\\]+)/g
 /** A name such as `db_password` usually refers to a secret that is stored elsewhere. */

@@ -66,7 +66,8 @@ function reasonFor(
   { skip = [], removeOld }: PlanOptions,
 ): Reason | undefined {
   const { project, survey, env, held, after } = planned
-  if (isInCode === true && project.deployment.kind !== 'helm') return { why: 'it is written in code or a command' }
+  if (isInCode === true && project.deployment.kind !== 'helm')
+    return { why: 'it is written in code, a command or a configuration file' }
   if (file.startsWith('../')) return { why: 'its file is outside the project, where adopt changes nothing' }
   if (skip.includes('secrets')) return { why: 'you passed --skip secrets', todo: 'run adopt again without it' }
   if (after.some(({ readsHub }) => !readsHub))
@@ -85,8 +86,17 @@ function reasonFor(
   const entry = held.find((one) =>
     [name, objectOfName(name)?.id].some((id) => id && caselessKey({ ...one, id }) === caselessKey(one)),
   )
-  const remark = project.draft.remarks.find(({ where }) => `${where}:`.startsWith(`${file}:${line}:`))
+  const remark = project.draft.remarks.find(({ where }) =>
+    [file, project.at(file)].some((one) => `${where}:`.startsWith(`${one}:${line}:`)),
+  )
   const detail = entry?.text ?? remark?.text.replace(/^\S+ was not removed:? /, '')
-  if (own !== undefined || detail === undefined) return own ?? same[0]
+  const isUnused =
+    project.deployment.kind === 'compose' &&
+    file === project.draft.dotenv &&
+    project
+      .containers()
+      .every(({ environment }) => [...environment].every(([key, value]) => !holds(key, value.reveal(), parts.reveal())))
+  if (own !== undefined || detail === undefined)
+    return own ?? same[0] ?? (isUnused ? { why: 'Compose gives it to no container' } : undefined)
   return { why: detail }
 }

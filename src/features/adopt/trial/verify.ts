@@ -14,7 +14,7 @@ import { untriedRoles, withoutUntried, withValuesAsWarnings } from '../../../cor
 import { missingToken, verifyWithCredentials } from '../../../core/reconcile/verify-roles.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { loadDags, type LoadedDags } from './load-dags.ts'
-import type { Planned, PlanOptions } from '../plan.ts'
+import { type Planned, type PlanOptions, withDelivered } from '../plan.ts'
 import type { Process } from '../processes.ts'
 import { readStoredFile } from '../../../base/text/index.ts'
 
@@ -64,7 +64,8 @@ export async function verifyAdoption(
   before: LoadedDags | undefined,
   options: AdoptionVerifyOptions,
 ): Promise<AdoptionVerification> {
-  const { project, hub, after } = planned
+  const { project, hub } = planned
+  const after = withDelivered(planned.before, planned.after, planned.env.moves)
   const { observer, signal, airflow } = options
   const { findings } = await examine({ folder: project.folder, processEnv: project.env.all() })
   return withVault({

@@ -29,7 +29,7 @@ import { notedMoves, type Project } from '../project.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { decodeLossy } from '../../../base/text/index.ts'
-import { entryParts, secretParts } from '../model/file-secrets.ts'
+import { entryParts, keyParts } from '../model/file-secrets.ts'
 import { withoutReplaced } from './model/replaced.ts'
 
 interface Undo extends OperationOptions {
@@ -157,7 +157,7 @@ function dropReplaced(project: Project, entries: readonly (readonly [Entry, Vers
       const data = versions[which]
       if (data === undefined || versions.current === undefined) return []
       if (kind !== 'secret') return entryParts({ kind, id, data }, [])
-      return Object.values(data.reveal()).flatMap((value) => secretParts('password', textOf(value)))
+      return Object.values(data.reveal()).flatMap((value) => keyParts(textOf(value)))
     })
   const current = partsOf('current')
   const replaced = partsOf('adopted').filter(

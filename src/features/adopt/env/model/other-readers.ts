@@ -16,7 +16,7 @@ export interface Departure {
   readonly name: string
   /** The env files that it leaves. */
   readonly files: readonly string[]
-  /** The `plenum exec` that sets it. */
+  /** The Plenum command that sets it. */
   readonly exec: string | undefined
 }
 

@@ -36,7 +36,7 @@ export interface Files {
   readonly isInPrivateFile: (secret: FileSecret) => boolean
 }
 
-const COPY: Reason = { why: 'it moved to Vault, but a copy remains' }
+const COPY: Reason = { why: 'a copy remains' }
 
 export function countSecrets(
   secrets: readonly FileSecret[],

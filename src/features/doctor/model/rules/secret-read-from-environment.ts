@@ -26,7 +26,7 @@ export const secretReadFromEnvironment: Rule = {
         yield {
           at,
           id,
-          hint,
+          hint: hint && `to avoid restarts, first store it with \`plenum add\`, then ${hint}`,
           level: 'note',
           text: `${at.by} reads ${id}, which Airflow gets from Vault only when it starts`,
         }
