@@ -8,6 +8,7 @@ import { Project } from '../../../src/features/adopt/project.ts'
 import { locateAirflow } from '../../../src/features/adopt/locate.ts'
 import { addEnvFile } from '../../../src/features/adopt/env/wire-containers.ts'
 import { commit, filesOf, IMAGE, plenumIn, project, useProjects, work, YES } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 
@@ -54,15 +55,19 @@ async function plan(services: string[], files = {}) {
   return { ...done, diff: done.files.map(({ diff }) => diff).join('\n') }
 }
 
-it("moves each container's secrets to its project without a trial, once, and undoes that", async () => {
+it("moves each container's secrets to its project once, and undoes that", async () => {
   const folder = project(TEAMS)
-  expect(await adopt(folder, YES)).toMatchObject({ adopted: true, secrets: { total: 2, stayed: [] } })
+  expect(await adoptAssumingTrial(folder, YES)).toMatchObject({ adopted: true, secrets: { total: 2, stayed: [] } })
   expect(JSON.stringify(filesOf(folder))).not.toContain('kanary')
   expect(parse(filesOf(folder)['plenum.yaml']).projects.tugs.env_vars).toEqual({
     TUG_PASSWORD: { secret: 'container_env', to: ['tugs'] },
   })
   expect(delivered(folder)).toEqual([`API_TOKEN=${SECRET}`, `TUG_PASSWORD=${OTHER}`])
-  expect(await adopt(folder, QUICK)).toMatchObject({ status: 'unchanged', findings: [], secrets: { total: 0 } })
+  expect(await adoptAssumingTrial(folder, YES)).toMatchObject({
+    status: 'unchanged',
+    findings: [],
+    secrets: { total: 0 },
+  })
   for (const place of [folder, project(filesOf(folder))])
     for (const line of ['doctor --no-tools', 'import compose compose.yaml --dry-run'])
       expect((await plenumIn(place, ...line.split(' '))).text).not.toMatch(/compose\/env|env_file|TUG_PASSWORD/)
@@ -75,7 +80,7 @@ it("moves each container's secrets to its project without a trial, once, and und
 
 it('keeps a newer value at the undo, and does not give it to Airflow', async () => {
   const folder = project(TEAMS)
-  await adopt(folder, QUICK)
+  await adoptAssumingTrial(folder, YES)
   const set = await runPlenum(['set', 'cranes/container_env', 'API_TOKEN', '--yes'], {
     cwd: folder,
     env: { HOME: work },
@@ -88,7 +93,7 @@ it('keeps a newer value at the undo, and does not give it to Airflow', async () 
 
 it("fills a clone from each service's own variables", async () => {
   const [folder, clone] = [project(TEAMS), project(TEAMS)]
-  await adopt(folder, QUICK)
+  await adoptAssumingTrial(folder, YES)
   commit(clone)
   for (const path of ['compose.yaml', 'plenum.yaml']) writeFileSync(join(clone, path), filesOf(folder)[path])
   commit(clone)
@@ -116,6 +121,19 @@ it.each([
     { 'plenum.yaml': hub(`${listing('tugs', 'airflow')}  app:\n    variables:\n      mode: fast\n`) },
     'container_env, to: [app]',
   ],
+  [
+    'a stock image needs it',
+    [APP, 'store: { image: postgres, environment: [API_TOKEN] }'],
+    {},
+    'container_env, to: [app, store]',
+  ],
+  ['the service is a built database', [APP.replace('app', 'postgres')], {}, 'container_env, to: [postgres]'],
+  [
+    "the service is Airflow's database",
+    ['  environment:\n      AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: postgresql://app/airflow', APP],
+    {},
+    'container_env, to: [app]',
+  ],
 ])('moves a secret if %s', async (_, services, files, item) => {
   const { secrets, diff } = await plan(services, files)
   expect(secrets).toMatchObject({ moved: ['API_TOKEN'], stayed: [] })
@@ -123,19 +141,6 @@ it.each([
 })
 
 it.each([
-  [
-    'a stock image needs it',
-    [APP, 'store: { image: postgres, environment: { POSTGRES_PASSWORD: $API_TOKEN } }'],
-    {},
-    'store needs it',
-  ],
-  ['the service is a built database', [APP.replace('app', 'postgres')], {}, 'postgres needs it'],
-  [
-    "the service is Airflow's database",
-    ['  environment:\n      AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: postgresql://app/airflow', APP],
-    {},
-    'app needs it',
-  ],
   ['a command uses it', [APP, 'job: { build: app, command: run $API_TOKEN }'], {}, 'compose.yaml uses it'],
   [
     'the shell can set it',
@@ -143,9 +148,7 @@ it.each([
     { '.env': '' },
     'in the shell',
   ],
-  ['the values differ', [APP, `job: { build: app, environment: { API_TOKEN: ${OTHER} } }`], {}, 'different values'],
   ['a service extends its reader', [APP, 'job: { extends: app }'], {}, 'job would inherit'],
-  ['the code opens the file', [APP], { 'app/main.py': 'dotenv_values(".env")' }, 'app needs it'],
   [
     'its project lists the name for Airflow',
     [APP],
@@ -156,6 +159,20 @@ it.each([
   const { secrets, diff } = await plan(services, files)
   expect([secrets?.moved, secrets?.stayed[0]?.why]).toEqual([[], expect.stringContaining(why)])
   expect(diff).not.toContain('compose/env')
+})
+
+it('moves only one value of a name that two services have', async () => {
+  const { secrets, diff } = await plan([APP, `job: { build: app, environment: { API_TOKEN: ${OTHER} } }`])
+  expect(secrets).toMatchObject({
+    moved: ['API_TOKEN'],
+    stayed: [{ why: expect.stringContaining('different values') }],
+  })
+  expect(diff.match(/env\/\w+@/g)).toEqual(['env/app@'])
+})
+
+it('lists code that opens the env file, without a command', async () => {
+  const { readers } = await plan([APP], { 'app/main.py': 'dotenv_values(".env")' })
+  expect(readers).toEqual([{ path: 'app/main.py' }])
 })
 
 it("moves Airflow's secret although a container has another one of that name", async () => {
@@ -211,7 +228,7 @@ it('says which URL contains a moved secret, and not that the secret is still in 
     'app: { build: app, environment: { API_TOKEN: "${API_TOKEN}", DB_URL: "postgres://u:${API_TOKEN}@db/x" } }',
   ])
   expect(done.secrets.stayed).toEqual([])
-  expect(JSON.stringify(done)).toContain('API_TOKEN is also inside DB_URL')
+  expect(JSON.stringify(done)).toMatch(/more than once[^"]*API_TOKEN, DB_URL/)
   expect(JSON.stringify(done)).not.toMatch(/still set|contains a copy/)
 })
 

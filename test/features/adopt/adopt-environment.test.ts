@@ -34,7 +34,13 @@ async function plan(files: Record<string, string>, options = {}) {
 
 it('moves the secret, leaves the code and the setting, and updates the sample', async () => {
   const { secrets, files, diff } = await plan({ '.env.example': 'BUOY_TOKEN=\nLOG_LEVEL=info\n' })
-  expect(secrets).toEqual({ total: 1, moved: ['BUOY_TOKEN'], stayed: [], rotate: [] })
+  expect(secrets).toEqual({
+    total: 1,
+    outside: { total: 1, moved: 1, inPrivateFiles: 0 },
+    moved: ['BUOY_TOKEN'],
+    stayed: [],
+    rotate: [],
+  })
   expect(files.map(({ path }) => path)).toEqual(['.env', '.env.example', 'compose.yaml', 'plenum.yaml'])
   expect(diff('.env').split('\n').slice(3)).toEqual(['-BUOY_TOKEN=…'])
   expect(diff('.env.example')).toContain('-BUOY_TOKEN=')
@@ -43,6 +49,7 @@ it('moves the secret, leaves the code and the setting, and updates the sample', 
 
 it.each([
   ['a database that shares the file', withService('image: postgres:16\n    env_file: .env')],
+  ['an unknown image that shares the file', withService('image: acme/app\n    env_file: .env')],
   [
     'code that loads the file',
     {
@@ -80,11 +87,6 @@ it.each([
 
 it.each([
   [
-    'an unknown image shares the file',
-    withService('image: acme/app\n    env_file: .env'),
-    'the service other gets it too',
-  ],
-  [
     'a command uses it',
     withService('image: redis:7\n    command: redis-server --requirepass ${BUOY_TOKEN}'),
     'compose.yaml uses it',
@@ -92,7 +94,7 @@ it.each([
   [
     'the entry point reads it',
     { 'compose.yaml': `${BASE['compose.yaml']}    entrypoint: /start.sh\n`, 'start.sh': 'login "$BUOY_TOKEN"\n' },
-    'start.sh reads it before Airflow starts',
+    'start.sh names it',
   ],
   [
     'a start script imports its reader',
@@ -100,7 +102,7 @@ it.each([
       'compose.yaml': `${BASE['compose.yaml']}    command: sh -c "python seed.py && airflow scheduler"\n`,
       'seed.py': 'from settings import Buoy\n',
     },
-    'reads it before Airflow starts',
+    'dags/settings.py names it',
   ],
   [
     'the shell can override it',
@@ -113,12 +115,7 @@ it.each([
       'compose.yaml': 'services:\n  scheduler:\n    build: .\n    command: scheduler\n    env_file: .env\n',
       Dockerfile: 'FROM apache/airflow:3.3.2\nCOPY .env .\nRUN . ./.env && \\\n  login "$BUOY_TOKEN"\n',
     },
-    'Dockerfile reads it while the image is built',
-  ],
-  [
-    'Compose may get its file from a flag',
-    { '.env': '', '.env.team': BASE['.env'], 'up.sh': 'docker compose --env-file .env.team up\n' },
-    'up.sh may pass this file to Compose',
+    'Dockerfile uses it',
   ],
   ['its name is reserved', { '.env': `PIP_INDEX_URL=https://u:${SECRET}@index\n` }, 'affects how programs start'],
   ['a copy is in a document', { 'NOTES.md': `use ${SECRET}\n` }, 'a copy remains'],
@@ -128,21 +125,25 @@ it.each([
   expect([secrets?.moved, secrets?.stayed]).toMatchObject([[], [{ why: expect.stringContaining(why) }]])
 })
 
-it.each([
-  ['BashOperator(task_id="a", bash_command="python job.py", env={"A": "1"})', false],
-  ['subprocess.run(["python", "job.py"], env={"A": os.environ["A"]})', false],
-  ['DockerOperator(task_id="a", image="job", mounts=[Mount("/app", "/srv/app")])', false],
-  ['BashOperator(task_id="a", bash_command="python job.py", env={"A": "1"}, append_env=True)', true],
-  ['subprocess.run(["python", "job.py"], env={**os.environ, "A": "1"})', true],
-])('moves a secret from a file that a program loads only if the program inherits it: %s', async (call, moves) => {
+it('leaves a secret in a file that Compose may get from a flag, and guesses no reason', async () => {
   const { secrets } = await plan({
+    '.env': '',
+    '.env.team': BASE['.env'],
+    'up.sh': 'docker compose --env-file .env.team up\n',
+  })
+  expect(secrets).toMatchObject({ moved: [], stayed: [{ where: ['.env.team:1'], why: '' }] })
+})
+
+it('moves a secret from a file that a program loads, and lists that program', async () => {
+  const { secrets, readers } = await plan({
     '.env': '',
     'compose.yaml': `${BASE['compose.yaml']}    volumes: [./dags:/opt/airflow/dags]\n`,
     'dags/config.env': BASE['.env'],
     'dags/job.py': 'load_dotenv("config.env")\n',
-    'dags/a.py': call,
+    'dags/a.py': 'subprocess.run(["python", "job.py"], env={"A": os.environ["A"]})',
   })
-  expect(secrets?.moved).toEqual(moves ? ['BUOY_TOKEN'] : [])
+  expect(secrets?.moved).toEqual(['BUOY_TOKEN'])
+  expect(readers).toContainEqual({ path: 'dags/job.py', command: 'plenum exec -- python dags/job.py' })
 })
 
 it('counts a token under a name that says nothing, but no list of names, package or empty string', async () => {
@@ -187,11 +188,12 @@ it("takes the variable from a connection's field instead of storing the value tw
   expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { connection: buoy, field: password }')
 })
 
-it('keeps a variable that is no secret readable in git, and an unrecognised value out of it', async () => {
-  const lines = `AIRFLOW_VAR_STAGE: production\n      AIRFLOW_VAR_THING: ${SECRET}`
+it('leaves a variable that is no secret in its file, and moves a token under a name that says nothing', async () => {
+  const lines = 'AIRFLOW_VAR_STAGE: production\n      AIRFLOW_VAR_THING: kanary-6pou7xd27u41'
   const folder = project({ 'compose.yaml': composeWith(lines), '.env': '' })
   expect((await adopt(folder, YES)).adopted).toBe(true)
-  expect(filesOf(folder)['plenum.yaml']).toMatch(/stage: production\n +thing: \{ external: true \}/)
+  expect(filesOf(folder)['plenum.yaml']).toMatch(/variables:\n +thing: \{ external: true \}\n$/)
+  expect(filesOf(folder)['compose.yaml'].match(/AIRFLOW_VAR_.*/g)).toEqual(['AIRFLOW_VAR_STAGE: production'])
   await plenumIn(folder, 'apply', '--yes')
   expect(await plenumIn(folder, 'plan')).toMatchObject({ status: 0, text: expect.stringMatching(/no changes/i) })
 })
@@ -205,18 +207,18 @@ it('lists committed secrets, CI jobs and programs outside Airflow', async () => 
       'jobs:\n  lint:\n    steps: [run: ruff]\n  smoke:\n    steps: [run: docker compose up]\n',
   })
   commit(folder)
-  const { secrets, notes } = await adopt(folder, DRY)
+  const { secrets, notes, readers } = await adopt(folder, DRY)
   expect(secrets?.rotate).toEqual(['BUOY_TOKEN'])
   expect(notes.filter(({ kind }) => kind === 'deployment')).toMatchObject([
-    { text: expect.stringMatching(/Vault: smoke \(\.github\/workflows\/ci\.yml\)\./), commands: ['plenum up'] },
-    { text: expect.stringContaining('scripts/report.py'), commands: ['plenum exec -- COMMAND'] },
+    { text: expect.stringContaining('.github/workflows/ci.yml'), commands: ['plenum up'] },
   ])
+  expect(readers).toContainEqual({ path: 'scripts/report.py', command: 'plenum exec -- python scripts/report.py' })
 })
 
 it('is not adopted if Airflow cannot be asked and no secret moved', async () => {
   const folder = project(BASE)
   const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect(status).toBe(1)
-  expect(text).toMatch(/Not adopted:[^]*0 of 1 secret left your files[^]*BUOY_TOKEN \(\.env:1\)\n.*could not be asked/)
+  expect(text).toMatch(/Not adopted:[^]*0 of 1 secret [^]*BUOY_TOKEN \(\.env:1\).*could not be asked/)
   expect(filesOf(folder)['.env']).toBe(BASE['.env'])
 })

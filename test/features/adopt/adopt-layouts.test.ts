@@ -22,6 +22,7 @@ import {
   useProjects,
   YES,
 } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 import { ASTRO, HUB } from './projects.helper.ts'
 
 useProjects()
@@ -61,7 +62,7 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   expect(ending).toContain('plenum add connection project_trading_broker --project trading')
   expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis')
   expect(ending).toContain('plenum add variable exchange_key')
-  expect(ending).toMatch(/docker compose up -d --build\n\n1 of 3 secrets left your files/)
+  expect(ending).toMatch(/docker compose up -d --build\n[^]*1 of 1 secret [^]*0 of 2 local/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',
     'market_analysis',
@@ -112,7 +113,7 @@ it('finds Airflow from the root of a monorepo, and points a user in the subfolde
     expect.stringMatching(/Not adopted:\n {2}1\. .*\n +plenum adopt \.\. --file compose\.yaml\n$/),
   ])
   expect(filesOf(folder)).toEqual(IN_DOCKER)
-  const done = await adopt(folder, QUICK)
+  const done = await adoptAssumingTrial(folder, YES)
   expect([done.adopted, done.next]).toEqual([true, ['cd docker', 'plenum up --detach', 'docker compose up -d --build']])
   expect(filesOf(folder)['docker/.env']).not.toContain('kanary')
   expect(filesOf(folder)['docker/compose.yaml']).toContain('"../.plenum/compose/airflow"')
@@ -339,7 +340,7 @@ it('prints a numbered list and exits with status 1 if it cannot wire Airflow, or
   expect([status, text]).toEqual([
     1,
     expect.stringMatching(
-      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n\n0 of \d secrets left your files/,
+      /\nNot adopted:\n {2}1\. Airflow is not connected to Vault yet.*plenum run.*\n.*airflow config\n.*--wired\n\n0 of 2 secrets /,
     ),
   ])
   expect(text).not.toMatch(/Adopted\.|all results are the same|verified/)

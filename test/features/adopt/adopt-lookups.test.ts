@@ -18,6 +18,7 @@ import {
   whileUp,
   YES,
 } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 
 useProjects()
 
@@ -171,15 +172,20 @@ it.each([
 })
 
 it('leaves a variable in the database if the code writes it', async () => {
-  const code = dagWith('Variable.set("cursor", Variable.get("cursor") + Variable.get("zone"))')
-  const files = { ...BASE, '.env': '', 'dags/pit.py': code, 'variables.json': '{"cursor": "1", "zone": "eu"}' }
+  const code = dagWith('Variable.set("access_token", Variable.get("access_token") + Variable.get("tide_key"))')
+  const files = {
+    ...BASE,
+    '.env': '',
+    'dags/pit.py': code,
+    'variables.json': '{"access_token": "kanary-1", "tide_key": "kanary-2"}',
+  }
   const done = await adopt(project(files), { ...DRY, skip: ['database'] })
-  expect(idsOf(done)).toEqual(['variable:zone'])
+  expect(idsOf(done)).toEqual(['variable:tide_key'])
   expect(done.notes.map(({ text }) => text).join()).toContain("dags/pit.py writes this entry to Airflow's database")
 })
 
 it('uses an old export in place of the database only if the user says so', async () => {
-  const folder = project({ ...BASE, '.env': '', ...READS, 'variables.json': '{"tide_key": "placeholder"}' })
+  const folder = project({ ...BASE, '.env': '', ...READS, 'variables.json': '{"tide_key": "outdated-7f3k"}' })
   const done = await adopt(folder, DRY)
   expect([idsOf(done), done.left.map(({ kind }) => kind)]).toEqual([[], ['database']])
   await adopt(folder, QUICK)
@@ -206,24 +212,33 @@ it('ignores mentions in comments, tests and other deployments, and warns about m
     'deploy/pod.yaml': 'apiVersion: v1\nenv: [{ name: AIRFLOW_VAR_GATE_TOKEN }, { name: PIT_TOKEN }]\n',
     'compose.prod.yaml': composeWith('AIRFLOW_VAR_GATE_TOKEN: ${AIRFLOW_VAR_GATE_TOKEN}'),
   })
-  const { notes } = await adopt(folder, QUICK)
+  const { notes, readers } = await adoptAssumingTrial(folder, YES)
   expect(filesOf(folder)['.env']).not.toContain('kanary')
   expect(notes).toContainEqual({
     kind: 'tests',
     text: expect.stringMatching(/tests\/test_pit\.py.*the real values from Vault/),
     commands: ['AIRFLOW__SECRETS__BACKEND= pytest'],
   })
-  expect(notes.findLast(({ kind }) => kind === 'deployment')?.text).toContain('compose.prod.yaml, deploy/pod.yaml')
+  expect(notes.findLast(({ kind }) => kind === 'deployment')?.text).toContain('compose.prod.yaml')
+  expect(readers?.map(({ path }) => path).toSorted()).toEqual([
+    'compose.prod.yaml',
+    'deploy/pod.yaml',
+    'tests/test_pit.py',
+  ])
 })
 
 it.each([
-  ['nothing else reads it', {}, false],
-  ['a script reads it', { 'dags/load.sh': 'curl -u "me:$TIDE_PASSWORD" # the tides\n' }, true],
-])("removes a connection's password from .env unless it is still read: %s", async (_, more, stays) => {
+  ['nothing else reads it', {}, []],
+  [
+    'a script reads it',
+    { 'dags/load.sh': 'curl -u "me:$TIDE_PASSWORD" # the tides\n' },
+    [{ path: 'dags/load.sh', command: 'plenum exec -- bash dags/load.sh' }],
+  ],
+])("removes a connection's password from .env, and lists its readers: %s", async (_, more, readers) => {
   const compose = composeWith('AIRFLOW_CONN_TIDE: ftp://me:${TIDE_PASSWORD}@tides')
   const folder = project({ '.env': 'TIDE_PASSWORD=kanary\n', 'compose.yaml': compose, ...more })
-  await adopt(folder, QUICK)
-  expect(filesOf(folder)['.env']?.includes('kanary')).toBe(stays)
+  expect((await adoptAssumingTrial(folder, YES)).readers).toEqual(readers)
+  expect(filesOf(folder)['.env']).not.toContain('kanary')
   expect(filesOf(folder)['compose.yaml']).not.toContain('AIRFLOW_CONN_TIDE')
 })
 
@@ -269,14 +284,14 @@ it.each([
 
 it('repeats the options of the run in the commands that it prints', async () => {
   const compose = BASE['compose.yaml'] + worker('TZ: UTC')
-  const env = 'AIRFLOW_VAR_A=1\nAIRFLOW_VAR_B=2\nAIRFLOW_VAR_C=<path:secret/data/c#c>\n'
+  const env = 'AIRFLOW_VAR_A_TOKEN=kanary-1\nAIRFLOW_VAR_B_TOKEN=kanary-2\nAIRFLOW_VAR_C_TOKEN=<path:secret/data/c#c>\n'
   const { left } = await adopt(project({ '.env': env, 'compose.yaml': compose }), {
     ...DRY,
     skip: ['database'],
-    except: ['a'],
+    except: ['a_token'],
   })
   expect(left.flatMap(({ commands }) => commands)).toEqual([
-    'plenum adopt --allow-dirty --skip database --except a --except b --except c',
+    'plenum adopt --allow-dirty --skip database --except a_token --except b_token --except c_token',
   ])
 })
 

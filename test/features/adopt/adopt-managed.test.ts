@@ -75,6 +75,6 @@ it.each([
   ['RUN echo $AIRFLOW_CONN_WH\n', true],
 ])('distinguishes a Dockerfile that sets a connection from one that reads it: %j', async (more, reads) => {
   const Dockerfile = `${ASTRO.Dockerfile}ENV A=1 \\\n  AIRFLOW_CONN_WH=ftp://u:kanary-2@h\n${more}`
-  const report = JSON.stringify(await adopt(project({ ...ASTRO, Dockerfile }), DRY))
-  expect(report.includes('code reads the value directly')).toBe(reads)
+  const { vault } = await adopt(project({ ...ASTRO, Dockerfile }), DRY)
+  expect(vault.includes('connection:wh')).toBe(!reads)
 })

@@ -51,13 +51,12 @@ it('leaves the requirements alone if the image has the provider', async () => {
   expect([folder, fixed].map((one) => filesOf(one)['requirements.txt'])).toEqual(['pandas\n', 'pandas\n'])
 })
 
-it("adds the provider to a task's list in a file whose code it also edits, and undoes both", async () => {
+it("adds the provider to a task's list without editing other code, and undoes that", async () => {
   const task = '@task.virtualenv(requirements=["apache-airflow"], system_site_packages=False)\ndef own():\n    pass\n'
   const files = { ...SMALL, 'dags/pit.py': SMALL['dags/pit.py'] + task }
   const folder = project(files)
   expect((await adopt(folder, { ...QUICK, provider: '4.8.1' })).adopted).toBe(true)
-  expect(filesOf(folder)['dags/pit.py']).toContain(`["apache-airflow", "${PROVIDER}"]`)
-  expect(filesOf(folder)['dags/pit.py']).toContain('Variable.get("pit_token")')
+  expect(filesOf(folder)['dags/pit.py']).toBe(files['dags/pit.py'].replace('"apache-airflow"', `$&, "${PROVIDER}"`))
   expect((await adopt(folder, QUICK)).status).toBe('unchanged')
   await undoAdoption(folder, YES)
   expect(filesOf(folder)).toMatchObject(files)

@@ -1,5 +1,6 @@
 /** Tests `plenum adopt --undo` after a value was replaced or the folder moved. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { expect, it } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import {
@@ -14,13 +15,14 @@ import {
   work,
   YES,
 } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 
 useProjects()
 
 /** Adopts the project, sets each field to a new value, and undoes the adoption. Returns the undo's output. */
 async function undoAfterSetting(cwd: string, ...fields: string[]): Promise<string> {
-  await adopt(cwd, { ...YES, skip: ['database', 'proof'] })
+  await adoptAssumingTrial(cwd, { ...YES, skip: ['database'] })
   for (const field of fields) {
     const set = await runPlenum(['set', ...field.split(' '), '--yes'], {
       cwd,
@@ -41,7 +43,8 @@ it('keeps the current values, also where code reads them from the environment', 
     'dags/sea.py': dagWith('post(os.environ["SEA_HOST"], os.environ["SEA_USER"], os.environ["SEA_PASSWORD"])'),
   }
   const folder = project(files)
-  await undoAfterSetting(folder, 'gate_token', 'pit_token', 'sea password', 'tide password')
+  const secret = `${basename(folder).toLowerCase()}/airflow_env`
+  await undoAfterSetting(folder, 'gate_token', `${secret} PIT_TOKEN`, `${secret} SEA_PASSWORD`, 'tide password')
   expect(filesOf(folder)).toEqual({ ...files, '.env': files['.env'].replaceAll(/kanary-\d/g, 'kanary-new') })
 })
 
@@ -55,11 +58,11 @@ it('refers to .env instead of writing a value into the compose file', async () =
   })
 })
 
-it('warns instead of writing a value into a tracked file', async () => {
+it('warns and leaves a replaced secret empty instead of writing it into a tracked file', async () => {
   const folder = project(SMALL)
   commit(folder)
-  expect(await undoAfterSetting(folder, 'gate_token')).toMatch(/gate_token.*from before the adoption/)
-  expect(filesOf(folder)).toEqual(SMALL)
+  expect(await undoAfterSetting(folder, 'gate_token')).toMatch(/warning: .*gate_token[^]*empty in \.env/)
+  expect(filesOf(folder)).toEqual({ ...SMALL, '.env': SMALL['.env'].replace('kanary-1', '') })
 })
 
 it('restores no old value while a later edit blocks the rest of the undo', async () => {
@@ -79,15 +82,15 @@ it.each([
   const files = {
     'compose.yaml': SMALL['compose.yaml'],
     '.gitignore': '.env\n',
-    '.env': 'AIRFLOW_VAR_A=one\nTZ=UTC\nAIRFLOW_VAR_B=two\n',
+    '.env': 'AIRFLOW_VAR_A_TOKEN=kanary-1\nTZ=UTC\nAIRFLOW_VAR_B_TOKEN=kanary-2\n',
   }
   const cwd = project(files)
   await adopt(cwd, { ...YES, skip: ['proof'] })
-  await runPlenum(['set', 'a', '--yes'], { cwd, env: { HOME: work }, input: 'new' })
+  await runPlenum(['set', 'a_token', '--yes'], { cwd, env: { HOME: work }, input: 'new' })
   clean(`${cwd}/.env`)
   const { status, text } = await plenumIn(cwd, 'adopt', '--undo', '--yes')
   expect(status, text).toBe(0)
-  expect(filesOf(cwd)).toEqual({ ...files, '.env': `${kept}AIRFLOW_VAR_A=new\nAIRFLOW_VAR_B=two\n` })
+  expect(filesOf(cwd)).toEqual({ ...files, '.env': `${kept}AIRFLOW_VAR_A_TOKEN=new\nAIRFLOW_VAR_B_TOKEN=kanary-2\n` })
 })
 
 it('restores a folder that has moved', async () => {

@@ -1,7 +1,7 @@
 /** `plenum adopt` finds values that are not in the project's files: in git's history, and in Airflow's database. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { adopt } from '../../../src/features/adopt/adopt.ts'
 import {
@@ -17,6 +17,7 @@ import {
   work,
   YES,
 } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 import { postgresTables } from '../../support/airflow-edits.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
 
@@ -28,7 +29,7 @@ const pathsOf = ({ files }: { files: readonly { path: string }[] }) => files.map
 
 it.each([
   ['with the history', [], []],
-  ['without the history', ['--depth=1'], ['plenum add connection tide', 'plenum add variable pit_token']],
+  ['without the history', ['--depth=1'], ['plenum add variable zone_token']],
 ])("sets up a colleague's clone %s, and changes no tracked file", async (_, how, commands) => {
   const key = 'hF0Hb1mZ8Tq5JtS2cVYw1rX9uKkQ3nLzPpEoGd7AaBc='
   const env = (who: string) => `AIRFLOW_VAR_GATE_TOKEN=${who}-1\nPIT_TOKEN=${who}-2\nTIDE_PASSWORD=${who}-3\n`
@@ -37,11 +38,11 @@ it.each([
     '.gitignore': '.env\n',
     '.env': env('first'),
     'compose.yaml': composeWith(
-      `AIRFLOW_CONN_TIDE: ftp://me:\${TIDE_PASSWORD}@tides\n      AIRFLOW_VAR_ZONE: eu\n      AIRFLOW__CORE__FERNET_KEY: ${key}`,
+      `AIRFLOW_CONN_TIDE: ftp://me:\${TIDE_PASSWORD}@tides\n      AIRFLOW_VAR_ZONE_TOKEN: shared-4\n      AIRFLOW__CORE__FERNET_KEY: ${key}`,
     ),
   })
   commit(folder)
-  await adopt(folder, QUICK)
+  await adoptAssumingTrial(folder, { ...YES, except: ['AIRFLOW__CORE__FERNET_KEY'] })
   // Earlier releases moved the key to .env.
   const compose = filesOf(folder)['compose.yaml']?.replace(key, '${AIRFLOW__CORE__FERNET_KEY:?run plenum adopt}')
   writeFileSync(join(folder, 'compose.yaml'), compose ?? '')
@@ -59,12 +60,12 @@ it.each([
   expect(filesOf(clone)['.env']).not.toContain('second')
   const fields = [
     'gate_token --reveal value',
-    'pit_token --reveal value',
+    `${basename(folder).toLowerCase()}/airflow_env --reveal PIT_TOKEN`,
     'tide --reveal password',
-    'zone --reveal value',
+    'zone_token --reveal value',
   ]
   const shown = await whileUp(clone, ...fields.map((one) => `show ${one}`))
-  expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*eu\s*$/)
+  expect(shown).toMatch(/^second-1\s*second-2\s*second-3\s*shared-4\s*$/)
 })
 
 it("reads connections from Airflow's UI through the database's published port, after confirmation", async () => {

@@ -32,16 +32,17 @@ import {
   work,
   YES,
 } from '../../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../../support/assumed-trial.helper.ts'
 
 useProjects()
 
 it('adopts the example without showing a value, changes nothing the second time, and can be undone', async () => {
   const folder = project()
   const before = filesOf(folder)
-  expect((await adopt(folder, { ...YES, approve: async () => false })).status).toBe('declined')
+  expect((await adoptAssumingTrial(folder, { ...YES, approve: async () => false })).status).toBe('declined')
   expect([filesOf(folder), readdirSync(folder).includes('.plenum')]).toEqual([before, false])
 
-  const done = await adopt(folder, YES)
+  const done = await adoptAssumingTrial(folder, YES)
   expect(JSON.stringify(done)).not.toMatch(/[a-z]-example-|dev-only-token|hF0Hb1mZ|correct horse/)
   expect(done.proof?.isVerified).toBe(true)
   const after = filesOf(folder)
@@ -49,22 +50,17 @@ it('adopts the example without showing a value, changes nothing the second time,
     Object.values(after)
       .join()
       .match(/[a-z]+-example-|dev-only-token/g),
-  ).toEqual(['exk-example-', 'gws-example-'])
-  expect(done.secrets?.stayed.map(({ name, why }) => `${name}: ${why}`).toSorted()).toEqual([
-    expect.stringMatching(/^AIRFLOW__CORE__FERNET_KEY: Airflow could not be asked/),
-    'EXCHANGE_API_KEY: the service order-gateway needs it',
-    expect.stringMatching(/^EXCHANGE_PASSPHRASE: Airflow could not be asked/),
-    'GATEWAY_SIGNING_SECRET: the service order-gateway needs it',
-  ])
-  expect(after['dags/trading/binance_hook.py']).toContain("get_connection('binance')")
+  ).toBeNull()
+  expect(done.secrets?.stayed).toEqual([])
+  for (const path of Object.keys(before).filter((one) => one.endsWith('.py'))) expect(after[path]).toBe(before[path])
   expect(readdirSync(folder, { recursive: true }).join()).not.toContain('seal.key')
 
-  expect((await adopt(folder, YES)).status).toBe('unchanged')
-  appendFileSync(join(folder, 'dags/trading/statement.py'), '# later\n')
+  expect((await adoptAssumingTrial(folder, YES)).status).toBe('unchanged')
+  appendFileSync(join(folder, 'docker-compose.yml'), '# later\n')
   expect((await undoAdoption(folder, YES)).left).toEqual([])
   expect(filesOf(folder)).toEqual({
     ...before,
-    'dags/trading/statement.py': `${before['dags/trading/statement.py']}# later\n`,
+    'docker-compose.yml': `${before['docker-compose.yml']}# later\n`,
   })
 }, 120_000)
 
@@ -85,13 +81,13 @@ it('undoes two adoptions that changed the same files', async () => {
 
 it('keeps BOMs and line endings, and changes no file if one is edited during the prompt', async () => {
   const files = Object.fromEntries(
-    Object.entries({ ...SMALL, 'variables.json': '{"row": "kanary"}\n' }).map(([path, text]) => [
+    Object.entries({ ...SMALL, 'variables.json': '{"row_token": "kanary"}\n' }).map(([path, text]) => [
       path,
       `\uFEFF${text.replaceAll('\n', '\r\n')}`,
     ]),
   )
   const folder = project(files)
-  expect(JSON.stringify(await adopt(folder, YES))).not.toContain('kanary')
+  expect(JSON.stringify(await adoptAssumingTrial(folder, YES))).not.toContain('kanary')
   const after = filesOf(folder)
   for (const path of Object.keys(files)) expect(after[path]).toMatch(/^\uFEFF(?:.*\r\n)*$/)
   expect(after['.env']).not.toContain('kanary')
@@ -104,7 +100,7 @@ it('keeps BOMs and line endings, and changes no file if one is edited during the
     appendFileSync(join(folder, '.env'), 'TZ=UTC\n')
     return true
   }
-  await expect(adopt(folder, { ...YES, overwrite: true, approve: edit })).rejects.toMatchObject({
+  await expect(adoptAssumingTrial(folder, { ...YES, overwrite: true, approve: edit })).rejects.toMatchObject({
     code: 'finish-file-changed',
   })
   expect(filesOf(folder)).toEqual({ ...files, '.env': 'PIT_TOKEN=kanary-5\nTZ=UTC\n' })
@@ -174,7 +170,7 @@ it('wires the airflow.cfg of an Airflow that has no database yet', async () => {
   expect(readFileSync(join(folder, '.plenum/started-by'), 'utf8')).toBe('up\n')
 })
 
-it('edits the code of a DAG-only repository, for the Airflow version that its files indicate', async () => {
+it('leaves the code of a DAG-only repository, and takes the Airflow version that its files indicate', async () => {
   const code = 'from airflow import DAG\nfrom airflow.decorators import task\nfrom airflow.models import Variable\n'
   const folder = project({
     'dags/a.py': `${code}URL = Variable.get("url")\n@task\ndef tell():\n    post(URL)\n`,
@@ -183,7 +179,7 @@ it('edits the code of a DAG-only repository, for the Airflow version that its fi
   const before = filesOf(folder)
   const { left } = await adopt(folder, YES)
   const after = filesOf(folder)
-  expect(after['dags/a.py']).toContain('def tell():\n    URL = Variable.get("url")\n')
+  expect(after['dags/a.py']).toBe(before['dags/a.py'])
   expect(parse(after['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.8' } })
   expect(left[0]?.text).toContain('Airflow is not connected to Vault yet')
   expect((await adopt(folder, YES)).status).toBe('unchanged')
@@ -246,7 +242,8 @@ it.each([{ Dockerfile: 'FROM scratch\n' }, { '.dockerignore': 'logs' }])(
 )
 
 it('refuses to edit a submodule that has uncommitted changes', async () => {
-  const folder = project({ ...SMALL, 'dags/notes.txt': '' })
+  const task = '@task.virtualenv(requirements=["apache-airflow"], system_site_packages=False)\ndef own():\n    pass\n'
+  const folder = project({ ...SMALL, 'dags/pit.py': SMALL['dags/pit.py'] + task, 'dags/notes.txt': '' })
   commit(join(folder, 'dags'))
   commit(folder)
   const declining = { ...YES, approve: async () => false }
@@ -270,20 +267,11 @@ it('rejects an invalid address, uncommitted changes, and a Vault specified only 
   await expect(adopt(folder, { ...YES, allowDirty: true })).rejects.toThrow('VAULT_ADDR is set')
 })
 
-it('hides numbers, dict keys and strings inside f-strings in the diff', async () => {
-  const code = SMALL['dags/pit.py'].replace('"kanary-3"', '90417, 0x90417, 1.90417, {"kanary": f"{sign("kanary")}"}')
-  const { files } = await adopt(project({ ...SMALL, 'dags/pit.py': code }), { ...YES, dryRun: true })
-  expect(files.find(({ path }) => path === 'dags/pit.py')?.diff).toContain(
-    '["PIT_TOKEN"], …, …, …, {"…": f"{sign("…")}"})  # …',
-  )
-  expect(JSON.stringify(files)).not.toMatch(/kanary|90417/)
-})
-
 it('edits a symlinked file once, and changes no unrelated setting', async () => {
   const folder = project({ '.env.dev': SMALL['.env'], 'compose.yaml': EMPTY_KEY, 'dags/pit.py': SMALL['dags/pit.py'] })
   symlinkSync('.env.dev', join(folder, '.env'))
   const before = filesOf(folder)
-  await adopt(folder, { ...YES, skip: ['proof'] })
+  await adoptAssumingTrial(folder, YES)
   expect(filesOf(folder)['.env']).toBe('')
   expect(filesOf(folder)['compose.yaml']).toContain("AIRFLOW__CORE__FERNET_KEY: ''")
   await undoAdoption(folder, YES)
@@ -325,14 +313,14 @@ it('accepts --wired only once a hub exists, and then leaves the settings unchang
   await adopt(folder, { ...YES, skip: ['wiring', 'proof'] })
   const { files, proof, notes } = await adopt(folder, { ...YES, wired: true })
   expect(notes[0]?.commands).toEqual(['plenum up --detach', 'plenum verify --airflow PYTHON'])
-  expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([['.env', 'dags/pit.py', 'plenum.yaml'], true])
-  expect(filesOf(folder)['.env']).not.toContain('kanary')
+  expect([files.map(({ path }) => path), proof?.isVerified]).toEqual([['.env'], true])
+  expect(filesOf(folder)['.env']).toBe('PIT_TOKEN=kanary-2\n')
 })
 
 it('keeps the reads, values and dev servers whose findings a comment suppresses, and moves the rest', async () => {
   const accept = (code: string): string => `# plenum: ignore ${code} -- meant\n`
   const kept = {
-    '.env': 'PIT_TOKEN=kanary-2\nSEA_USER=me\nSEA_PASSWORD=kanary-3\nAIRFLOW_VAR_ZONE=eu\n',
+    '.env': 'SEA_USER=me\nAIRFLOW_VAR_ZONE=eu\n',
     'compose.yaml': `AIRFLOW_CONN_TIDE: ftp://u:kanary@h ${accept('connection-password-in-repository')}`,
     'dags/pit.py': `    post(os.environ["PIT_TOKEN"], os.environ["AIRFLOW_VAR_ZONE"], FTPHook("Tide"))  ${accept('secret-read-from-environment')}\
     post(os.environ["SEA_USER"])  ${accept('connection-kept-as-loose-values')}\
@@ -340,20 +328,25 @@ it('keeps the reads, values and dev servers whose findings a comment suppresses,
   }
   const server = `  vault: { image: "hashicorp/vault:1.15" } ${accept('vault-dev-server')}`
   const folder = project({
-    '.env': `${kept['.env']}ORE_TOKEN=kanary-4\n`,
+    '.env': `${kept['.env']}PIT_TOKEN=kanary-2\nSEA_PASSWORD=kanary-3\nORE_TOKEN=kanary-4\n`,
     'compose.yaml': composeWith(kept['compose.yaml']) + server,
     'dags/pit.py': SMALL['dags/pit.py'].replace('PIT', 'ORE') + kept['dags/pit.py'],
   })
-  await adopt(folder, { ...YES, vault: 'embedded', skip: ['proof'] })
+  await adoptAssumingTrial(folder, { ...YES, vault: 'embedded' })
   const after = filesOf(folder)
   for (const [path, text] of Object.entries(kept)) expect(after[path]).toContain(text)
   expect(after['compose.yaml']).toContain(server)
-  expect(after['.env']).not.toContain('kanary-4')
+  expect(after['.env']).not.toContain('kanary')
 })
 
 it('runs no code from the project without confirmation', async () => {
   const script = '#!/bin/sh\ntouch "${0%/*}/ran"\n'
-  const folder = project({ ...SMALL, 'bin/python': script, 'bin/airflow': '' })
+  const folder = project({
+    ...SMALL,
+    '.env': 'AIRFLOW_VAR_GATE_TOKEN=kanary-1\n',
+    'bin/python': script,
+    'bin/airflow': '',
+  })
   const [program, ran] = [join(folder, 'bin/python'), join(folder, 'bin/ran')]
   chmodSync(program, 0o700)
   writeFileSync(join(folder, 'airflow.cfg'), `[core]\nfernet_key_cmd = ${program} kanary\n`)

@@ -103,6 +103,20 @@ it('doctor --fix does not move a read whose finding a comment suppresses', async
   expect(filesOf(folder)['dags/a.py']).toContain(`import Variable\n${silenced}@task`)
 })
 
+it('hides numbers, dict keys and strings inside f-strings in the diff', async () => {
+  const params = '[90417, 0x90417, 1.90417, {"kanary": f"{sign("kanary")}"}]'
+  const code = `from airflow import DAG
+from airflow.models import Variable
+from airflow.operators.bash import BashOperator
+with DAG("a"):
+    BashOperator(task_id="a", bash_command="true", env={"R": Variable.get("row")}, params=${params})  # kanary
+`
+  const folder = project({ 'dags/a.py': code })
+  const { files } = await fixFindings(folder, DIRTY)
+  expect(files[0]?.diff).toContain('[…, …, …, {"…": f"{sign("…")}"}])  # …')
+  expect(JSON.stringify(files)).not.toMatch(/kanary|90417/)
+})
+
 it('doctor --fix edits no file that is excluded', async () => {
   const folder = project({ 'dags/a.py': FAULTY['dags/a.py'], 'dags/b.py': FAULTY['dags/a.py'] })
   expect((await fixFindings(folder, { ...DIRTY, exclude: ['a.py'] })).files).toMatchObject([{ path: 'dags/b.py' }])

@@ -74,9 +74,11 @@ it('name the line at which references in .env expand too far', async () => {
 it('warn about whitespace in a conn_type, and import it unchanged', async () => {
   const folder = project({
     ...SMALL,
-    '.env': `AIRFLOW_CONN_LAKE='{"conn_type": " postgres ", "host": "lake"}'\n`,
-    'connections.json': '{"pond": {"conn_type": "postgres ", "host": "pond"}, "sea": {"conn_type": "postgres"}}',
-    'airflow_settings.yaml': 'airflow:\n  connections:\n    - { conn_id: well, conn_type: " http", conn_host: well }\n',
+    '.env': `AIRFLOW_CONN_LAKE='{"conn_type": " postgres ", "host": "lake", "password": "kanary-1"}'\n`,
+    'connections.json':
+      '{"pond": {"conn_type": "postgres ", "host": "pond", "password": "kanary-2"}, "sea": {"conn_type": "postgres"}}',
+    'airflow_settings.yaml':
+      'airflow:\n  connections:\n    - { conn_id: well, conn_type: " http", conn_host: well, conn_password: kanary-3 }\n',
   })
   const warned = async (command: string): Promise<string[]> => {
     const { text } = await plenumIn(folder, ...command.split(' '))
