@@ -91,7 +91,7 @@ async function stagesOf({ project, hubFiles, wired }: Planned, edits: readonly F
   return [
     edits.filter(({ path }) => hubFiles.includes(path)),
     [...edits.filter(isIgnoreFile), ...inWiringOrder(wiring, project.deployment.files)],
-    inRemovalOrder(removals, project.settings),
+    inRemovalOrder(removals),
   ]
 }
 

@@ -4,32 +4,22 @@
  * Invariant: if the folder has lost a store, its files and git history are not used, because the lost values may have
  * been newer.
  */
-import { relative } from 'node:path'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { ExpansionBudget } from '../../../base/text/expansion-budget.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
-import { caselessKey, isSameData } from '../../../sources/clean-up/index.ts'
 import { interpolate } from '../../../sources/read/compose/interpolation.ts'
-import type { FoundEntry, ImportedEntry, TextFile } from '../../../sources/read/index.ts'
-import { readLocalSources } from '../../import/index.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { findRecipients } from '../env/recipients.ts'
-import { textOf } from '../model/compose.ts'
 import type { Project } from '../project.ts'
 import { hadOtherStore } from '../upgrade/old-store.ts'
 import { containerVariables, type EnvFile, envFilesOf, isEnvCopy, processVariables } from './clone-files.ts'
 import { earlierVariables, listedSecret } from './clone-listed.ts'
-import { filesBeforeAdoption, HISTORY, rewrittenNames } from './history.ts'
-import { givenValue, imported, type Variables } from './model/given-values.ts'
-import { rewrittenEntry } from './model/rewritten.ts'
-import { entryParts } from '../model/file-secrets.ts'
-
-export interface Found {
-  readonly entry: ImportedEntry
-  readonly from: string
-}
+import { filesBeforeAdoption } from './history.ts'
+import { type Found, givenValue, type Variables } from './model/given-values.ts'
+import { fromFiles } from './from-files.ts'
+import { ImportError } from '../../../sources/read/index.ts'
 
 interface FindOptions extends OperationOptions {
   /** The file of `--from`. */
@@ -97,107 +87,18 @@ export async function findValues(
     else found.push(given)
   }
   if (rest.length === 0) return found
-  if (!isLost) return [...found, ...(await fromFiles(hub, project, { wanted: rest, old, sources }, options))]
+  if (!isLost) {
+    const more = await fromFiles(hub, project, { ...options, wanted: rest, old, sources }).catch((error: unknown) => {
+      if (!(error instanceof ImportError)) throw error
+      warn(observer, `the project's files were not searched for values: ${error.message}`, error.hint)
+      return []
+    })
+    return [...found, ...more]
+  }
   warn(
     observer,
     'this folder had another store, so the older values in .env and in git history were not used',
     'restore a backup, or pass `--from .env` if that file is current',
   )
   return found
-}
-
-interface Search {
-  readonly wanted: readonly DeclaredEntry[]
-  readonly old: ReadonlyMap<string, TextFile>
-  readonly sources: readonly Variables[]
-}
-
-/** Reads the files as adopt did, with `old` in place of those that it changed. */
-async function fromFiles(
-  hub: OpenHub,
-  project: Project,
-  { wanted, old, sources }: Search,
-  options: FindOptions,
-): Promise<Found[]> {
-  const { file, observer, signal } = options
-  const home = project.at(project.deployment.home)
-  const variables = Object.fromEntries((file?.names ?? []).map((name) => [name, file?.get(name)?.reveal()]))
-  const processEnv = { ...hub.env.all(), ...variables }
-  const composeFiles = project.composeFiles()?.map((one) => relative(home, one))
-  const reading = {
-    environment: hub.environment,
-    hub: project.folder,
-    processEnv,
-    composeFiles,
-    mayBeEmpty: true,
-    withoutDatabase: true,
-    holding: 'shared',
-    names: 'secrets',
-    spelling: 'lower',
-  } as const
-  const all = (await readLocalSources('folder', [home], reading, signal))
-    .reread(old)
-    .flatMap(({ found }) => found.filter(({ fromShell = [] }) => fromShell.every((name) => processEnv[name])))
-  const isOld = ({ origin: { place } }: FoundEntry): boolean => 'file' in place && old.has(place.file)
-  const names = rewrittenNames(project, old)
-  const fromGit = new Set<string>()
-  const found = wanted.flatMap((entry): Found | [] => {
-    const take = (kind: FoundEntry['kind'], id: string): FoundEntry | undefined => {
-      const one = definitionOf({ kind, id }, all)
-      if (one !== undefined && isOld(one)) fromGit.add(entry.id)
-      return one
-    }
-    const whole = take(entry.kind, entry.id)
-    if (whole !== undefined)
-      return {
-        entry: imported(entry, whole.data),
-        from: isOld(whole) ? "git history (with this clone's variables)" : whole.origin.where,
-      }
-    const valueOf = (name: string): string | undefined =>
-      sources.flatMap(({ get }) => get(name) ?? [])[0]?.reveal() ??
-      (textOf((take('name', name) ?? take('variable', name))?.data.reveal()['value']) || undefined)
-    // A name that became a variable of its own is no part of a connection.
-    const isOwn = (name: string): boolean =>
-      /[A-Z]/.test(name) && hub.hub.entries.some(({ id }) => id !== entry.id && id === name.toLowerCase())
-    const rebuilt =
-      rewrittenEntry(
-        entry,
-        names.filter((name) => !isOwn(name)),
-        valueOf,
-      ) ?? envCopy(entry, all)
-    if (rebuilt === undefined) fromGit.delete(entry.id)
-    return rebuilt === undefined ? [] : { entry: rebuilt, from: 'the variables that adopt made it of' }
-  })
-  if (fromGit.size > 0)
-    observer.tell({
-      kind: 'warning',
-      code: 'clone-old-value',
-      text: `${[...fromGit].join(', ')}: taken in whole or in part from ${HISTORY}`,
-      hint: 'if a teammate has changed a value since then, enter the current one with `plenum set`',
-      isUrgent: true,
-    })
-  return found
-}
-
-/** Airflow prefers the environment to a file that is loaded into its database. Equal rivals must agree. */
-function definitionOf(
-  { kind, id }: Pick<FoundEntry, 'kind' | 'id'>,
-  all: readonly FoundEntry[],
-): FoundEntry | undefined {
-  const inEnvironment = all.filter(
-    (one) => one.environmentName !== undefined && caselessKey(one) === caselessKey({ kind, id }),
-  )
-  const [first, ...others] =
-    inEnvironment.length > 0 ? inEnvironment : all.filter((one) => one.kind === kind && one.id === id)
-  return others.every((one) => first !== undefined && isSameData(one.data, first.data)) ? first : undefined
-}
-
-/** The earliest releases did not record which secrets of the env files they copied. */
-function envCopy(entry: DeclaredEntry, all: readonly FoundEntry[]): ImportedEntry | undefined {
-  const secrets = all.filter((one) => one.kind === 'name' && entryParts(one, []).length > 0)
-  if (!isEnvCopy(entry) || entry.shape !== undefined || secrets.length === 0) return undefined
-  return imported(
-    entry,
-    sensitive(Object.fromEntries(secrets.map(({ id, data }) => [id, textOf(data.reveal()['value'])]))),
-  )
 }

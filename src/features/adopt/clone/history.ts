@@ -30,12 +30,12 @@ export function filesBeforeAdoption(project: Project, change: 'M' | 'D' = 'M'): 
 
 /** Earlier releases replaced reads in Python with lookups. Returns the names that those reads had. */
 export function rewrittenNames(project: Project, old: ReadonlyMap<string, TextFile>): string[] {
-  const quoted = (bytes: Buffer): string[] => decodeLossy({ bytes }).match(/(?<=["'])\w+(?=["'])/g) ?? []
+  const reads = (bytes: Buffer): string[] =>
+    decodeLossy({ bytes }).match(/[\w.]+[[(]\s*(?:key *= *)?["']\w+(?=["'])/g) ?? []
   const python = [...old.values()].filter(({ shown }) => shown.endsWith('.py'))
   const commit = python.length === 0 ? '' : adoptionCommit(project)
   return python.flatMap(({ shown, bytes }) => {
-    const after = quoted(run(project, 'cat-file', 'blob', `${commit}:./${shown}`) ?? bytes)
-    const count = (all: string[], name: string): number => all.filter((one) => one === name).length
-    return quoted(bytes).filter((name, _, before) => count(before, name) > count(after, name))
+    const after = new Set(reads(run(project, 'cat-file', 'blob', `${commit}:./${shown}`) ?? bytes))
+    return reads(bytes).flatMap((read) => (after.has(read) ? [] : read.replace(/^[^]*["']/, '')))
   })
 }

@@ -17,7 +17,7 @@ export function localSecrets(containers: readonly Container[]): (name: string, p
       const [, inUrl, inJson] = HOST.exec(value.reveal()) ?? []
       const host = inUrl ?? inJson ?? container.environment.get(name.replace(/PASS\w*$/, 'HOST'))?.reveal() ?? ''
       const isLocal = OF_AIRFLOW.test(name) || hosts.has(host) || configures(name, container)
-      return isLocal ? secretParts(name, value.reveal()) : []
+      return isLocal ? [value.reveal(), ...secretParts(name, value.reveal())] : []
     }),
   )
   return (name, parts) => OF_AIRFLOW.test(name) || isStock(parts.filter((part) => !local.includes(part)))

@@ -13,12 +13,9 @@ export function inWiringOrder(edits: readonly FileEdit[], starters: readonly str
   })
 }
 
-/** Orders the edits that rely on Vault: code reads the variables that compose files set from env files. */
-export function inRemovalOrder(edits: readonly FileEdit[], settings: readonly string[]): FileEdit[] {
-  return byRank(edits, ({ shown }) => {
-    if (formatOf(shown) === undefined && !settings.includes(shown)) return 0
-    return /\.ya?ml$/.test(shown) ? 1 : 2
-  })
+/** Orders the edits that rely on Vault: a compose line goes before the env file or key file that it uses. */
+export function inRemovalOrder(edits: readonly FileEdit[]): FileEdit[] {
+  return byRank(edits, ({ shown }) => (/\.ya?ml$/.test(shown) ? 0 : 1))
 }
 
 function byRank(edits: readonly FileEdit[], rank: (edit: FileEdit) => number): FileEdit[] {

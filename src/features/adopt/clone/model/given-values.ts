@@ -24,7 +24,12 @@ export interface Variables {
   readonly get: (name: string) => Sensitive<string> | undefined
 }
 
-export type GivenValue = { readonly entry: ImportedEntry; readonly from: string } | { readonly problem: string }
+export interface Found {
+  readonly entry: ImportedEntry
+  readonly from: string
+}
+
+export type GivenValue = Found | { readonly problem: string }
 
 /** The variable that Airflow falls back to if Vault does not answer. */
 export function airflowName({ kind, id }: Pick<Wanted, 'kind' | 'id'>): string {
