@@ -170,3 +170,18 @@ it('ends with a summary of one screen', async () => {
   expect(text).toMatch(/has notes on .*entries without a value[^]*Found no secrets for outside/)
   expect(text.slice(text.indexOf('\nChanged')).trim().split('\n').length).toBeLessThanOrEqual(24)
 })
+
+const PASSED = `services:\n  scheduler: { ${IMAGE}, environment: { A_TOKEN: $BUOY_TOKEN, AIRFLOW_CONN_SEA: "ftp://u:$BUOY_TOKEN@h" } }\n`
+
+it.each([
+  [{ 'compose.yaml': PASSED, '.env.prod': 'BUOY_TOKEN=kanary-prod-1\n' }, '--env-file .env.prod'],
+  [{ 'compose.yaml': PASSED, 'README.md': 'docker compose --env-file .env.prod up\n' }, 'README.md gives Compose'],
+  [
+    { 'compose.yaml': `${PASSED}  app: { image: shop, env_file: a.env }\n`, '.env': '', 'a.env': BASE['.env'] },
+    'another line',
+  ],
+])('keeps the lines that --env-file may fill (%#)', async (files, why) => {
+  const { secrets, vault } = await plan(files)
+  expect(vault.filter((one) => /^(?:secret|connection):/.test(one))).toEqual([])
+  expect(secrets.stayed[0].why).toContain(why)
+})

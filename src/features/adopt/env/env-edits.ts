@@ -178,6 +178,10 @@ function removeFromFile(project: Project, path: string, { name, value, option }:
     .values.get(name)
     ?.value.reveal()
   if (written === undefined) return
+  // With --env-file, Compose may interpolate from this file too.
+  const isElsewhere = path !== draft.dotenv && project.deployment.kind === 'compose' && draft.variable(name) === ''
+  const user = composeFilesOf(project).find((file) => isElsewhere && interpolatedIn(project, file).has(name))
+  if (user !== undefined) throw new NotEditable(`another line of ${user} uses it`)
   if (written !== value.reveal() && !written.includes('$') && !isStock(secretParts(name, written)))
     throw new NotEditable(`${path} has a second value for it, which would be lost`)
   draft.write(
@@ -186,19 +190,20 @@ function removeFromFile(project: Project, path: string, { name, value, option }:
   )
 }
 
+function interpolatedIn(project: Project, path: string): Set<string> {
+  const { text } = decodeText(project.draftedFile(path))
+  const bare = formatOf(path) === 'compose' ? passthroughNames(text) : []
+  return new Set([...mentions([withoutComments(path, text).replaceAll('$$', '')]), ...bare])
+}
+
 /** Removes from `.env` those of `names` that no container gets and no line refers to any more. */
 export function removeSources(project: Project, envFiles: readonly string[], names: readonly string[]): void {
   const { draft } = project
-  const compose = composeFilesOf(project)
-  const textAt = (path: string): string => decodeText(project.draftedFile(path)).text
-  const used = new Set([
-    ...mentions([...compose, ...envFiles].map((path) => withoutComments(path, textAt(path)))),
-    ...compose.flatMap((path) => passthroughNames(textAt(path))),
-  ])
+  const used = new Set([...composeFilesOf(project), ...envFiles].flatMap((path) => [...interpolatedIn(project, path)]))
   const orphans = names.filter((name) => !used.has(name))
   if (orphans.length === 0) return
   const before = project.containers()
-  for (const name of orphans.filter((one) => textAt(draft.dotenv).includes(one)))
+  for (const name of orphans.filter((one) => project.drafted(draft.dotenv).includes(one)))
     draft.attempt(draft.dotenv, () => {
       draft.write(
         draft.dotenv,

@@ -8,7 +8,6 @@ import { caselessKey, readingCode } from '../../../sources/clean-up/index.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
 import { componentOf } from '../../import/index.ts'
-import { hasOtherEnvFile } from '../fix/safe-edits.ts'
 import { isStock, SECRET_OPTION, variableParts } from '../model/file-secrets.ts'
 import { localSecrets } from '../model/local-secrets.ts'
 import type { UnmovedEntry } from '../model/movable.ts'
@@ -37,6 +36,7 @@ type Check = (move: EnvMove) => Reason | undefined
 interface Context extends EnvOptions, Origins {
   readonly project: Project
   readonly survey: Survey
+  readonly otherValues: Check
   readonly otherUse: (name: string) => Reason | undefined
 }
 
@@ -87,8 +87,7 @@ function ofKind({ project, survey }: Context): Check {
   }
 }
 
-function ofSource({ project, survey, sourcesOf, inFiles }: Context): Check {
-  const starter = readingCode(survey.code).find(({ text }) => hasOtherEnvFile(text))
+function ofSource({ project, sourcesOf, inFiles, otherValues }: Context): Check {
   return (move) => {
     const sources = sourcesOf(move)
     const isDefault = sources.every((one) => !inFiles.has(one))
@@ -100,7 +99,7 @@ function ofSource({ project, survey, sourcesOf, inFiles }: Context): Check {
         why: `its value depends on ${fromShell} in the shell`,
         todo: `set ${fromShell} only in ${project.draft.dotenv}, ${AGAIN}`,
       }
-    return starter && sources.length > 0 ? { why: `${starter.path} gives Compose another env file` } : undefined
+    return otherValues(move)
   }
 }
 

@@ -18,7 +18,7 @@ import { isNameTaken, type PlacedMove, placeMoves } from './model/env-entries.ts
 import { AGAIN, type EnvMove, type HeldValue, planEnvMoves, type Reason, type Recipient } from './model/env-moves.ts'
 import { hasWord } from './model/other-readers.ts'
 import { type Origins, originsOf } from './origins.ts'
-import { otherUses } from './other-uses.ts'
+import { otherStacks, otherUses } from './other-uses.ts'
 import { findRecipients, foreignServices, withConfigKeys } from './recipients.ts'
 import { addEnvFile } from './wire-containers.ts'
 
@@ -68,17 +68,23 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvP
   const origins = originsOf(project, envFiles)
   const { sourcesOf, inFiles } = origins
   const otherUse = otherUses(project, survey)
-  const reasonOf = reasonsToStay({ ...input, ...origins, project, survey, otherUse })
+  const otherValues = otherStacks(project, survey, origins)
+  const leaving = new Set(input.entries.flatMap(namesOf).filter(objectOfName))
+  const airflow = recipients.filter(({ to }) => to === TO_AIRFLOW)
+  const reasonOf = reasonsToStay({ ...input, ...origins, project, survey, otherUse, otherValues })
   const needed: HeldValue[] = [
     ...[...inFiles].flatMap(([name, value]) => {
       const reason = otherUse(name)
       return reason === undefined ? [] : { name, value: sensitive(value), ...reason }
     }),
+    ...[...leaving].flatMap((name) => {
+      const reason = otherValues({ name, readers: airflow })
+      return reason === undefined ? [] : { name, value: sensitive(''), ...reason }
+    }),
     ...foreignServices(project, survey).flatMap(({ name: service, file, environment }) =>
       [...environment].map(([name, value]) => ({ name, value, why: `the service ${service} in ${file} gets it` })),
     ),
   ]
-  const leaving = new Set(input.entries.flatMap(namesOf).filter(objectOfName))
   const { moves, held } = planEnvMoves({
     recipients: [...recipients, hostPrograms(survey, recipients, origins)],
     secrets,
@@ -86,7 +92,6 @@ export function planEnv(project: Project, survey: Survey, input: EnvInput): EnvP
     leaving,
     reasonToStay: (move) => input.refused.get(move.name) ?? reasonOf(move),
   })
-  const airflow = recipients.filter(({ to }) => to === TO_AIRFLOW)
   const variables = [...[...leaving].map((name) => ({ name, readers: airflow, keyFile: undefined })), ...moves]
   const family = new Map(variables.map((one) => [one.name, [one.name, ...sourcesOf(one)]]))
   const { placed, entries } = placeMoves(moves, {

@@ -9,7 +9,7 @@ import type { Project } from '../project.ts'
 import { composeFilesOf } from './env-edits.ts'
 import type { EnvMove } from './model/env-moves.ts'
 
-type Variable = Pick<EnvMove, 'name' | 'readers'>
+export type Variable = Pick<EnvMove, 'name' | 'readers'>
 
 export interface Origins {
   /** The variables of the env files, as they are written. */

@@ -14,6 +14,10 @@ import { filesIn, startScripts } from './container-files.ts'
 import { composeFilesOf } from './env-edits.ts'
 import { AGAIN, type Reason } from './model/env-moves.ts'
 import { hasWord, OPENS_ENV_FILE } from './model/other-readers.ts'
+import { posix } from 'node:path'
+import { projectFiles } from '../../doctor/index.ts'
+import { hasOtherEnvFile } from '../fix/safe-edits.ts'
+import type { Origins, Variable } from './origins.ts'
 
 /** Other containers have their env file before they start, so only Airflow's scripts count. */
 export function airflowStartScripts(project: Project, { code, observed }: Survey): CodeFile[] {
@@ -81,4 +85,39 @@ function interpolations(project: Project): { path: string; names: Set<string> }[
       if (keyword === 'RUN' && /\.env\b/i.test(rest)) texts.push({ path: project.pathOf(dockerfile.path), text: rest })
   }
   return texts.map(({ path, text }) => ({ path, names: mentions([text]) }))
+}
+
+/** With `--env-file`, one compose line serves several stacks. Without the line, they would all get this stack's value. */
+export function otherStacks(
+  project: Project,
+  { secrets, observed }: Survey,
+  origins: Origins,
+): (variable: Variable) => Reason | undefined {
+  if (project.deployment.kind !== 'compose') return () => undefined
+  const { dotenv } = project.draft
+  const files = projectFiles(project.folder, project.env.all())
+  const starter = files.paths.find(
+    (path) => !/\.(?:csv|jsonl?|sql)$/.test(path) && hasOtherEnvFile(files.read(path) ?? ''),
+  )
+  const running = observed.envFiles?.find((file) => file !== project.at(dotenv))
+  const loaded = project.containers().flatMap(({ envFiles }) => envFiles)
+  const rivals = secrets.filter(
+    ({ name, file, parts }) =>
+      formatOf(file) === 'env' &&
+      posix.dirname(file) === posix.dirname(dotenv) &&
+      !loaded.includes(project.at(file)) &&
+      !parts.reveal().every((part) => origins.inFiles.get(name)?.includes(part)) &&
+      file !== dotenv,
+  )
+  const todo = 'to serve several stacks from Vault, see docs/guides/compose.md'
+  return (variable) => {
+    const sources = origins.linesOf(variable).length === 0 ? [] : origins.sourcesOf(variable)
+    if (sources.length === 0) return undefined
+    if (starter !== undefined) return { why: `${starter} gives Compose another env file`, todo }
+    const file =
+      running === undefined ? rivals.find(({ name }) => sources.includes(name))?.file : project.pathOf(running)
+    return file === undefined
+      ? undefined
+      : { why: `with --env-file ${file}, its compose line gives another value`, todo }
+  }
 }

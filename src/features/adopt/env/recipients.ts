@@ -1,7 +1,7 @@
 /** Lists who gets which variables today: Airflow's processes, and every other container of the compose project. */
 import { dirname } from 'node:path'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
-import { componentOfCommand } from '../../../core/workloads/components.ts'
+import { componentOfCommand, componentOfName } from '../../../core/workloads/components.ts'
 import { TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import { parseDotenv } from '../../../hub/index.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
@@ -67,10 +67,10 @@ function valuesIn(project: Project, path: string): [string, Sensitive<string>][]
 
 /** A service may have Airflow's image and settings, but start a program that never loads Plenum's module. */
 function runsOtherProgram(container: Container, code: readonly CodeFile[]): boolean {
-  const { command, hasEntrypoint } = container
+  const { name, command, hasEntrypoint } = container
   // The official entry point takes any other command for one of Airflow's.
   if (!hasEntrypoint && !/^(?:bash|python)\b/.test(command)) return false
-  if (componentOfCommand(`airflow ${command.split(' ').at(-1)}`) !== undefined) return false
+  if (componentOfName(name) ?? componentOfCommand(`airflow ${command.split(' ').at(-1)}`)) return false
   return !startScripts(container, code).some(({ text }) =>
     /(?:^|[\s"';&(]|bin\/)airflow(?:\s|$)|\/entrypoint\s/.test(text),
   )

@@ -11,6 +11,9 @@ import type { Project } from '../project.ts'
 
 const NOTE = '# Secrets are in Vault. plenum.yaml lists them, and `plenum up` shows how to supply the missing ones.'
 
+/** The same for `.env` and `env.example`, but not for `.env.prod.example`. */
+const stemOf = (path: string): string => path.replaceAll(/example|sample|template|tpl|dist|[._-]/gi, '')
+
 /** Returns the variables that leave each env file. `wired` is the draft before any value was removed. */
 export function departedNames(project: Project, wired: Snapshot): Map<string, Set<string>> {
   const { draft } = project
@@ -34,7 +37,7 @@ export function updateSamples(project: Project, wired: Snapshot): void {
       isSampleFile(path) && /env(?:[._-]|$)/i.test(posix.basename(path)) && !/\.(?:py|sh|json|ya?ml)\b/.test(path),
   )
   for (const [path, gone] of departed) {
-    for (const sample of samples.filter((one) => posix.dirname(one) === posix.dirname(path)))
+    for (const sample of samples.filter((one) => stemOf(one) === stemOf(path)))
       draft.attempt(sample, () => {
         const text = withoutVariables(draft.read(sample), (name) => gone.has(name))
         if (text === draft.read(sample)) return

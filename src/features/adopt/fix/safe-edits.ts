@@ -65,6 +65,7 @@ export function draftSafeEdits(project: Project, findings: readonly DoctorFindin
 }
 
 export function hasOtherEnvFile(script: string): boolean {
+  if (!script.includes('--env-file')) return false
   const lines = script.replaceAll(/\\\r?\n/g, ' ').split('\n')
   return lines.some((line) => {
     const files = [...line.matchAll(/--env-file[ =]+["']?([^\s"']+)/g)].map(([, file = '']) => basename(file))
