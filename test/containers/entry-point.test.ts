@@ -22,16 +22,14 @@ it("keeps what an image's entry point needs without running it, and reverts if a
   scheduler: { image: ${name}, command: scheduler, env_file: .env, volumes: ["./out:/out", "./dags:/opt/airflow/dags"] }
   db:
     image: postgres
-    environment: [BUOY_TOKEN]
+    environment: ["BUOY_TOKEN=\${BUOY_TOKEN}"]
 `,
     }),
     name,
   )
   onTestFinished(() => user.remove())
-  await user.run(
-    `docker build -qt ${name} image; rm -r image; mkdir -m 777 out dags; echo BUOY_TOKEN=kanary-4 >../other`,
-  )
-  await expect(user.run('COMPOSE_ENV_FILES=$PWD/../other plenum adopt --yes --skip database')).rejects.toMatchObject({
+  await user.run(`docker build -qt ${name} image; rm -r image; mkdir -m 777 out dags`)
+  await expect(user.run('COMPOSE_DISABLE_ENV_FILE=1 plenum adopt --yes --skip database')).rejects.toMatchObject({
     stderr: expect.stringContaining('db would not get the same BUOY_TOKEN'),
   })
   await user.run('plenum adopt --yes --skip database')

@@ -39,7 +39,7 @@ import { rejection, type Verdict, verdictOf } from './summary/verdict.ts'
 import type { Difference } from './trial/model/observed.ts'
 import type { SecretCount } from './summary/model/secret-count.ts'
 import { NotWirable } from './model/step.ts'
-import { observeAfter, observeBefore, observeOthers } from './trial/observe.ts'
+import { observeAfter, observeBefore, observeResolved } from './trial/observe.ts'
 import { secretsKept, secretsLeft } from './summary/secrets-left.ts'
 import { optionOf } from './model/file-secrets.ts'
 import type { OtherReader } from './env/model/other-readers.ts'
@@ -142,9 +142,14 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
   project.draft.remarks.push(...(oldStore?.remarks ?? []))
   // Skip findings about secrets in Airflow's own settings. `plenum doctor` already reports these findings, and they may
   // no longer apply once Airflow is connected to Vault.
+  // Plain variables are not imported by name, so their collisions do not matter either.
+  const names = planned.survey.readings.flatMap(({ found }) =>
+    found.flatMap(({ kind, id }) => (kind === 'name' ? id : [])),
+  )
   const findings = opened.selection.findings.filter(
     ({ code, id = '' }) =>
       code !== 'import-setting-secret' &&
+      !(code === 'import-collision' && names.includes(id)) &&
       !planned.hub.hub.airflow.options.has(optionOf(id.replace(/_SECRET$/, '')) ?? ''),
   )
   const isIdle = edits.length + vault.length + oldRows.length === 0
@@ -202,7 +207,7 @@ export async function adopt(given: string, options: AdoptOptions): Promise<Adopt
           asked.length === 0
             ? undefined
             : async (stage) => {
-                differences.push(...(await (stage === 'wired' ? observeAfter : observeOthers)(planned, options)))
+                differences.push(...(await (stage === 'wired' ? observeAfter : observeResolved)(planned, options)))
                 if (differences.length > 0) throw new AirflowDiffers()
               },
       })

@@ -7,7 +7,6 @@
  */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { composeWords } from './model/deployment.ts'
 import { formatOf } from './model/settings.ts'
 import { shellQuote } from '../../airflow/index.ts'
 import { readDsn } from '../../airflow/db/dsn.ts'
@@ -265,7 +264,7 @@ function exportCommands(project: Project, release?: ReleaseLocation): string[] {
       ? ''
       : deployment.kind === 'astro'
         ? `docker exec "$(docker ps -q ${labels})" `
-        : `${[...composeWords(deployment), 'exec', '-T', service].map(shellQuote).join(' ')} `
+        : `${project.composeCommand()} exec -T ${shellQuote(service)} `
   return EXPORTS.map((file, index) => {
     const command = `${inService}${programs[index]} > ${shellQuote(relative(deployment.home, file))}`
     return deployment.home === '.' ? command : `(cd ${shellQuote(deployment.home)} && ${command})`

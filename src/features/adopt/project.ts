@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { astroBase } from './model/astro.ts'
-import type { Deployment } from './model/deployment.ts'
+import { composeWords, type Deployment } from './model/deployment.ts'
 import { hunksBetween, shownDiff } from './model/diff.ts'
 import { Draft, type Snapshot } from './model/draft.ts'
 import { formatOf } from './model/settings.ts'
@@ -22,10 +22,12 @@ import { diskFilesWith, filesOfFolder } from '../import/index.ts'
 import { type EnvironmentOptions, HUB_FILE } from '../../core/runtime/open-hub.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { git } from '../../base/system/git.ts'
-import { envSourceOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
+import { envSourceOf, processEnvOf, type ProcessEnvSource } from '../../core/runtime/process-env.ts'
 import { append } from '../../base/collections/groups.ts'
 import { isKeyFile } from './model/file-secrets.ts'
 import { type MoveRecord, readMoveRecord } from './model/move-record.ts'
+import { composeEnvFiles } from './compose-env.ts'
+import { shellQuote } from '../../airflow/index.ts'
 
 /** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
@@ -53,6 +55,8 @@ export class Project {
   readonly folder: string
   readonly deployment: Deployment
   readonly env: ProcessEnvSource
+  /** What Compose gets as `--env-file`. */
+  readonly envFiles: readonly string[]
   readonly draft: Draft
   /** The files that may contain Airflow's settings. */
   readonly settings: readonly string[]
@@ -75,12 +79,16 @@ export class Project {
   constructor(path: string, deployment: Deployment, options: EnvironmentOptions, airflowVersion = '3') {
     this.folder = resolve(path)
     this.deployment = deployment
-    this.env = envSourceOf(options)
+    const inherited = processEnvOf(options)
+    this.envFiles = composeEnvFiles(this.folder, deployment, inherited)
+    const processEnv =
+      this.envFiles.length === 0 ? inherited : { ...inherited, COMPOSE_ENV_FILES: this.envFiles.join() }
+    this.env = envSourceOf({ processEnv })
     this.#airflowVersion = airflowVersion
     this.draft = new Draft(
       (one) => this.#textOf(one),
       (one) => this.#nameOf(one),
-      deployment.home,
+      this.pathOf(this.envFiles.at(-1) ?? join(this.at(deployment.home), '.env')),
     )
     const home = this.at(deployment.home)
     const { texts, airflowHome = home } = filesOfFolder(home, options, this.composeFiles())
@@ -94,7 +102,9 @@ export class Project {
       ...texts.flatMap((one) => (sources.includes(one.source) ? one.files : [])),
       ...[airflowHome, join(home, 'config')].map((one) => join(one, 'airflow.cfg')),
       ...[...deployment.files, ...(deployment.included ?? [])].map((file) => this.at(file)),
-      ...given.filter((file) => isInside(this.folder, file) && !isInside(this.at('.plenum'), file)),
+      ...[...given, ...this.envFiles].filter(
+        (file) => isInside(this.folder, file) && !isInside(this.at('.plenum'), file),
+      ),
     ]
     this.settings = [...new Set(files.filter((file) => existsSync(file)).map((file) => this.pathOf(file)))]
     const lists = [home, this.folder].map((folder) => this.pathOf(join(folder, 'requirements.txt')))
@@ -109,6 +119,13 @@ export class Project {
   /** Returns the absolute paths of the compose files that exist. */
   composeFiles(): string[] | undefined {
     return this.hasContainers ? this.deployment.files.map((file) => this.at(file)).filter(existsSync) : undefined
+  }
+
+  /** Returns the start of a `docker compose` command that runs in the deployment's folder. */
+  composeCommand(envFiles: readonly string[] = []): string {
+    const given = envFiles.length > 0 ? envFiles : this.envFiles
+    const flags = given.flatMap((file) => ['--env-file', relative(this.at(this.deployment.home), file)])
+    return [...composeWords(this.deployment), ...flags].map(shellQuote).join(' ')
   }
 
   /** Returns where a release's values are, with absolute paths. */

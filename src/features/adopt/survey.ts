@@ -140,6 +140,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
     ...options,
     ...(isChart && { amend: amendHub(options) }),
     hub: path,
+    processEnv: first.env.all(),
     seenVersion: inFiles.airflow,
     installedVersions: versionsAt(shown(installed?.python ?? ''), installed),
     except: [
@@ -253,7 +254,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
       code: own,
       mounted: mountedFromOutside(project).map(textAt),
       starters: (project.composeFiles() ?? []).map(textAt),
-      envFiles: [...new Set(project.containers().flatMap(({ envFiles }) => envFiles))].map(textAt),
+      envFiles: [...new Set([project, ...project.containers()].flatMap(({ envFiles }) => envFiles))].map(textAt),
       entries: sources.readings.flatMap(({ found: listed }) =>
         listed.flatMap((one) => {
           const { place } = one.origin

@@ -142,3 +142,13 @@ it('leaves replaced secrets empty in files that git tracks', async () => {
   const files = { ...FILES, '.gitignore': '' }
   expect(await undoAfterChanges(files)).toEqual(JSON.parse(JSON.stringify(files).replaceAll(/kanary-old-\d/g, '')))
 })
+
+it('keeps the compose line that builds a URI if the new password needs encoding', async () => {
+  const folder = await adopted()
+  await run(folder, 'set sea password --yes', { input: 'new@a/b' })
+  await run(folder, 'adopt --undo --yes')
+  expect(filesOf(folder)).toMatchObject({
+    'compose.yaml': FILES['compose.yaml'],
+    '.env': expect.stringContaining('new%40a%2Fb'),
+  })
+})

@@ -181,7 +181,18 @@ it.each([
     'another line',
   ],
 ])('keeps the lines that --env-file may fill (%#)', async (files, why) => {
-  const { secrets, vault } = await plan(files)
+  const { secrets, vault, findings } = await plan(files)
+  expect(findings.map(({ code }) => code)).not.toContain('import-collision')
   expect(vault.filter((one) => /^(?:secret|connection):/.test(one))).toEqual([])
   expect(secrets.stayed[0].why).toContain(why)
+})
+
+it("follows --env-file from a subfolder to the root's .env", async () => {
+  const folder = project({
+    '.env': BASE['.env'],
+    'docker/compose.yaml': PASSED,
+    Makefile: 'up:\n\tcd docker && docker compose --env-file ../.env up\n',
+  })
+  const { secrets, next } = await adopt(folder, { ...YES, skip: ['database'] })
+  expect([secrets.moved, next.at(-1)]).toEqual([['BUOY_TOKEN'], 'docker compose --env-file ../.env up -d --build'])
 })

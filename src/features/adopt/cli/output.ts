@@ -103,9 +103,15 @@ export function showVerdict(adoption: Adoption, screen: Screen, all: boolean): v
 /** Comes before the question, so that the user can still keep a secret in place. */
 export function showReaders({ readers = [] }: Proposal, screen: Screen): void {
   if (readers.length === 0) return
-  const rows = readers.map(({ path, command }) => ['', path, command ?? '(no command gives it the values)'])
-  const heading = 'These name a secret that moves, or load its env file. Outside the containers, run them like this:'
-  screen.say(visibleLines([heading, ...table(rows), 'To keep a secret where it is, pass --except NAME.']))
+  const isLong = readers.length > MAX_NOTE_LINES
+  const byCommand = groupBy(readers, ({ path, command = '(no command gives it the values)' }) =>
+    isLong ? command.replace(path, 'FILE') : command,
+  )
+  const lines = isLong
+    ? [...byCommand].map(([command, group]) => `  ${command}: ${group.map(({ path }) => path).join(', ')}`)
+    : table([...byCommand].flatMap(([command, group]) => group.map(({ path }) => ['', path, command])))
+  const heading = 'These name a secret that moves, or load its env file. If you run one outside the containers, use:'
+  screen.say(visibleLines([heading, ...lines, 'To keep a secret where it is, pass --except NAME.']))
 }
 
 /** The last lines of an adoption. */

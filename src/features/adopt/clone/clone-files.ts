@@ -17,6 +17,9 @@ import { writeFiles } from '../journal.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
 import { parseEnvFile } from '../../../sources/read/compose/env-file.ts'
+import { composeFilesOf } from '../env/env-edits.ts'
+import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { isSecretName } from '../../../airflow/detect/index.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -124,10 +127,17 @@ export function warnOfFallbacks(
   const isServed = (service: Container, name: string): boolean =>
     listed.some((one) => one.name === name && (service.isAirflow ? isForAirflow(one) : one.to?.includes(service.name)))
   const all = project.containers()
-  const others = all.filter(({ isAirflow }) => !isAirflow)
-  const needed = new Set(others.flatMap(({ takes }) => [...takes.values()].flat()))
+  const needed = new Set(all.flatMap(({ takes }) => [...takes.values()].flat()))
+  const inCompose = mentions(composeFilesOf(project).map((path) => decodeText(project.originalFile(path)).text))
+  const sources = [...mentions([...project.moveRecord().values()])].filter(
+    (name) =>
+      missing.size === 0 &&
+      isSecretName(name) &&
+      !inCompose.has(name) &&
+      !all.some(({ environment }) => environment.has(name)),
+  )
   for (const { where, get } of envFilesOf(project, all)) {
-    const copies = [...new Set(listed.map(({ name }) => name))].filter(
+    const copies = [...new Set([...listed.map(({ name }) => name), ...sources])].filter(
       (name) => get(name) !== undefined && !needed.has(name),
     )
     const readers = all.filter((one) => copies.some((name) => one.environment.has(name) && !isServed(one, name)))

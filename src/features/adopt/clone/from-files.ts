@@ -28,7 +28,7 @@ export async function fromFiles(hub: OpenHub, project: Project, search: Search):
   const { wanted, old, sources, file, observer, signal } = search
   const home = project.at(project.deployment.home)
   const variables = Object.fromEntries((file?.names ?? []).map((name) => [name, file?.get(name)?.reveal()]))
-  const processEnv = { ...hub.env.all(), ...variables }
+  const processEnv = { ...project.env.all(), ...variables }
   const composeFiles = project.composeFiles()?.map((one) => relative(home, one))
   const reading = {
     environment: hub.environment,

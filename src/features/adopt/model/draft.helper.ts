@@ -8,7 +8,7 @@ export function outcomeOf(files: Files, edit: (draft: Draft) => void): { result:
   const draft = new Draft(
     (path) => files[path],
     (path) => path,
-    '.',
+    '.env',
   )
   const refusal = draft.refusalOf('wiring', () => edit(draft))
   if (refusal === undefined) return { result: Object.fromEntries(draft.snapshot()), draft }

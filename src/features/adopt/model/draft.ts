@@ -21,15 +21,15 @@ export type Snapshot = ReadonlyMap<string, string>
 /** The pending file contents. Paths are relative to the project's folder and use `/`. */
 export class Draft {
   readonly remarks: Remark[] = []
-  /** The path of the `.env` next to the files that start Airflow. */
+  /** The path of the `.env` next to the files that start Airflow, or of the file that Compose reads instead. */
   readonly dotenv: string
   readonly #original: (path: string) => string | undefined
   readonly #nameOf: (path: string) => string
   #texts = new Map<string, string>()
 
   /** `nameOf` resolves links to a canonical path, so that a file with several paths has only one draft. */
-  constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string, home: string) {
-    this.dotenv = posix.join(home, '.env')
+  constructor(original: (path: string) => string | undefined, nameOf: (path: string) => string, dotenv: string) {
+    this.dotenv = dotenv
     this.#nameOf = nameOf
     this.#original = original
   }

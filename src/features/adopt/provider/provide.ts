@@ -4,7 +4,6 @@ import { posix } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import type { Container } from '../../../sources/read/index.ts'
-import { composeWords } from '../model/deployment.ts'
 import { hasProvider, type Image, provideImage } from './model/image-provider.ts'
 import { imageKey } from '../trial/model/observed.ts'
 import { isLocked, PROVIDER, requireProvider } from './model/provider.ts'
@@ -62,7 +61,7 @@ function provideAirflow(project: Project, survey: Survey): void {
     return requireProvider(draft, requirements, version)
   }
   const exists = (path: string): boolean => existsSync(project.at(path))
-  const compose = composeWords(deployment).map(shellQuote).join(' ')
+  const compose = project.composeCommand()
   for (const services of groupBy(project.airflow(), imageKey).values()) {
     for (const service of services) {
       const seen = observed.get(service.name) ?? seenIn(services)

@@ -15,16 +15,20 @@ import { lookupOf, lookupsOf } from '../../../sources/clean-up/index.ts'
 import { ImportError } from '../../../sources/read/index.ts'
 import { composeArgs, envFilesOfStack, requireContainerConsent, runInStack } from '../../import/index.ts'
 import { holdServer } from '../../lifecycle/index.ts'
-import { AGAIN, type Reason } from '../env/model/env-moves.ts'
+import { AGAIN, isReader, type Reason } from '../env/model/env-moves.ts'
 import { optionOf, SECRET_OPTION } from '../model/file-secrets.ts'
-import { type Difference, differencesIn, idsOfMoves, type Observed } from './model/observed.ts'
+import { type Difference, differencesIn, idsOfMoves, type Observed, type Resolved } from './model/observed.ts'
 import type { Planned } from '../plan.ts'
 import type { Survey } from '../survey.ts'
 import { askServices, withTrialStack } from './trial-stack.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
-import { resolveOthers } from './resolved.ts'
+import { resolveServices } from './resolved.ts'
 import { stackOf } from '../database.ts'
+import { namesOf } from '../entries.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
 
+/** The variables that the wiring itself may change. */
+const WIRING = /^(?:PYTHONPATH$|_PIP_ADDITIONAL_REQUIREMENTS$|(?:AIRFLOW__)?PLENUM_)/
 const INSTALLS_AT_START = /\bpip3? +install\b/
 
 /** `planned` is a first plan, which assumed that Airflow can be asked. */
@@ -54,7 +58,7 @@ export async function observeBefore(planned: Planned, options: OperationOptions 
         return {
           answers: await withStep(observer, 'ask Airflow', () => askServices(project, stack, () => order)),
           envFiles: envFilesOfStack(stack),
-          resolved: await resolveOthers(stack),
+          resolved: await resolveServices(stack),
         }
       },
     )
@@ -140,17 +144,25 @@ export async function observeAfter(planned: Planned, { observer, signal }: Opera
   }
 }
 
-/** Returns how the other containers differ, once all edits are on disk. */
-export async function observeOthers({ survey }: Planned, { signal }: OperationOptions): Promise<Difference[]> {
+/** Returns what Compose no longer gives a service, and Vault does not either, once all edits are on disk. */
+export async function observeResolved(
+  { survey, env, opened }: Planned,
+  { signal }: OperationOptions,
+): Promise<Difference[]> {
   const { resolved = [] } = survey.observed
   if (resolved.length === 0) return []
   const stack = await stackOf(survey.open(), signal)
   const now = new Map(
-    (await resolveOthers(stack)).map(({ service, name, value }) => [`${service} ${name}`, value.reveal()]),
+    (await resolveServices(stack)).map(({ service, name, value }) => [`${service} ${name}`, value.reveal()]),
   )
   // The wiring removes or replaces a Vault dev server.
   const kept = stack.services.flatMap(({ name }) => (name === VAULT_SERVICE ? [] : name))
+  const looked = new Set(opened.selection.entries.flatMap(namesOf).filter(objectOfName))
+  const isServed = ({ service, name }: Resolved): boolean =>
+    stack.services.some((one) => one.name === service && one.isAirflow) &&
+    (WIRING.test(name) || looked.has(name) || env.moves.some((move) => move.name === name && isReader(move, service)))
   return resolved
+    .filter((one) => !isServed(one))
     .filter(({ service, name, value }) => kept.includes(service) && now.get(`${service} ${name}`) !== value.reveal())
     .map(({ service, name }) => ({ id: name, text: `${service} would not get the same ${name}` }))
 }

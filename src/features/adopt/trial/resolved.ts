@@ -1,4 +1,4 @@
-/** Asks Compose which variables it gives the services that are not Airflow's. */
+/** Asks Compose which variables it gives each service. */
 import { parseRecord } from '../../../base/json/record.ts'
 import { type Json, sensitive } from '../../../base/sensitive/index.ts'
 import { runDocker, SLOW_MS } from '../../../core/docker/run.ts'
@@ -10,15 +10,15 @@ import type { Resolved } from './model/observed.ts'
 const CONFIG = ['config', '--format=json']
 
 /** @throws {ImportError} */
-export async function resolveOthers(stack: Stack): Promise<Resolved[]> {
-  const others = stack.services.filter(({ isAirflow }) => !isAirflow)
-  if (others.length === 0) return []
+export async function resolveServices(stack: Stack): Promise<Resolved[]> {
+  // Astro has no compose file of its own.
+  if (stack.services.length === 0) return []
   const all = await runDocker(stack, composeArgs(stack, '--profile=*', ...CONFIG), SLOW_MS)
   // A service in an unused profile may lack its env file.
   const text =
     all.failure === undefined ? all.stdout : (await runInStack(stack, composeArgs(stack, ...CONFIG))).join('')
   const config = (parseRecord(text) ?? {}) as Json
-  return others.flatMap(({ name: service }) => {
+  return stack.services.flatMap(({ name: service }) => {
     const environment = valueAt(config, ['services', service, 'environment'])
     return Object.entries(isMapping(environment) ? environment : {}).flatMap(([name, value]) =>
       value === null || BACKEND_SETTING.test(name) ? [] : { service, name, value: sensitive(value) },

@@ -31,6 +31,7 @@ import { mapBounded } from '../../../base/concurrency/index.ts'
 import { decodeLossy } from '../../../base/text/index.ts'
 import { entryParts, keyParts } from '../model/file-secrets.ts'
 import { withoutReplaced } from './model/replaced.ts'
+import { composeFilesOf } from '../env/env-edits.ts'
 
 interface Undo extends OperationOptions {
   readonly hub: OpenHub
@@ -107,8 +108,11 @@ export async function draftCurrentValues(
         const variables = outdatedVariables(entry, names, data, processes, hub)
         const now = fieldsOf(data.current)
         for (const [name, value] of variables) {
-          for (const [key, was] of fieldsOf(data.adopted))
-            if (now.get(key) !== was) replaceSource(project, name, { was, is: now.get(key) ?? '' })
+          for (const [key, was] of fieldsOf(data.adopted)) {
+            const is = now.get(key) ?? ''
+            // In a URI, the field is encoded.
+            if (is !== was) replaceSource(project, name, { was, is: value.includes(is) ? is : encodeURIComponent(is) })
+          }
           passVariable(project, name, value)
         }
         if (variables.length > 0) note('kept')
@@ -116,6 +120,8 @@ export async function draftCurrentValues(
       if (!isDrafted) note('replaced')
     } else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
   }
+  for (const path of composeFilesOf(project))
+    if (draft.isChanged(path) && draft.read(path) !== restored.get(path)) append(fates, 'required', path)
   for (const path of dropReplaced(project, versions)) append(fates, 'emptied', path)
   for (const [fate, titles] of fates) warn(observer, WARNINGS[fate](someOf(titles)), HINTS[fate])
   const paths = [...new Set([...restored.keys(), ...draft.changed()])]
@@ -175,6 +181,7 @@ const WARNINGS = {
     `Vault has a newer value for ${ids}; the undo writes it to an env file, so that the project keeps getting it`,
   replaced: (ids: string) =>
     `Vault has a newer value for ${ids}, which the undo cannot write to a private env file, so the project will not get it`,
+  required: (files: string) => `after the undo, ${files} takes a newer value from a variable that only your .env has`,
   emptied: (files: string) => `the undo leaves the secrets that were replaced empty in ${files}`,
   row: (ids: string) => `after the undo, tasks will get rows in Airflow's database that differ from Vault: ${ids}`,
   unchecked: (ids: string) => `after the undo, tasks will get these entries only if their rows still exist: ${ids}`,
@@ -185,6 +192,7 @@ const EXPORT = 'the values remain in Vault; to save them, run `plenum export` be
 const HINTS = {
   kept: "an AIRFLOW_CONN_ or AIRFLOW_VAR_ variable overrides what you save under the same ID in Airflow's UI",
   replaced: EXPORT,
+  required: 'teammates and CI need that variable too, so review the diff before you commit it',
   emptied: 'fill in the current values if anything reads them there',
   row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",
   unchecked: EXPORT,

@@ -5,7 +5,6 @@ import { acceptedServers } from '../model/accepted.ts'
 import { hideFromCompose } from '../model/astro.ts'
 import { IMPORT_BACKEND, otherBackends } from '../../../airflow/other-backend.ts'
 import { type ComposeWiring, hasAddress } from '../model/compose.ts'
-import { composeWords } from '../model/deployment.ts'
 import { requireUnmanaged } from '../model/managed.ts'
 import { pinOf, PROVIDER } from '../provider/model/provider.ts'
 import { formatOf } from '../model/settings.ts'
@@ -82,11 +81,7 @@ export async function connect(
     .containers()
     .filter(({ image, command, environment }) => isDevServer({ image, command, names: [...environment.keys()] }))
     .map(({ name }) => name)
-  const envFiles = (survey.observed.envFiles ?? []).flatMap((file) => [
-    '--env-file',
-    relative(project.at(deployment.home), file),
-  ])
-  const compose = [...composeWords(deployment), ...envFiles].map(shellQuote).join(' ')
+  const compose = project.composeCommand(survey.observed.envFiles)
   const route = withChosenBackend(project, survey, await routeToVault(project, survey.early, options, compose))
   requireSameEnvironment(project, route)
   const way = withChosenLayout(project, route, options.vault !== undefined)

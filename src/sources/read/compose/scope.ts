@@ -63,10 +63,18 @@ export function projectScope({ folder, calledIn = folder, env, files, findings }
     files,
     findings,
   }
-  const inner = [...new Set([calledIn, folder])].reduce((scope, one) => {
-    const file = files.read('.env', one)
-    return file === undefined ? scope : withEnvFiles(scope, [file])
-  }, outer)
+  const named = lookup('COMPOSE_ENV_FILES')
+  const layers = named
+    ? [named.split(',').map((path) => files.read(path, calledIn))]
+    : [...new Set([calledIn, folder])].map((one) => [files.read('.env', one)])
+  const inner = layers.reduce(
+    (scope, layer) =>
+      withEnvFiles(
+        scope,
+        layer.flatMap((file) => file ?? []),
+      ),
+    outer,
+  )
   return { ...inner, projectLookup: inner.lookup }
 }
 

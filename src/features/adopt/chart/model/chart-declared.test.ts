@@ -15,7 +15,7 @@ function open(files, names?) {
   const draft = new Draft(
     (path) => files[path],
     (path) => path,
-    '.',
+    '.env',
   )
   return { ...deployment.chart, deployment, draft, files: deployment.files, values: chartValues(draft, deployment) }
 }

@@ -64,6 +64,7 @@ export function otherReaders(
 
 function commandFor(file: CodeFile): string {
   const [path, folder] = [file.path, posix.dirname(file.path)].map(shellQuote)
+  if (file.path.endsWith('conftest.py')) return `pytest ${folder}`
   if (file.path.endsWith('.py')) return `${isTest(file) ? 'pytest' : 'python'} ${path}`
   if (/\.(?:ba)?sh$/.test(file.path)) return `bash ${path}`
   if (/[Mm]akefile$/.test(file.path)) return folder === '.' ? 'make' : `make -C ${folder}`

@@ -1,0 +1,19 @@
+/** Finds the env files from which Compose fills `${NAME}`, if they are not the `.env` beside the compose file. */
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { projectFiles } from '../doctor/index.ts'
+import type { Deployment } from './model/deployment.ts'
+
+const INSTRUCTIONS = /(?:^|\/)(?:[Mm]akefile|[Jj]ustfile)$|\.(?:sh|ps1|md|ya?ml)$/
+const PASSES_DOTENV = /--env-file[ =]+["']?(?:[./]*|\$\S*\/)\.env(?![\w.-])/
+
+/** Returns absolute paths: those in COMPOSE_ENV_FILES, or the root's `.env` if the project passes it to a subfolder's compose file. */
+export function composeEnvFiles(folder: string, { kind, home }: Deployment, env: NodeJS.ProcessEnv): string[] {
+  if (kind !== 'compose') return []
+  const given = env['COMPOSE_ENV_FILES']
+  if (given) return given.split(',').map((file) => resolve(file))
+  const root = join(folder, '.env')
+  if (!existsSync(root) || existsSync(join(folder, home, '.env'))) return []
+  const files = projectFiles(folder, env)
+  return files.paths.some((path) => INSTRUCTIONS.test(path) && PASSES_DOTENV.test(files.read(path) ?? '')) ? [root] : []
+}
