@@ -51,6 +51,7 @@ it('passes credentials in the environment to Airflow older than 2.6.2', async ({
   expect(Object.keys(compose.services['scheduler']?.environment ?? {}).toSorted()).toEqual([
     'AIRFLOW__SECRETS__BACKEND',
     'AIRFLOW__SECRETS__BACKEND_KWARGS',
+    'PIT_TOKEN',
   ])
   const { variables } = await airflowInService(compose, 'scheduler', '2.11', { variables: ['gate_token'] })
   expect(variables).toEqual({ gate_token: 'kanary-1' })

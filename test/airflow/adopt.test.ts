@@ -1,25 +1,29 @@
 /** Runs the example project after `plenum adopt`, in a real Airflow that has only the Vault settings. */
 import { execFileSync } from 'node:child_process'
 import { createHmac } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { adopt } from '../../src/features/adopt/adopt.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { bringUpHere } from '../../src/features/lifecycle/up.ts'
 import { project, useProjects, work, YES } from '../support/adopt.helper.ts'
+import { adoptAssumingTrial } from '../support/assumed-trial.helper.ts'
 import { AIRFLOW_LINES, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
 
 useProjects()
 
 /**
- * The expected signature. It depends on the hook's key and secret, a connection's password, a variable and a former
+ * The expected signature. It depends on the hook's key and secret, a connection's password, a variable and an
  * environment variable.
  */
 const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')
   .update('bnk-example-61d0c7e2aa&broker-example-31c4&osk-example-b7c2f04e91&stt-example-2c7a90d4')
   .digest('hex')
+
+const SETTINGS = `AIRFLOW_VAR_EXPORT_TARGET='{"bucket": "reports"}'
+AIRFLOW_VAR_EXPORT_REGION=north
+`
 
 const cache = join(import.meta.dirname, '../../.cache')
 /** DO_NOT_TRACK stops dag-factory from sending telemetry. */
@@ -39,7 +43,9 @@ it.each(AIRFLOW_LINES)(
     const folder = project()
     const compose = join(folder, 'docker-compose.yml')
     writeFileSync(compose, readFileSync(compose, 'utf8').replace('airflow:3.3.0', `airflow:${line}.2`))
-    const { proof } = await adopt(folder, { ...YES, airflow: pythonOf(line) })
+    // A DAG needs these settings to load. Only variables.json has them, and adopt leaves them there.
+    appendFileSync(join(folder, '.env'), SETTINGS)
+    const { proof } = await adoptAssumingTrial(folder, { ...YES, airflow: pythonOf(line) })
     // Nine DAGs are written in Python, and one in YAML.
     expect(proof?.dags).toEqual({ loaded: 10, broken: [] })
 

@@ -22,10 +22,10 @@ describe('plenum up in a clone', () => {
   beforeAll(async () => {
     if (NO_COMPOSE !== undefined) return
     user = userWith(join(import.meta.dirname, 'clone'), `clone-${process.pid}`)
-    await user.run(`git init -q; echo .env >.gitignore; echo AIRFLOW_VAR_GATE=kanary-old >.env; ${COMMIT}
+    await user.run(`git init -q; echo .env >.gitignore; echo AIRFLOW_VAR_GATE_TOKEN=kanary-old >.env; ${COMMIT}
       plenum doctor --fix --yes --allow-dirty || :
       plenum adopt --vault embedded --allow-dirty --yes --skip database --skip proof
-      echo kanary-new | plenum set gate value --yes
+      echo kanary-new | plenum set gate_token value --yes
       cp -a .plenum ../unmoved; cp .env ../dotenv
       XDG_CONFIG_HOME=$HOME/other XDG_DATA_HOME=$HOME/other-data; export XDG_CONFIG_HOME XDG_DATA_HOME
       cp -a ../.config ../other
@@ -35,43 +35,43 @@ describe('plenum up in a clone', () => {
   afterAll(() => user?.remove())
 
   it('carries over the old store after a teammate moved the project', async () => {
-    expect(await up('AIRFLOW_VAR_GATE=kanary-ci plenum up')).toMatchObject({
+    expect(await up('AIRFLOW_VAR_GATE_TOKEN=kanary-ci plenum up')).toMatchObject({
       code: 0,
-      from: { gate: expect.stringContaining('.plenum/vault') },
+      from: { gate_token: expect.stringContaining('.plenum/vault') },
     })
-    expect(await output('plenum show gate --reveal value')).toBe('kanary-new')
+    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-new')
   })
 
   it('restores the same key after git clean, and changes no value', async () => {
-    const { code, from, stderr } = await up('git clean -fdxq; AIRFLOW_VAR_GATE=kanary-ci plenum up')
+    const { code, from, stderr } = await up('git clean -fdxq; AIRFLOW_VAR_GATE_TOKEN=kanary-ci plenum up')
     expect([code, from]).toEqual([0, {}])
-    expect(stderr).toContain('AIRFLOW_VAR_GATE in the environment was not used')
+    expect(stderr).toContain('AIRFLOW_VAR_GATE_TOKEN in the environment was not used')
     expect(await output('docker compose config -q; grep FERNET .env')).toBe(await output('grep FERNET ../dotenv'))
   })
 
   it('uses neither .env nor git history after the store was lost', async () => {
     await user.run(`plenum down; rm -r ../.local/share/plenum/services/*/raft
-      plenum init --new-store --yes; echo AIRFLOW_VAR_GATE=kanary-old >>.env`)
-    expect(await up('plenum up')).toMatchObject({ code: 1, variables: ['AIRFLOW_VAR_GATE'] })
+      plenum init --new-store --yes; echo AIRFLOW_VAR_GATE_TOKEN=kanary-old >>.env`)
+    expect(await up('plenum up')).toMatchObject({ code: 1, variables: ['AIRFLOW_VAR_GATE_TOKEN'] })
   })
 
   it('prefers --from to the environment, ignores VAULT_ADDR, and names the stale line in .env', async () => {
-    await user.run('echo AIRFLOW_VAR_GATE=kanary-file >../given')
-    const variables = 'VAULT_ADDR=none AIRFLOW_VAR_GATE=kanary-ci'
+    await user.run('echo AIRFLOW_VAR_GATE_TOKEN=kanary-file >../given')
+    const variables = 'VAULT_ADDR=none AIRFLOW_VAR_GATE_TOKEN=kanary-ci'
     expect(await up(`${variables} plenum up --from ../given`)).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('clone-stale-env'),
     })
-    expect(await output('plenum show gate --reveal value')).toBe('kanary-file')
+    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-file')
   })
 
   it('names the entries that --from ENVIRONMENT leaves alone, with a command that replaces them', async () => {
     await user.run(`sed -i 's/^environments:/&\\n  staging: { vault: embedded }/' plenum.yaml
       plenum promote --from dev --to staging --yes
-      echo kanary-shared | plenum set gate value -e staging --yes`)
+      echo kanary-shared | plenum set gate_token value -e staging --yes`)
     const { stderr } = await up('plenum up --from staging')
     await user.run(`${/`(plenum promote .*)`/.exec(stderr)[1]} --yes`)
-    expect(await output('plenum show gate --reveal value')).toBe('kanary-shared')
+    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-shared')
   })
 
   it('takes what the compose file sets, and asks only for the other fields', async () => {

@@ -79,7 +79,7 @@ it.each([
   await user.run(COMMIT)
   const failed = {
     code: 1,
-    stderr: expect.stringMatching(`Not adopted:\n.*${why}[^]*0 of 3 secrets left`),
+    stderr: expect.stringMatching(`Not adopted:\n.*${why}[^]*0 of 2 secrets [^]*0 of 1 local`),
   }
   await expect(user.run('plenum adopt --yes')).rejects.toMatchObject(failed)
   expect(await output('git status --porcelain; docker compose ps -aq; cat .env keys/gcp.json')).toBe(

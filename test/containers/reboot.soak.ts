@@ -25,7 +25,7 @@ with DAG("record", start_date=datetime(2024, 1, 1), schedule=timedelta(seconds=1
     @task
     def record(conn=None, var=None):
         with open("/opt/airflow/logs/seen", "a") as seen:
-            print(conn.get("stock").password, var["value"].get("region", "default"), file=seen)
+            print(conn.get("stock").password, var["value"].get("gate_token", "default"), file=seen)
     record()
 `
 
@@ -46,7 +46,7 @@ it.for(['2.11.2', '3.3.2'])('scheduled tasks on Airflow %s get only current valu
     await expect
       .poll(async () => (await seen()).length, { timeout: 420_000, interval: 2000 })
       .toBeGreaterThan(length + 1)
-    expect(new Set(await seen())).toEqual(new Set(['made-up-new north']))
+    expect(new Set(await seen())).toEqual(new Set(['made-up-new made-up-gate-7']))
   }
   const reboot = async () => {
     execSync(RESTART, { stdio: 'ignore', timeout: 300_000 })
@@ -60,7 +60,7 @@ it.for(['2.11.2', '3.3.2'])('scheduled tasks on Airflow %s get only current valu
     rm dags/visit.py
     printf %s ${shellQuote(DAG)} >dags/record.py
     printf %s ${shellQuote(composeFile(version))} >docker-compose.yaml
-    printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${randomBytes(32).toString('hex')} AIRFLOW_VAR_REGION=north >.env
+    printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${randomBytes(32).toString('hex')} AIRFLOW_VAR_GATE_TOKEN=made-up-gate-7 >.env
     docker compose run --rm -T airflow-scheduler connections add stock --conn-uri postgres://clerk:made-up-old@postgres
     plenum adopt --yes
     printf made-up-new | plenum set stock password --yes

@@ -10,6 +10,12 @@ import { type User, userWith } from './user.helper.ts'
 const IMAGE = 'apache/airflow:3.3.2'
 const FILES = {
   ...SMALL,
+  // Adopt adds the provider to these requirements, so it needs access to `dags`.
+  'dags/pit.py': `${SMALL['dags/pit.py']}
+@task.virtualenv(requirements=["apache-airflow"], system_site_packages=False)
+def own():
+    pass
+`,
   'config/airflow.cfg': '[secrets]\nbackend = other.Backend\n',
   // With VAULT_TOKEN, Airflow would start even without kwargs.
   'compose.yaml': `services:

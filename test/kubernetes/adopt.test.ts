@@ -11,7 +11,8 @@ const work = mkdtempSync(join(tmpdir(), 'plenum-chart-'))
 const { PLENUM_TEST_VAULT_ADDR: address = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
 const NEW = ['--vault-address', address, '--airflow-address', 'http://vault.vault.svc:8200']
 const HEAD = 'airflowVersion: "3.3.2"\nexecutor: CeleryExecutor\n'
-const env = (name: string): string => `env:\n  - name: AIRFLOW_VAR_${name.toUpperCase()}\n    value: made-up-7Hq2xP\n`
+const env = (name: string): string =>
+  `env:\n  - name: AIRFLOW_VAR_${name.toUpperCase()}\n    value: made-up-7Hq2xP4m8Zt\n`
 const dag = (id: string): string =>
   `from airflow.sdk import Variable, dag, task\n@dag\ndef d():\n  @task\n  def t():\n    Variable.get("${id}")\n  t()\nd()\n`
 const hubOf = (name: string, more: string, projects: string): string =>
@@ -50,7 +51,7 @@ function repository(name: string, files: Record<string, string>) {
 it('edits the last file, leaves a shared one alone, and can be repeated and undone', async () => {
   const files = {
     'helm/values.yaml': `${HEAD}${env('base')}volumes: [{ name: scratch, emptyDir: {} }]\n`,
-    'helm/values-prod.yaml': `# prod\nextraEnv: |\n  - name: AIRFLOW_VAR_OWN\n    value: made-up-7Hq2xP\n`,
+    'helm/values-prod.yaml': `# prod\nextraEnv: |\n  - name: AIRFLOW_VAR_OWN\n    value: made-up-7Hq2xP4m8Zt\n`,
     'helm/values-dev.yaml': 'executor: LocalExecutor\n',
     'helm/.env': 'AIRFLOW_VAR_LAPTOP=mine\n',
   }
@@ -86,7 +87,7 @@ it('edits the last file, leaves a shared one alone, and can be repeated and undo
 })
 
 it('gives AppRole credentials to pods through Secrets, and shows no copied value', async () => {
-  const workers = 'workers:\n  env:\n    - name: AWS_SECRET_ACCESS_KEY\n      value: made-up-7Hq2xP\n'
+  const workers = 'workers:\n  env:\n    - name: AWS_SECRET_ACCESS_KEY\n      value: made-up-7Hq2xP4m8Zt\n'
   const values = `${HEAD}${env('cranes_key')}${workers}`.replaceAll(/^(?=.)/gm, '  ')
   const { cwd, read, adopt } = repository('umbrella', {
     'chart/Chart.yaml': 'name: platform\n',
@@ -149,7 +150,7 @@ it('keeps environments separate, and picks up a team that is added to the hub', 
   const secret = 'secret: [{ envName: AIRFLOW_CONN_SHIPS_API, secretName: c, secretKey: k }]\n'
   write(
     'values.yaml',
-    `${wired.replace(env('region'), '')}${secret}extraEnv: |\n  - { name: AIRFLOW_VAR_TRUCKS_KEY, value: made-up-7Hq2xP }\n`,
+    `${wired.replace(env('region'), '')}${secret}extraEnv: |\n  - { name: AIRFLOW_VAR_TRUCKS_KEY, value: made-up-7Hq2xP4m8Zt }\n`,
   )
   const { status, said } = await adopt(...flags)
   expect(status).toBe(1)
