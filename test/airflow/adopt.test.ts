@@ -23,6 +23,7 @@ const SIGNATURE = createHmac('sha256', 'bns-example-8be4f19c03')
 
 const SETTINGS = `AIRFLOW_VAR_EXPORT_TARGET='{"bucket": "reports"}'
 AIRFLOW_VAR_EXPORT_REGION=north
+AIRFLOW_VAR_REPORT_RECIPIENTS=[]
 `
 
 const cache = join(import.meta.dirname, '../../.cache')

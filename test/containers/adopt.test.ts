@@ -15,7 +15,7 @@ const FILES = {
   'parts/airflow.yaml': `services:
   scheduler:
     image: apache/airflow:3.3.2
-    entrypoint: [sleep, infinity]
+    command: scheduler
     profiles: [airflow]
     env_file: ../.env
     networks: [back]

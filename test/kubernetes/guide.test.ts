@@ -254,7 +254,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     const { env, secret, extraSecrets, fernetKey, data } = parse(read('deploy/values.yaml'))
     const said = await shell(ADOPT)
     expect(said).toContain('Adopted.')
-    expect(said).toMatch(/0 of 5 secrets left your files[^]*FERNET_KEY.* uri .*\n +a rollback needs it/)
+    expect(said).toMatch(/0 of 3 secrets [^]* uri .*a rollback needs it.*\n0 of 2 local/)
     const text = read('deploy/values.yaml')
     expect(text).toMatch(/^# Our Airflow\n/)
     expect(parse(text)).toMatchObject({
@@ -310,7 +310,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     skip(missing !== undefined, missing)
     await shell('printf high | plenum set TIDE -e prod --yes')
     expect(await shell(`! ${REMOVE_OLD}`)).toMatch(
-      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\n4 of 5 secrets left/,
+      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\n3 of 3 secrets .*\n1 of 2 local/,
     )
     const values = parse(read('deploy/values.yaml'))
     expect(values).toMatchObject({

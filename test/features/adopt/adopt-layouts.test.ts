@@ -58,10 +58,12 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   const { status, text } = await plenumIn(folder, 'adopt', '--yes')
   expect([status, text.split('\n').length < 70], text).toEqual([0, true])
   const ending = text.slice(text.indexOf('\nAdopted.\n'))
-  expect(ending).toMatch(/Dockerfile does not exist[^]*env_file \.\.\/elsewhere\/\.env does not exist/)
-  expect(ending).toContain('plenum add connection project_trading_broker --project trading')
-  expect(ending).toContain('plenum add connection market_analysis_feed --project market_analysis')
-  expect(ending).toContain('plenum add variable exchange_key')
+  expect(ending).toContain('plenum adopt --dry-run --all')
+  const notes = (await plenumIn(folder, 'adopt', '--dry-run', '--all')).text
+  expect(notes).toMatch(/Dockerfile does not exist[^]*env_file \.\.\/elsewhere\/\.env does not exist/)
+  expect(notes).toContain('plenum add connection project_trading_broker --project trading')
+  expect(notes).toContain('plenum add connection market_analysis_feed --project market_analysis')
+  expect(notes).toContain('plenum add variable exchange_key')
   expect(ending).toMatch(/docker compose up -d --build\n[^]*1 of 1 secret [^]*0 of 2 local/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',

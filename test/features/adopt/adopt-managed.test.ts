@@ -45,7 +45,7 @@ it('rejects --wired if the service cannot reach the Vault', async () => {
     ...COMPOSER,
     'plenum.yaml': 'version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8" }\nprojects: { pit: {} }\n',
   })
-  await expect(adopt(folder, { ...DRY, wired: true })).rejects.toThrow('cannot reach the embedded server')
+  await expect(adopt(folder, { ...DRY, wired: true })).rejects.toThrow('cannot reach a Vault on this machine')
 })
 
 it.each([
@@ -59,7 +59,10 @@ it.each([
 
 it('reports that only astro dev is wired in an Astro project without a deployment', async () => {
   const { adopted, notes } = await adopt(project(ASTRO), DRY)
-  expect([adopted, notes.at(-1)?.commands]).toEqual([true, steps('astro')])
+  expect([adopted, notes.at(-1)?.text]).toEqual([
+    true,
+    expect.stringMatching(/^Only `astro dev`.*managed-services\.md/),
+  ])
 })
 
 it('does not apply --wired to the managed service when the hub uses the embedded server', async () => {

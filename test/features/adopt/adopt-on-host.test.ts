@@ -44,7 +44,10 @@ it('moves the values, uses the installed versions, and suggests `plenum run` as 
   expect(files['.env']).not.toContain('kanary')
   expect(parse(files['plenum.yaml'] ?? '')).toMatchObject({ airflow: { version: '2.11', provider: '4.7.1' } })
   expect(filesOf(home)['bin/ran']).toBe('')
-  expect(proof?.findings.map(({ hint }) => hint)).toEqual([expect.stringMatching(/^start Airflow with `plenum run/)])
+  expect(proof?.findings.map(({ hint }) => hint)).toEqual([
+    expect.stringMatching(/^start Airflow with `plenum run/),
+    expect.stringMatching(/`plenum add`, then read PIT_TOKEN/),
+  ])
   expect(await adopt(folder, options)).toMatchObject({ status: 'unchanged', adopted: true, next })
 
   appendFileSync(join(folder, '.env'), 'AIRFLOW_VAR_GATE_TOKEN=stale\n')
