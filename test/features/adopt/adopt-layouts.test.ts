@@ -64,7 +64,7 @@ it('adopts a hub that builds its dev server, and lists what the repository is mi
   expect(notes).toContain('plenum add connection project_trading_broker --project trading')
   expect(notes).toContain('plenum add connection market_analysis_feed --project market_analysis')
   expect(notes).toContain('plenum add variable exchange_key')
-  expect(ending).toMatch(/docker compose up -d --build\n[^]*1 of 1 secret [^]*0 of 2 local/)
+  expect(ending).toMatch(/docker compose up -d --build\n[^]*no secrets for outside[^]*1 of 3 local/)
   expect(Object.keys(yamlOf(folder, 'plenum.yaml').projects).toSorted()).toEqual([
     'analytics',
     'market_analysis',
