@@ -9,6 +9,7 @@ import {
   IMAGE,
   plenumIn,
   project,
+  SMALL,
   useProjects,
   work,
   YES,
@@ -151,4 +152,41 @@ it('keeps the compose line that builds a URI if the new password needs encoding'
     'compose.yaml': FILES['compose.yaml'],
     '.env': expect.stringContaining('new%40a%2Fb'),
   })
+})
+
+it('leaves a replaced secret empty although a later adoption moved it', async () => {
+  const folder = project({
+    '.env': 'A_TOKEN=kanary-1\nB_TOKEN=kanary-2\n',
+    'dags/project_quay/a.py': '',
+    'compose.yaml': SMALL['compose.yaml'],
+  })
+  commit(folder)
+  for (const except of [['B_TOKEN'], []]) await adoptAssumingTrial(folder, { ...YES, allowDirty: true, except })
+  await run(folder, 'set quay/airflow_env B_TOKEN --yes', { input: 'kanary-new' })
+  await run(folder, 'adopt --undo --yes')
+  expect(filesOf(folder)['.env']).toBe('A_TOKEN=kanary-1\nB_TOKEN=\n')
+})
+
+it.each(['0', '!', '@2', ' x'])('keeps a new value that is the old one followed by %j', async (more) => {
+  const folder = await adopted()
+  await run(folder, 'set quay/airflow_env NEXT_TOKEN --yes', { input: `kanary-new-3${more}` })
+  await run(folder, 'adopt --undo --yes')
+  expect(filesOf(folder)['.env']).toContain(`kanary-new-3${more}`)
+})
+
+it('starts a clone that leaves a variable empty, and fills it later', async () => {
+  const compose = `${SMALL['compose.yaml']}  app: { image: shop, env_file: .env }\n`
+  const folder = await adopted({
+    '.gitignore': '.env\n',
+    '.env': 'A_TOKEN=kanary-1\n',
+    'dags/project_quay/a.py': '',
+    'compose.yaml': compose,
+  })
+  const clone = project({ ...filesOf(folder), '.env': 'A_TOKEN=\n' })
+  expect(await plenumIn(clone, 'up', '--detach', '--port', '0')).toMatchObject({
+    status: 0,
+    text: expect.stringContaining('has no value for A_TOKEN'),
+  })
+  expect((await plenumIn(clone, 'exec', '--', 'printenv', 'A_TOKEN')).status).toBe(0)
+  expect(await valuesAfterUp(clone, { A_TOKEN: 'own' }, 'quay/airflow_env A_TOKEN')).toEqual(['own'])
 })

@@ -135,6 +135,23 @@ it("gives Astro's parse the variables, and advises no command that needs a remot
   expect(JSON.stringify(done)).not.toContain('config astro')
 })
 
+it("writes Astro's command for its subfolder", async () => {
+  const files = Object.entries({ ...ASTRO, '.env': BASE['.env'] }).map(([path, text]) => [`sky/${path}`, text])
+  const { readers } = await adopt(project(Object.fromEntries(files)), { ...YES, dryRun: true })
+  expect(readers[0].command).toMatch(/^cd sky; .*--env \.\.\/\.plenum\/astro\.env$/)
+})
+
+it("leaves a host script's secret although airflow-init mounts the project", async () => {
+  const compose = `services:\n  scheduler: { ${IMAGE} }\n  init: { ${IMAGE}, command: version, volumes: [".:/sources"] }\n`
+  const { secrets } = await plan({ 'compose.yaml': compose, 'job.py': 'load_dotenv()\n' })
+  expect(secrets.stayed).toMatchObject([{ why: 'Compose gives it to no container' }])
+})
+
+it('withholds a variable from a worker by name, so that later ones reach it', async () => {
+  const { after } = await adopted(more(`  worker: { ${IMAGE}, command: celery worker }`))
+  expect(parse(after['compose.yaml']).services.worker.environment.PLENUM_SKIP_ENV_VARS).toBe('BUOY_TOKEN')
+})
+
 it('counts outside and local secrets apart, wherever their files are', async () => {
   const beside = `../${basename(project({ 'team.env': 'TUG_TOKEN=kanary-5t6y8u0w\n', 'gcp.json': '{"private_key": "kanary-1q2w3e"}' }))}`
   const { secrets } = await plan({

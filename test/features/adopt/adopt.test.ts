@@ -278,13 +278,13 @@ it('edits a symlinked file once, and changes no unrelated setting', async () => 
   expect(filesOf(folder)).toEqual(before)
 })
 
-it.each(['linked', 'mounted'])('does not remove values when code is %s from outside the project', async (how) => {
+it.each(['linked', 'mounted'])('keeps every variable a variable when code is %s from outside', async (how) => {
   const outside = join(project({ 'plugins/a.py': 'import os\nos.environ["PIT_TOKEN"]\n' }), 'plugins')
   const folder = project(SMALL)
   if (how === 'linked') symlinkSync(outside, join(folder, 'plugins'))
   else appendFileSync(join(folder, 'compose.yaml'), `    volumes: ["${outside}:/opt/airflow/plugins"]\n`)
-  await adopt(folder, { ...YES, skip: ['proof'] })
-  expect(filesOf(folder)['.env']).toContain(SMALL['.env'])
+  await adoptAssumingTrial(folder, YES)
+  expect(filesOf(folder)['plenum.yaml']).toMatch(/AIRFLOW_VAR_GATE_TOKEN: \{ secret[^]*PIT_TOKEN: \{ secret/)
 })
 
 it.each(['there', 'missing'])(

@@ -9,7 +9,7 @@ import type { ImportedEntry, TextFile } from '../../../sources/read/index.ts'
 import { projectFiles } from '../../doctor/index.ts'
 import { diskFilesWith } from '../../import/index.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
-import { isKeyFile, secretParts } from '../model/file-secrets.ts'
+import { isKeyFile, optionOf, secretParts } from '../model/file-secrets.ts'
 import { imported, type Variables, type Wanted } from './model/given-values.ts'
 import { formatOf, settingsInText } from '../model/settings.ts'
 import type { Project } from '../project.ts'
@@ -19,6 +19,7 @@ import { TO_AIRFLOW, isForAirflow } from '../../../hub/env-vars.ts'
 import { recipientsOf } from '../env/model/env-moves.ts'
 import { filesBeforeAdoption, HISTORY } from './history.ts'
 import { isInside } from '../../../base/system/programs.ts'
+import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
 
 const GENERATED = /_(?:FERNET_KEY|SECRET_KEY|JWT_SECRET)$/
 
@@ -72,7 +73,7 @@ export function ownsName({ entries }: Hub, variable: EnvVar): boolean {
 export function lackingVariables(hub: Hub, entry: Wanted, stored: ImportedEntry['data'] | undefined): EnvVar[] {
   const fields = stored?.reveal() ?? {}
   const listed = entry.kind === 'secret' ? variablesOf(hub, entry) : []
-  return listed.filter(({ field }) => !Object.hasOwn(fields, splitFieldPath(field).join()))
+  return listed.filter(({ field }) => (fields[splitFieldPath(field).join()] ?? '') === '')
 }
 
 /** Returns the secret with the fields that `stored` lacks and some source has, or undefined if there are none. */
@@ -92,7 +93,11 @@ export function listedSecret(
       const text = given !== undefined && isFile ? keyFileAt(project, given) : given
       if (text !== undefined) return { name, where, text, field: splitFieldPath(field).join() }
     }
-    return []
+    const key = splitFieldPath(field).join()
+    const isNew = stored?.reveal()[key] === undefined && optionOf(name) === undefined
+    return isNew && isLeftEmpty(project, name)
+      ? { name, where: 'an env file, where it is empty', text: '', field: key }
+      : []
   })
   if (found.length === 0) return undefined
   const from = [...groupBy(found, ({ where }) => where)].map(
@@ -100,6 +105,16 @@ export function listedSecret(
   )
   const data = sensitive(Object.fromEntries(found.map(({ field, text }) => [field, text])))
   return { entry: { ...imported(entry, data), addsFields: stored !== undefined }, from: from.join('; ') }
+}
+
+/** Whoever leaves a variable empty has worked without it so far. A later `plenum up` can still fill it. */
+function isLeftEmpty(project: Project, name: string): boolean {
+  const files = [project.at(project.draft.dotenv), ...project.containers().flatMap(({ envFiles }) => envFiles)]
+  const names = [name, /^\$\{?(\w+)(?::?-)?\}?$/.exec(project.moveRecord().get(name) ?? '')?.[1] ?? name]
+  return [...new Set(files)].some((file) => {
+    const { values } = parseEnvTemplates(decodeLossy(project.originalFile(project.pathOf(file))))
+    return names.some((one) => values.get(one)?.value.reveal() === '')
+  })
 }
 
 /** `given` is the key itself, its path on this machine, or its path in a container. */

@@ -1,5 +1,5 @@
 /** Lets `plenum adopt` fill a clone as `plenum up` does. An entry that once had a value in this Vault is left alone. */
-import { type OperationOptions, silent } from '../../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, silent } from '../../../core/runtime/observer.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import type { Project } from '../project.ts'
@@ -26,7 +26,12 @@ export async function recoverInClone(
       : {}
   restoreKeys(project, { saved, old: filesBeforeAdoption(project), isFresh: stores.vault.size === 0 })
   const wanted = valueless.filter(({ kind, id }) => !deleted.has(`${kind}:${id}`))
-  const found = await findValues(early, project, wanted, { observer: silent, signal })
+  // Planning may repeat, so the warnings become remarks of this draft.
+  const tell: Observer['tell'] = (event) => {
+    if (event.kind === 'warning')
+      project.draft.remarks.push({ where: 'clone', text: [event.text, event.hint].filter(Boolean).join('; ') })
+  }
+  const found = await findValues(early, project, wanted, { observer: { tell }, signal })
   for (const { entry, from } of found) project.draft.remarks.push({ where: entry.id, text: `taken from ${from}` })
   return found.map(({ entry }) => entry)
 }

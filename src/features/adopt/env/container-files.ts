@@ -6,7 +6,7 @@ import type { CodeFile } from '../../../sources/dags/index.ts'
 import { buildSteps, type Container, copiesIn, decodeText } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'
 import { projectFiles } from '../../doctor/index.ts'
-import { diskFilesWith } from '../../import/index.ts'
+import { componentOf, diskFilesWith } from '../../import/index.ts'
 import { formatOf } from '../model/settings.ts'
 import type { Project } from '../project.ts'
 import { withImports } from './model/imported-files.ts'
@@ -65,9 +65,9 @@ export function loadedEnvFiles(project: Project, code: readonly CodeFile[]): (co
   const envFiles = paths.filter((path) => formatOf(path) === 'env' && !isSampleFile(path))
   return (container) => {
     const has = filesIn(project, container)
-    // A ready-made image runs only the files that its command names.
-    const own =
-      container.isAirflow || container.build ? code.filter(({ path }) => has(path)) : startScripts(container, code)
+    // A ready-made image, or a service such as airflow-init, runs only the files that its command names.
+    const mayRunAny = (container.isAirflow ? componentOf(container) : container.build) !== undefined
+    const own = mayRunAny ? code.filter(({ path }) => has(path)) : startScripts(container, code)
     return envFiles.filter((path) => has(path) && own.some(({ text }) => loadsEnvFile(text, path)))
   }
 }

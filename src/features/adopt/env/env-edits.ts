@@ -57,7 +57,8 @@ export function wireMoves(
         ...variables.flatMap((move) => (move.isListed || isReader(move, service.name) ? [] : move.name)),
       ]
       const isAll = [...listed, ...variables.map(({ name }) => name)].every((name) => lacking.includes(name))
-      return [service.name, isAll ? '*' : lacking.join() || undefined]
+      // A service that runs DAGs must get the variables that are added later.
+      return [service.name, isAll && (old === '*' || !service.runsDags) ? '*' : lacking.join() || undefined]
     }),
   )
   setForServices(project, SKIP_VARIABLE, ({ name }) => skipped.get(name))

@@ -28,7 +28,12 @@ export function readersOf({ survey, project, env, hub, wired }: Planned): OtherR
   })
   const code = survey.code.filter(({ path }) => !moves.some(({ keyFile }) => keyFile === path))
   const astro =
-    project.deployment.kind === 'astro' ? astroCommands(departures.filter(({ files }) => files.length > 0)) : []
+    project.deployment.kind === 'astro'
+      ? astroCommands(
+          project.deployment.home,
+          departures.filter(({ files }) => files.length > 0),
+        )
+      : []
   return [...astro, ...otherReaders(code, survey.facts.dags.files, departures)]
 }
 

@@ -28,10 +28,9 @@ import { NO_STORES, type Process, processesOf } from '../processes.ts'
 import { notedMoves, type Project } from '../project.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { mapBounded } from '../../../base/concurrency/index.ts'
-import { decodeLossy } from '../../../base/text/index.ts'
-import { entryParts, keyParts } from '../model/file-secrets.ts'
-import { withoutReplaced } from './model/replaced.ts'
 import { composeFilesOf } from '../env/env-edits.ts'
+import { dropReplaced, type Versions } from './drop-replaced.ts'
+import { findRecipients } from '../env/recipients.ts'
 
 interface Undo extends OperationOptions {
   readonly hub: OpenHub
@@ -57,6 +56,7 @@ export async function draftCurrentValues(
   // A shared Vault's values do not belong in one user's files, and a secrets backend would hide the variables.
   const mayWrite = hub.target.kind !== 'remote' && !processes.some(({ readsHub }) => readsHub)
   const { code } = project.code()
+  const recipients = findRecipients(project, code)
   const fates = new Map<Fate, string[]>()
   const entries = await readInventory({ hub: hub.hub, client, signal })
   const keptRows = entries.some(isFromRow) ? await undo.readRows() : undefined
@@ -122,7 +122,8 @@ export async function draftCurrentValues(
   }
   for (const path of composeFilesOf(project))
     if (draft.isChanged(path) && draft.read(path) !== restored.get(path)) append(fates, 'required', path)
-  for (const path of dropReplaced(project, versions)) append(fates, 'emptied', path)
+  for (const path of dropReplaced(project, hub.hub, versions, { recipients, files: restored }))
+    append(fates, 'emptied', path)
   for (const [fate, titles] of fates) warn(observer, WARNINGS[fate](someOf(titles)), HINTS[fate])
   const paths = [...new Set([...restored.keys(), ...draft.changed()])]
   const updated = paths.filter((path) => draft.read(path) !== restored.get(path))
@@ -155,27 +156,6 @@ async function stateOfRow(
   return current.kind === 'found' && isSameData(row, current.data) ? 'equal' : 'differs'
 }
 
-/** Empties the replaced secrets that are still in the restored files. Returns those files. */
-function dropReplaced(project: Project, entries: readonly (readonly [Entry, Versions])[]): string[] {
-  const { draft } = project
-  const partsOf = (which: keyof Versions): string[] =>
-    entries.flatMap(([{ kind, id }, versions]) => {
-      const data = versions[which]
-      if (data === undefined || versions.current === undefined) return []
-      if (kind !== 'secret') return entryParts({ kind, id, data }, [])
-      return Object.values(data.reveal()).flatMap((value) => keyParts(textOf(value)))
-    })
-  const current = partsOf('current')
-  const replaced = partsOf('adopted').filter(
-    (part) => !current.some((one) => one.includes(part) && (one === part || !/^[\w-]+$/.test(one))),
-  )
-  return draft.changed().filter((path) => {
-    const restored = draft.read(path)
-    draft.write(path, withoutReplaced(restored, decodeLossy(project.originalFile(path)), replaced))
-    return draft.read(path) !== restored
-  })
-}
-
 const WARNINGS = {
   kept: (ids: string) =>
     `Vault has a newer value for ${ids}; the undo writes it to an env file, so that the project keeps getting it`,
@@ -199,8 +179,6 @@ const HINTS = {
   removed: undefined,
   added: EXPORT,
 }
-
-type Versions = Readonly<Record<'current' | 'adopted', Sensitive<JsonObject> | undefined>>
 
 async function readVersions({ path, stored }: Entry, since: number, { hub, client, signal }: Undo): Promise<Versions> {
   const read = async (version?: number): Promise<Sensitive<JsonObject> | undefined> => {

@@ -73,11 +73,13 @@ function commandFor(file: CodeFile): string {
 }
 
 /** Astro passes its env file to `docker create`, which takes a name without a value from the environment. */
-export function astroCommands(departures: readonly Departure[]): OtherReader[] {
+export function astroCommands(home: string, departures: readonly Departure[]): OtherReader[] {
   const served = departures.filter(({ exec }) => exec !== undefined)
   const path = 'astro dev parse, astro dev pytest, astro deploy'
   if (served.length === 0) return departures.length === 0 ? [] : [{ path }]
-  const write = String.raw`(cat .env; printf '\n%s' ${served.map(({ name }) => name).join(' ')}) >.plenum/astro.env`
+  const file = posix.relative(home, '.plenum/astro.env')
+  const cd = home === '.' ? '' : `cd ${shellQuote(home)}; `
+  const write = String.raw`${cd}(cat .env; printf '\n%s' ${served.map(({ name }) => name).join(' ')}) >${file}`
   const execs = [...new Set(served.map(({ exec }) => exec))].join(' -- ')
-  return [{ path, command: `${write}; ${execs} -- astro dev parse --env .plenum/astro.env` }]
+  return [{ path, command: `${write}; ${execs} -- astro dev parse --env ${file}` }]
 }

@@ -2,9 +2,8 @@
 import { linesOf } from '../../../../sources/clean-up/text-edit.ts'
 import { isDistinctive } from '../../model/file-secrets.ts'
 
-/** Leaves an empty value in place of each of `parts`. The lines that are in the file `today` stay as they are. */
-export function withoutReplaced(restored: string, today: string, parts: readonly string[]): string {
-  const kept = new Set(linesOf(today))
+/** Leaves an empty value in place of each of `parts`. Only the lines in `returning` are edited. */
+export function withoutReplaced(text: string, returning: ReadonlySet<string>, parts: readonly string[]): string {
   const patterns = parts
     .flatMap((part) => [
       JSON.stringify(part).slice(1, -1),
@@ -12,16 +11,18 @@ export function withoutReplaced(restored: string, today: string, parts: readonly
       part.replaceAll('$', '$$$$'),
       ...part.split(/\r?\n/),
     ])
-    .filter((form) => form !== '' && !form.startsWith('-----'))
+    .filter((form) => form !== '' && !/^-----[\w ]+-----$/.test(form))
     .map((form) => {
       const literal = form.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
       // A plain word counts only as a whole value, and no part counts inside a longer word, such as its successor.
       const [start, end] = isDistinctive(form)
-        ? [String.raw`(?<!\w)`, String.raw`(?![\w-])`]
+        ? [String.raw`(?<!\w)`, String.raw`(?=["'@,;&}\s\\]|$)`]
         : [`(?<=[=:] *["']?)`, String.raw`(?=["'@,\s]|$)`]
       return new RegExp(start + literal + end, 'g')
     })
-  return linesOf(restored)
-    .map((line) => (kept.has(line) ? line : patterns.reduce((rest, pattern) => rest.replaceAll(pattern, ''), line)))
+  return linesOf(text)
+    .map((line) =>
+      !returning.has(line) ? line : patterns.reduce((rest, pattern) => rest.replaceAll(pattern, ''), line),
+    )
     .join('')
 }
