@@ -38,7 +38,6 @@ import { type UndefinedEntry, undefinedIds } from './undefined-ids.ts'
 import type { EnvMove, Reason } from './env/model/env-moves.ts'
 import { type EnvPlan, NO_ENV_PLAN, planEnv } from './env/move-env.ts'
 import { NO_OPTIONS, type OptionsPlan, planOptions } from './chart/move-options.ts'
-import { updateSamples } from './env/samples.ts'
 import { declare, draftOldValues } from './declare.ts'
 import { objectOfName } from '../../sources/dags/index.ts'
 
@@ -208,7 +207,6 @@ async function attempt(
     ? removeLeftovers(project, opened, declared.hub, { code: survey.code, superseded, leaving })
     : []
   const failed = env.remove()
-  updateSamples(project, wired)
   const { connection, refusal } = wiresChart
     ? outcomeOf(await connectChart(project, survey, release, declared.hub, { ...options, moved: ofChart }))
     : first

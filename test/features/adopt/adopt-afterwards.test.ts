@@ -141,7 +141,9 @@ it('undoes with each current value under its old name, even if another variable 
 
 it('leaves replaced secrets empty in files that git tracks', async () => {
   const files = { ...FILES, '.gitignore': '' }
-  expect(await undoAfterChanges(files)).toEqual(JSON.parse(JSON.stringify(files).replaceAll(/kanary-old-\d/g, '')))
+  expect(await undoAfterChanges(files)).toMatchObject(
+    JSON.parse(JSON.stringify(files).replaceAll(/kanary-old-\d/g, '')),
+  )
 })
 
 it('keeps the compose line that builds a URI if the new password needs encoding', async () => {

@@ -32,7 +32,7 @@ async function plan(files: Record<string, string>, options = {}) {
   return { ...done, diff: (path: string) => done.files.find((one) => one.path === path)?.diff ?? '' }
 }
 
-it('moves the secret, leaves the code and the setting, and updates the sample', async () => {
+it('moves the secret, and leaves the code, the setting and the sample', async () => {
   const { secrets, files, diff } = await plan({ '.env.example': 'BUOY_TOKEN=\nLOG_LEVEL=info\n' })
   expect(secrets).toEqual({
     total: 1,
@@ -41,9 +41,8 @@ it('moves the secret, leaves the code and the setting, and updates the sample', 
     stayed: [],
     rotate: [],
   })
-  expect(files.map(({ path }) => path)).toEqual(['.env', '.env.example', 'compose.yaml', 'plenum.yaml'])
+  expect(files.map(({ path }) => path)).toEqual(['.env', 'compose.yaml', 'plenum.yaml'])
   expect(diff('.env').split('\n').slice(3)).toEqual(['-BUOY_TOKEN=…'])
-  expect(diff('.env.example')).toContain('-BUOY_TOKEN=')
   expect(diff('plenum.yaml')).toContain('BUOY_TOKEN: { secret: airflow_env }')
 })
 
@@ -166,7 +165,10 @@ it('delivers nothing new to an Airflow that this run does not connect, because t
 it('lists a secret to rotate if the committed sample has its value', async () => {
   const folder = project({ ...BASE, '.env.example': BASE['.env'] })
   commit(folder)
-  expect((await adopt(folder, DRY)).secrets).toMatchObject({ moved: ['BUOY_TOKEN'], rotate: ['BUOY_TOKEN'] })
+  expect((await adopt(folder, DRY)).secrets).toMatchObject({
+    stayed: [{ where: ['.env.example:1'] }],
+    rotate: ['BUOY_TOKEN'],
+  })
 })
 
 it('honours --except', async () => {

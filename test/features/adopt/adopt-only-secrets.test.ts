@@ -118,11 +118,12 @@ it('lists the other readers before it asks, and serves a name that only they use
     Makefile: 'include .env\n',
     'ops/a b.sh': 'curl -H "$BUOY_TOKEN"\n',
     'ops/read.py': 'dotenv_values()\n',
+    '.github/workflows/dbt.yml': 'env: { BUOY_TOKEN: own }\n',
     'ops/other.py': '# BUOY_TOKEN\n',
   }
   const { text } = await plenumIn(project({ ...BASE, ...files }), 'adopt', '--dry-run')
   expect(text).toMatch(
-    /Makefile +plenum exec -- make\n.*plenum exec -- bash 'ops\/a b.sh'\n.*read.py +\(no command.*\nTo keep/,
+    /use:\n +Makefile +plenum exec -- make\n.*plenum exec -- bash 'ops\/a b.sh'\n.*read.py +\(no command.*\nTo keep/,
   )
   expect((await adopted(files)).listed.BUOY_TOKEN).toEqual({ secret: 'airflow_env', field: 'API_TOKEN', to: [] })
 })

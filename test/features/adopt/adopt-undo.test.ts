@@ -62,7 +62,12 @@ it('warns and leaves a replaced secret empty instead of writing it into a tracke
   const folder = project(SMALL)
   commit(folder)
   expect(await undoAfterSetting(folder, 'gate_token')).toMatch(/warning: .*gate_token[^]*empty in \.env/)
-  expect(filesOf(folder)).toEqual({ ...SMALL, '.env': SMALL['.env'].replace('kanary-1', '') })
+  expect(filesOf(folder)).toEqual({
+    ...SMALL,
+    '.env': SMALL['.env'].replace('kanary-1', ''),
+    'plenum.yaml': expect.any(String),
+  })
+  expect((await plenumIn(folder, 'show', 'gate_token', '--reveal', 'value')).text).toContain('kanary-new')
 })
 
 it('restores no old value while a later edit blocks the rest of the undo', async () => {

@@ -96,11 +96,12 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     ...(await readExternal(session)),
   }))
   const supplied = suppliedVariables(project, source.file, envFilesOf(project))
-  for (const text of unusedValues(
-    held.filter(({ entry }) => !entry.envVars?.some(({ isFile }) => isFile)),
-    hub.hub.entries,
-    supplied,
-  ))
+  const unused = held.flatMap((one) =>
+    one.entry.envVars?.some(({ isFile }) => isFile)
+      ? []
+      : unusedValues([one], hub.hub.entries, supplied).map((text) => ({ address: addressOf(one.entry), text })),
+  )
+  for (const { text } of unused)
     observer.tell({
       kind: 'warning',
       code: undefined,
@@ -141,7 +142,9 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     describeMissing(hub, entry, isEnvCopy(entry) ? [...supplied, ...containerVariables(project)] : []),
   )
   warnOfLackingFields(hub, [...held, ...entries.map((entry) => ({ entry, data: entry.data }))], observer)
-  if (!dryRun) warnOfFallbacks(hub, project, new Set(missing.map(({ address }) => address)), observer)
+  // A file may have the only copy of a secret's unused value.
+  const unsaved = [...missing, ...unused.filter(({ address }) => address.startsWith('secret:'))]
+  if (!dryRun) warnOfFallbacks(hub, project, new Set(unsaved.map(({ address }) => address)), observer)
   return { filled, missing, files, unset: unsetForCompose(project) }
 }
 

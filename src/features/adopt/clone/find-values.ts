@@ -54,7 +54,7 @@ export function ownVariables(project: Project): Variables[] {
   const ofServices = findRecipients(project, project.code().code).map(
     ({ name, to = '', environment, keyFiles }): Variables => ({
       recipient: to,
-      where: `the env files of ${name}`,
+      where: `the environment of ${name}`,
       get(one) {
         const text = keyFiles.get(one)?.path ?? environment.get(one)?.reveal()
         return text ? sensitive(text) : undefined

@@ -182,7 +182,10 @@ function removeFromFile(project: Project, path: string, { name, value, option }:
   // With --env-file, Compose may interpolate from this file too.
   const isElsewhere = path !== draft.dotenv && project.deployment.kind === 'compose' && draft.variable(name) === ''
   const user = composeFilesOf(project).find((file) => isElsewhere && interpolatedIn(project, file).has(name))
-  if (user !== undefined) throw new NotEditable(`another line of ${user} uses it`)
+  if (user !== undefined)
+    throw new NotEditable(
+      `another line of ${user} uses it; if you pass --env-file ${path}, set COMPOSE_ENV_FILES to that file`,
+    )
   if (written !== value.reveal() && !written.includes('$') && !isStock(secretParts(name, written)))
     throw new NotEditable(`${path} has a second value for it, which would be lost`)
   draft.write(

@@ -5,12 +5,35 @@ import { containersOf } from '../../../hub/env-vars.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
 import { isEnvCopy } from '../clone/clone-files.ts'
 import { namesOf } from '../entries.ts'
-import { astroCommands, CI_FILE, type Departure, type OtherReader, otherReaders } from '../env/model/other-readers.ts'
-import { departedNames } from '../env/samples.ts'
+import {
+  astroCommands,
+  mayStartContainers,
+  type Departure,
+  type OtherReader,
+  otherReaders,
+} from '../env/model/other-readers.ts'
+import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
+import type { Snapshot } from '../model/draft.ts'
+import { formatOf } from '../model/settings.ts'
+import type { Project } from '../project.ts'
 import { isDistinctive } from '../model/file-secrets.ts'
 import { inEnvironment, type Item, RERUN_ADOPT, someOf } from '../model/step.ts'
 import type { Planned, PlanOptions } from '../plan.ts'
 import type { SecretCount } from './model/secret-count.ts'
+
+/** Returns the variables that leave each env file. `wired` is the draft before any value was removed. */
+function departedNames(project: Project, wired: Snapshot): Map<string, Set<string>> {
+  const { draft } = project
+  const namesIn = (text: string): string[] => [...parseEnvTemplates(text).values.keys()]
+  const edited = draft.changed().filter((path) => formatOf(path) === 'env')
+  return new Map(
+    edited.map((path) => {
+      const left = new Set(namesIn(draft.read(path)))
+      const before = wired.get(path) ?? decodeLossy(project.originalFile(path))
+      return [path, new Set(namesIn(before).filter((name) => !left.has(name)))]
+    }),
+  )
+}
 
 export function readersOf({ survey, project, env, hub, wired }: Planned): OtherReader[] {
   const departed = [...departedNames(project, wired)]
@@ -50,9 +73,7 @@ export function* secretItems(
   if (blocked !== undefined && moved.length === 0 && !isAdopted && !hasRows)
     yield ['left', 'value', `No secret left your files: ${blocked.why}. To move them, ${blocked.todo}`, RERUN_ADOPT]
   if (after.some(({ readsHub }) => !readsHub) || project.draft.changed().length === 0) return
-  const jobs = survey.code.filter(
-    ({ path, text }) => CI_FILE.test(path) && /\bdocker[ -]compose\b|\bastro dev\b|\bmake |\.sh\b/.test(text),
-  )
+  const jobs = survey.code.filter(mayStartContainers)
   const history = rotate.some((name) => moved.includes(name)) ? ', in a clone with full history' : ''
   if (project.hasContainers && jobs.length > 0)
     yield [

@@ -43,7 +43,7 @@ interface Undo extends OperationOptions {
 export async function draftCurrentValues(
   project: Project,
   undo: Undo,
-): Promise<{ updated: string[]; hasNewer: boolean }> {
+): Promise<{ updated: string[]; hasNewer: boolean; needsVault: boolean }> {
   const { hub, client, records, observer, signal } = undo
   const { draft } = project
   const restored = new Map(draft.changed().map((path) => [path, draft.read(path)]))
@@ -127,7 +127,11 @@ export async function draftCurrentValues(
   for (const [fate, titles] of fates) warn(observer, WARNINGS[fate](someOf(titles)), HINTS[fate])
   const paths = [...new Set([...restored.keys(), ...draft.changed()])]
   const updated = paths.filter((path) => draft.read(path) !== restored.get(path))
-  return { updated, hasNewer: fates.has('kept') || fates.has('replaced') || fates.has('row') }
+  return {
+    updated,
+    needsVault: fates.has('emptied') && fates.has('replaced'),
+    hasNewer: fates.has('kept') || fates.has('replaced') || fates.has('row'),
+  }
 }
 
 const isFromRow = ({ stored }: Entry): boolean => isLive(stored) && followsRow(stored?.customMetadata)
@@ -171,7 +175,7 @@ const WARNINGS = {
 const EXPORT = 'the values remain in Vault; to save them, run `plenum export` before plenum.yaml is removed'
 const HINTS = {
   kept: "an AIRFLOW_CONN_ or AIRFLOW_VAR_ variable overrides what you save under the same ID in Airflow's UI",
-  replaced: EXPORT,
+  replaced: 'the values remain in Vault; `plenum show ID --reveal FIELD` prints one while plenum.yaml exists',
   required: 'teammates and CI need that variable too, so review the diff before you commit it',
   emptied: 'fill in the current values if anything reads them there',
   row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",

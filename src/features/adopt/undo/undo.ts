@@ -133,7 +133,7 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         },
       }
       const { project, blocked } = restoredProject(path, hub, contents, options)
-      const { updated, hasNewer } = await draftCurrentValues(project, {
+      const { updated, hasNewer, needsVault } = await draftCurrentValues(project, {
         hub,
         client,
         records: contents,
@@ -181,7 +181,9 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         if (mode !== undefined && !existsSync(here(file))) writePublicFile(here(file), '', mode)
       }
       const ofFiles = records.filter((one) => one.rows === 0)
-      for (const { id } of ofFiles.filter(({ state }) => state !== 'undone')) {
+      if (needsVault) warn(observer, `${HUB_FILE} was kept, so that you can read the current values`)
+      const isKept = (one: UndoIndex): boolean => needsVault && one.files.includes(HUB_FILE)
+      for (const { id } of ofFiles.filter((one) => one.state !== 'undone' && !isKept(one))) {
         const left = await undoRecord(id, hub.run.path, ports, here, observer)
         if (left.length > 0) return { isApproved: true, files, left }
       }

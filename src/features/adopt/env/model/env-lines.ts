@@ -1,4 +1,4 @@
-/** Removes variables from an env file or its sample, in the syntax of compose or of python-dotenv. Pure. */
+/** Removes variables from an env file, in the syntax of compose or of python-dotenv. Pure. */
 import { NotEditable } from '../../../../hub/index.ts'
 import { linesOf } from '../../../../sources/clean-up/text-edit.ts'
 import { parseEnvTemplates } from '../../../../sources/read/compose/env-file.ts'

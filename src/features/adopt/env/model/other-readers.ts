@@ -4,6 +4,7 @@ import { shellQuote } from '../../../../airflow/index.ts'
 import { isSampleFile } from '../../../../hub/index.ts'
 import { isTest, withoutComments } from '../../../../sources/clean-up/index.ts'
 import type { CodeFile } from '../../../../sources/dags/index.ts'
+import { abridged } from '../../../../base/text/plural.ts'
 
 export interface OtherReader {
   readonly path: string
@@ -20,12 +21,17 @@ export interface Departure {
   readonly exec: string | undefined
 }
 
-export const CI_FILE: RegExp =
+const CI_FILE =
   /(?:^|\/)(?:\.github\/workflows\/|\.circleci\/|\.gitlab-ci|bitbucket-pipelines|azure-pipelines|cloudbuild|buildspec|Jenkinsfile)/
 const LOADS_BY_DEFAULT = /\b(?:load_dotenv|dotenv_values|read_env)\(|\bdecouple\b|["']dotenv\b|\bdotenv-load\b/
 /** Matches code that takes the values from the file alone, whatever the environment has. */
 export const OPENS_ENV_FILE: RegExp = /\bdotenv_values\(|\b(?:open|get_key|RepositoryEnv)\([^)\n]*\.env\b/
 const NOT_RUN = /ignore$|(?:^|\/)plenum[^/]*\.(?:ya?ml|json)$|\.(?:txt|html|lock|svg)$|(?:^|\/)\.astro\//
+
+/** Any other CI job sets its own variables, and needs no change. */
+export function mayStartContainers({ path, text }: CodeFile): boolean {
+  return CI_FILE.test(path) && /\bdocker[ -]compose\b|\bastro dev (?:re)?start\b|\bmake |\.sh\b/.test(text)
+}
 
 export function hasWord(text: string, word: string): boolean {
   return text.includes(word) && new RegExp(String.raw`(?<!\w)${word.replaceAll(/\W/g, '.')}(?!\w)`).test(text)
@@ -53,7 +59,7 @@ export function otherReaders(
     const named = dagFiles.includes(path) ? [] : departures.filter(({ name }) => hasWord(text, name))
     const needed = [...named, ...departures.filter(({ files }) => files.some((one) => loaded.includes(one)))]
     if (needed.length === 0) return []
-    if (CI_FILE.test(path)) return { path, command: 'plenum up' }
+    if (CI_FILE.test(path)) return mayStartContainers(file) ? { path, command: 'plenum up' } : []
     const execs = [...new Set(needed.flatMap(({ exec }) => exec ?? []))]
     const ignoresEnvironment =
       loaded.length > 0 && (OPENS_ENV_FILE.test(text) || /\benv_file:|\brun\b.*--env-file/.test(text))
@@ -76,10 +82,12 @@ function commandFor(file: CodeFile): string {
 export function astroCommands(home: string, departures: readonly Departure[]): OtherReader[] {
   const served = departures.filter(({ exec }) => exec !== undefined)
   const path = 'astro dev parse, astro dev pytest, astro deploy'
-  if (served.length === 0) return departures.length === 0 ? [] : [{ path }]
+  const others = departures.flatMap(({ name, exec }) => (exec === undefined ? name : []))
+  const unserved = others.length === 0 ? [] : [{ path: `${path}, if they need ${abridged(others, 2)}` }]
+  if (served.length === 0) return unserved
   const file = posix.relative(home, '.plenum/astro.env')
   const cd = home === '.' ? '' : `cd ${shellQuote(home)}; `
   const write = String.raw`${cd}(cat .env; printf '\n%s' ${served.map(({ name }) => name).join(' ')}) >${file}`
   const execs = [...new Set(served.map(({ exec }) => exec))].join(' -- ')
-  return [{ path, command: `${write}; ${execs} -- astro dev parse --env ${file}` }]
+  return [{ path, command: `${write}; ${execs} -- astro dev parse --env ${file}` }, ...unserved]
 }
