@@ -16,6 +16,7 @@ import { type MoveRecord, withMoveRecord } from './model/move-record.ts'
 import type { Project } from './project.ts'
 import type { Survey, SurveyOptions } from './survey.ts'
 import type { UndefinedEntry } from './undefined-ids.ts'
+import { ENV_FILES } from './compose-env.ts'
 
 interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider'> {
   readonly connection: Connection | undefined
@@ -55,7 +56,15 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
     const whole = project.draft.read(HUB_FILE)
     return { ...declared, text: whole, hub: declared.reopen(whole) }
   }
-  project.draft.write(HUB_FILE, withMoveRecord(text, options.record))
+  const record = new Map(options.record)
+  const envFiles = project.envFiles.map((file) => project.pathOf(file)).join()
+  if (
+    envFiles !== '' &&
+    !envFiles.includes('../') &&
+    (project.draft.isChanged(HUB_FILE) || options.moves.some(({ isListed }) => !isListed))
+  )
+    record.set(ENV_FILES, envFiles)
+  project.draft.write(HUB_FILE, withMoveRecord(text, record))
   declareMoves(project, declared.hub.hub, options.moves)
   const changed = project.draft.changed().map((path) => [project.at(path), project.draft.read(path)] as const)
   return { ...declared, hub: declared.reopen(project.draft.read(HUB_FILE), new Map(changed)) }

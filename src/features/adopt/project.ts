@@ -80,7 +80,7 @@ export class Project {
     this.folder = resolve(path)
     this.deployment = deployment
     const inherited = processEnvOf(options)
-    this.envFiles = composeEnvFiles(this.folder, deployment, inherited)
+    this.envFiles = composeEnvFiles(this.folder, deployment, inherited, this.moveRecord())
     const processEnv =
       this.envFiles.length === 0 ? inherited : { ...inherited, COMPOSE_ENV_FILES: this.envFiles.join() }
     this.env = envSourceOf({ processEnv })

@@ -192,3 +192,15 @@ it('starts a clone that leaves a variable empty, and fills it later', async () =
   expect((await plenumIn(clone, 'exec', '--', 'printenv', 'A_TOKEN')).status).toBe(0)
   expect(await valuesAfterUp(clone, { A_TOKEN: 'own' }, 'quay/airflow_env A_TOKEN')).toEqual(['own'])
 })
+
+it('remembers COMPOSE_ENV_FILES for the undo', async () => {
+  const folder = project({
+    '.env': 'A_TOKEN=kanary-1\n',
+    'dags/project_quay/a.py': '',
+    'docker/compose.yaml': `services:\n  scheduler: { ${IMAGE}, environment: [A_TOKEN] }\n`,
+  })
+  await adoptAssumingTrial(folder, { ...YES, processEnv: { ...process.env, COMPOSE_ENV_FILES: join(folder, '.env') } })
+  await run(folder, 'set quay/airflow_env A_TOKEN --yes', { input: 'kanary-new' })
+  await run(folder, 'adopt --undo --yes')
+  expect(filesOf(folder)['.env']).toBe('A_TOKEN=kanary-new\n')
+})

@@ -19,14 +19,17 @@ projects:
     env_vars: { DB_PASSWORD: { secret: keys } }
 `
 
+const WIRED = `AIRFLOW__SECRETS__BACKEND: airflow.providers.hashicorp.secrets.vault.VaultBackend, AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: cat /run/plenum/backend_kwargs.json`
+
 it.each([
+  ['restart: no', [], ''],
   ['restart: always', [expect.stringMatching(/\.env$/)]],
   ['environment: { POSTGRES_PASSWORD: $DB_PASSWORD }', []],
   ['env_file: .env', [expect.stringContaining('unless db reads')]],
-])('advises deleting a line of .env only if no other service needs it (%s)', (setting, expected) => {
+])('advises deleting a line of .env only if no other service needs it (%s)', (setting, expected, wiring = WIRED) => {
   const { hub: folder } = newPlace()
   const compose = `services:
-  scheduler: { image: "apache/airflow:3.3.2", command: scheduler }
+  scheduler: { image: "apache/airflow:3.3.2", command: scheduler, environment: { ${wiring} } }
   db: { image: postgres, ${setting} }
 `
   for (const [name, text] of Object.entries({ 'plenum.yaml': HUB, 'compose.yaml': compose, '.env': 'DB_PASSWORD=a\n' }))

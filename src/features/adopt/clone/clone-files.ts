@@ -20,6 +20,7 @@ import { parseEnvFile } from '../../../sources/read/compose/env-file.ts'
 import { composeFilesOf } from '../env/env-edits.ts'
 import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
 import { isSecretName } from '../../../airflow/detect/index.ts'
+import { NO_STORES, processesOf } from '../processes.ts'
 
 export interface EnvFile extends Variables {
   readonly names: readonly string[]
@@ -114,6 +115,8 @@ export function warnOfFallbacks(
   missing: ReadonlySet<string>,
   observer: Observer,
 ): void {
+  // As after an undo, the files may be the containers' only source.
+  if (project.hasContainers && !processesOf(project, NO_STORES).some(({ readsHub }) => readsHub)) return
   const served = hub.hub.entries.filter(
     ({ kind, id, external }) => external && kind !== 'secret' && !missing.has(`${kind}:${id}`),
   )

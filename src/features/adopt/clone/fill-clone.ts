@@ -97,9 +97,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   }))
   const supplied = suppliedVariables(project, source.file, envFilesOf(project))
   const unused = held.flatMap((one) =>
-    one.entry.envVars?.some(({ isFile }) => isFile)
-      ? []
-      : unusedValues([one], hub.hub.entries, supplied).map((text) => ({ address: addressOf(one.entry), text })),
+    unusedValues(one, hub.hub.entries, supplied).map((text) => ({ address: addressOf(one.entry), text })),
   )
   for (const { text } of unused)
     observer.tell({

@@ -184,7 +184,7 @@ function removeFromFile(project: Project, path: string, { name, value, option }:
   const user = composeFilesOf(project).find((file) => isElsewhere && interpolatedIn(project, file).has(name))
   if (user !== undefined)
     throw new NotEditable(
-      `another line of ${user} uses it; if you pass --env-file ${path}, set COMPOSE_ENV_FILES to that file`,
+      `another line of ${user} uses it; if you pass --env-file ${path}, run adopt again with COMPOSE_ENV_FILES=$PWD/${path}`,
     )
   if (written !== value.reveal() && !written.includes('$') && !isStock(secretParts(name, written)))
     throw new NotEditable(`${path} has a second value for it, which would be lost`)

@@ -87,7 +87,7 @@ export async function draftCurrentValues(
           }),
         )
         .every(Boolean)
-      if (isKept) note('kept')
+      if (isKept && isDrafted) note('kept')
       if (!isDrafted) note('replaced')
       else if (entry.stored?.customMetadata[SOURCE] !== 'import') note('added')
       if (entry.kind === 'secret' || names.length === 0) continue

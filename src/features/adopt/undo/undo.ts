@@ -181,7 +181,12 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
         if (mode !== undefined && !existsSync(here(file))) writePublicFile(here(file), '', mode)
       }
       const ofFiles = records.filter((one) => one.rows === 0)
-      if (needsVault) warn(observer, `${HUB_FILE} was kept, so that you can read the current values`)
+      if (needsVault)
+        warn(
+          observer,
+          `${HUB_FILE} was kept, so that you can read the current values`,
+          'Airflow no longer uses it, so delete it afterwards',
+        )
       const isKept = (one: UndoIndex): boolean => needsVault && one.files.includes(HUB_FILE)
       for (const { id } of ofFiles.filter((one) => one.state !== 'undone' && !isKept(one))) {
         const left = await undoRecord(id, hub.run.path, ports, here, observer)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { sensitive } from '../../../../base/sensitive/index.ts'
-import { givenValue, namesToSet, type Wanted } from './given-values.ts'
+import { givenValue, namesToSet, unusedValues, type Wanted } from './given-values.ts'
 
 function entry(kind: Wanted['kind'], id: string, ...fields: string[]): Wanted {
   const shape = { type: 'generic', fields: fields.map((name) => ({ name, kind: 'text' as const })) }
@@ -55,4 +55,15 @@ it('names variables that a shell can set, unless another entry has that name', (
   expect(namesToSet(dashed, [dashed, entry('connection', 'my_db')])).toEqual(['AIRFLOW_CONN_MY-DB'])
   expect(namesToSet(entry('secret', 'quay/env', 'API_KEY'), [])).toEqual(['API_KEY'])
   expect(namesToSet(entry('secret', 'quay/mail', 'user'), [])).toEqual(['QUAY_MAIL_USER'])
+})
+
+it('calls only the listed variables unused that differ from a stored value', () => {
+  const envVars = ['SAME', 'EMPTY', 'OTHER'].map((name) => ({ name, field: name, isFile: false }))
+  const held = {
+    entry: { ...entry('secret', 'quay/keys'), envVars },
+    data: sensitive({ SAME: 'a', EMPTY: '', OTHER: 'b' }),
+  }
+  expect(unusedValues(held, [], [{ where: '.env', get: () => sensitive('a') }])).toEqual([
+    expect.stringMatching(/^OTHER in .env was not used/),
+  ])
 })

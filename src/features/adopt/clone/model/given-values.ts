@@ -76,16 +76,18 @@ export interface Held {
 }
 
 /** Describes the supplied values that differ from the store's, as on a CI runner that keeps its store between jobs. */
-export function unusedValues(held: readonly Held[], all: readonly Wanted[], sources: readonly Variables[]): string[] {
-  return held.flatMap(({ entry, data }) => {
-    const given = givenValue(
-      entry,
-      all,
-      sources.filter(({ isDefault }) => !isDefault),
-    )
-    if (given === undefined || ('entry' in given && isSameData(given.entry.data, data))) return []
-    return 'problem' in given ? given.problem : `${given.from} was not used: ${entry.id} already has another value`
-  })
+export function unusedValues({ entry, data }: Held, all: readonly Wanted[], supplied: readonly Variables[]): string[] {
+  const sources = supplied.filter(({ isDefault }) => !isDefault)
+  const unused = (from: string): string => `${from} was not used: ${entry.id} already has another value`
+  if (entry.kind === 'secret' && entry.envVars !== undefined)
+    return entry.envVars.flatMap(({ name, field, isFile }) => {
+      const [source, stored] = [sources.find(({ get }) => get(name) !== undefined), data.reveal()[field]]
+      if (source === undefined || isFile || typeof stored !== 'string' || stored === '') return []
+      return source.get(name)?.reveal() === stored ? [] : unused(`${name} in ${source.where}`)
+    })
+  const given = givenValue(entry, all, sources)
+  if (given === undefined || ('entry' in given && isSameData(given.entry.data, data))) return []
+  return ['problem' in given ? given.problem : unused(given.from)]
 }
 
 function whole(entry: Wanted, all: readonly Wanted[], { where, get }: Variables): GivenValue | undefined {
