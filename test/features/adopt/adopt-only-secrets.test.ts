@@ -153,6 +153,24 @@ it('withholds a variable from a worker by name, so that later ones reach it', as
   expect(parse(after['compose.yaml']).services.worker.environment.PLENUM_SKIP_ENV_VARS).toBe('BUOY_TOKEN')
 })
 
+it('keeps a key file whose path code saves in a connection', async () => {
+  const files = {
+    '.env': 'GCP=/k/gcp.json\n',
+    'k/gcp.json': KEY,
+    'k/a.py': 'session.add(Connection(extra=os.environ["GCP"]))',
+  }
+  const { secrets } = await plan({ ...more('    volumes: [./k:/k]'), ...files })
+  expect(secrets.stayed).toMatchObject([{ why: 'k/a.py may save its path in a connection' }])
+})
+
+it("counts the token of a service's URL as local", async () => {
+  const { secrets } = await plan({
+    ...more('  gate: { image: shop }'),
+    '.env': `API='{"url": "http://gate:80", "token": "${SECRET}"}'\n`,
+  })
+  expect([secrets.total, secrets.outside.total]).toEqual([1, 0])
+})
+
 it('counts outside and local secrets apart, wherever their files are', async () => {
   const beside = `../${basename(project({ 'team.env': 'TUG_TOKEN=kanary-5t6y8u0w\n', 'gcp.json': '{"private_key": "kanary-1q2w3e"}' }))}`
   const { secrets } = await plan({

@@ -127,6 +127,11 @@ function ofKeyFile({ project, survey }: Context): Check {
     // A line that names the variable too has the path only as a default.
     const isOpening = (line: string): boolean =>
       hasWord(line, posix.basename(keyFile)) && !line.includes(`${name}", `) && !line.includes(`${name}', `)
+    // A connection in the database would outlive the temporary file.
+    const saver = texts.find(
+      ({ text }) => hasWord(text, name) && /\bsession\.(?:add|merge)\(|\bconnections +add\b/.test(text),
+    )
+    if (saver !== undefined) return { why: `${saver.path} may save its path in a connection` }
     const opener = texts.find(({ text }) => text.split('\n').some(isOpening))
     return opener && { why: `${opener.path} names the file itself`, todo: `take its path from ${name} there, ${AGAIN}` }
   }

@@ -4,7 +4,7 @@ import { isStock, secretParts } from './file-secrets.ts'
 
 const OF_AIRFLOW =
   /^_?AIRFLOW_(?!_|CONN_|VAR_)|FERNET|^AIRFLOW__.*(?:SECRET_KEY|JWT_SECRET|BASIC_AUTH)$|^--password$|^(?:VAULT|BAO)_DEV_/
-const HOST = /@([\w.-]+)[^@]*$|"host": *"([\w.-]+)"/
+const HOST = /@([\w.-]+)[^@]*$|"(?:host|url)": *"(?:\w+:\/\/)?([\w.-]+)/
 const PREFIXES = new Map(
   Object.entries({ gf: 'grafana', mb: 'metabase', mysql: 'mariadb', postgres: 'postgis|timescale|pgvector' }),
 )
