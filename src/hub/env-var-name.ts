@@ -1,0 +1,33 @@
+/** Resolves an environment variable's name to the entry and field that have its value. Pure; also runs in the browser. */
+import type { EnvVar } from './hub.ts'
+
+/** Distinguishes an environment variable from an entry with the same ID, as `variable:` does for that entry. */
+export const ENV_PREFIX = 'env:'
+
+interface Listing {
+  readonly project: string
+  readonly envVars?: readonly EnvVar[] | undefined
+}
+
+export interface ListedEnvVar<Entry extends Listing> extends EnvVar {
+  readonly entry: Entry
+}
+
+export function listEnvVars<Entry extends Listing>(entries: readonly Entry[]): ListedEnvVar<Entry>[] {
+  return entries.flatMap((entry) => entry.envVars?.map((one) => ({ ...one, entry })) ?? [])
+}
+
+/** `name` is `[env:][PROJECT/]NAME`. Without a project, the result has one item for each project that lists it. */
+export function findEnvVars<Entry extends Listing>(entries: readonly Entry[], name: string): ListedEnvVar<Entry>[] {
+  const bare = name.startsWith(ENV_PREFIX) ? name.slice(ENV_PREFIX.length) : name
+  return listEnvVars(entries).filter((one) => one.name === bare || `${one.entry.project}/${one.name}` === bare)
+}
+
+/** Returns the shortest name that means only this variable, for a suggested command line. */
+export function envVarName<Entry extends Listing & { readonly id: string }>(
+  entries: readonly Entry[],
+  { name, entry }: Pick<ListedEnvVar<Listing>, 'name' | 'entry'>,
+): string {
+  const unique = findEnvVars(entries, name).length > 1 ? `${entry.project}/${name}` : name
+  return entries.some(({ id }) => id === unique) ? ENV_PREFIX + unique : unique
+}
