@@ -19,8 +19,18 @@ export function listEnvVars<Entry extends Listing>(entries: readonly Entry[]): L
 
 /** `name` is `[env:][PROJECT/]NAME`. Without a project, the result has one item for each project that lists it. */
 export function findEnvVars<Entry extends Listing>(entries: readonly Entry[], name: string): ListedEnvVar<Entry>[] {
-  const bare = name.startsWith(ENV_PREFIX) ? name.slice(ENV_PREFIX.length) : name
-  return listEnvVars(entries).filter((one) => one.name === bare || `${one.entry.project}/${one.name}` === bare)
+  const { project, name: bare } = splitEnvVarName(name)
+  return listEnvVars(entries).filter((one) => one.name === bare && one.entry.project === (project ?? one.entry.project))
+}
+
+export function splitEnvVarName(given: string): { readonly project: string | undefined; readonly name: string } {
+  const [, project, name = ''] = /^(?:env:)?(?:([^/]*)\/)?(.*)$/s.exec(given) ?? []
+  return { project, name }
+}
+
+/** Whether an unknown name is meant as an environment variable: it is in upper case, or has the prefix. */
+export function isEnvVarLike(name: string): boolean {
+  return name.startsWith(ENV_PREFIX) || /^(?:[\w.-]+\/)?[A-Z_][A-Z\d_]*$/.test(name)
 }
 
 /** Returns the shortest name that means only this variable, for a suggested command line. */

@@ -3,54 +3,62 @@
  * entry because plenum.yaml has no value for it, so a user must supply the value.
  */
 import { shellQuote } from '../airflow/index.ts'
+import { isEnvSecret } from './env-secret.ts'
+import { envVarName, type ListedEnvVar, listEnvVars } from './env-var-name.ts'
 import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { fieldList } from './shape-comment.ts'
 
-const PROMOTE = 'if another environment has the entry, copy it with `plenum promote`'
+const FILL = 'to fill a clone from a file of NAME=value lines, run `plenum up --from FILE`'
 
-const hintWith = (promote: readonly string[]): string =>
+const hintWith = (other: string): string =>
   [
     'the entry is declared with `external: true`, so plenum.yaml has no value for it',
-    ...promote,
     'enter the value with `plenum add`, or replace `external: true` with a reference such as { env: NAME }',
-    'or import it: `plenum import vault --from-address URL --from-token-file FILE`, `plenum import env-file FILE`',
+    other,
   ].join('\n')
 
 /**
  * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
  * environments are not available.
  */
-export const EXTERNAL_HINT: string = hintWith([PROMOTE])
+export const EXTERNAL_HINT: string = hintWith(FILL)
 
 /** Returns a text such as `postgres: host, login, password`. */
 export function describeShape({ type, fields }: Shape): string {
   return [type ?? '', fieldList(fields)].filter((part) => part !== '').join(': ')
 }
 
+export function setHint({ entries }: Pick<Hub, 'entries'>, variable: ListedEnvVar<DeclaredEntry>): string {
+  return `run \`plenum set ${envVarName(entries, variable)}${variable.isFile ? ' --from-file FILE' : ''}\``
+}
+
 /** The hint for a missing entry whose shape is recorded. */
-export function addHint({ kind, id, shape }: Pick<DeclaredEntry, 'kind' | 'id' | 'shape'>): string | undefined {
+export function addHint(entry: DeclaredEntry): string | undefined {
+  const { kind, id, shape } = entry
+  if (isEnvSecret(entry))
+    return listEnvVars([entry])
+      .map((one) => setHint({ entries: [entry] }, one))
+      .join('\n')
   if (shape === undefined) return undefined
   const command = `plenum add ${kind} ${shellQuote(id)}`
   return [
     `run \`${command}\` to enter its values (${describeShape(shape)})`,
     `in a script: \`${command} --yes --from-file FILE\`, with ${kind === 'secret' ? 'a JSON object' : 'a URI or JSON'} in FILE`,
-    PROMOTE,
   ].join('\n')
 }
 
-/** Returns the environment that a hint should suggest copying from, preferring `dev`. */
+/** Returns the environment that a hint should suggest copying from, preferring `dev`. A local Vault gets none. */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
+  if (environments.get(environment)?.kind !== 'remote') return undefined
   const others = [...environments.keys()].filter((name) => name !== environment)
   return others.includes('dev') ? 'dev' : others[0]
 }
 
 export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {
   const from = otherEnvironment(hub, environment)
-  return hintWith(
-    from === undefined
-      ? []
-      : [`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``],
-  )
+  if (from !== undefined)
+    return hintWith(`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``)
+  return hub.environments.get(environment)?.kind === 'remote' ? hintWith('or run `plenum import`') : EXTERNAL_HINT
 }
 
 /**

@@ -3,6 +3,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
+import { envVarName } from '../../hub/env-var-name.ts'
 import { entryData, entryFoldersOf, withReadableSources } from '../apply/index.ts'
 import {
   assembleData,
@@ -37,9 +38,10 @@ import {
   withChanges,
 } from './content.ts'
 import { copiersOf, type Entry, isInSync, titleOf, versionOf } from './entry.ts'
+import type { NamedEnvVar } from './env-vars.ts'
 import { FileEdits } from './file-edits.ts'
 import { nameOf, type Session } from './find.ts'
-import { type ChangeOptions, type EntryChanged, forOtherEnvironments, propose } from './review.ts'
+import { type ChangeOptions, type EntryChanged, type EntryReview, forOtherEnvironments, propose } from './review.ts'
 import { typeOf } from './secrecy.ts'
 import { requireAllowedReferences } from '../reconcile/new-references.ts'
 import { agrees, changeSources, declarationIn, resolveOne } from './sources.ts'
@@ -61,6 +63,10 @@ interface FieldChanges {
   readonly restored?: SecretData
   /** Refuses a change that leaves fields incomplete or mismatched, instead of warning. */
   readonly mustBeComplete?: boolean
+  /** Set if the user named this environment variable instead of its entry. */
+  readonly variable?: NamedEnvVar | undefined
+  /** The change to the variable's line under `env_vars`, which is saved together with its value. */
+  readonly listing?: Pick<EntryReview, 'action' | 'notes'> & { readonly edits: FileEdits }
 }
 
 /** Proposes the change and saves it if it is approved. @throws {CommandError | ProblemsError | VaultError} */
@@ -69,18 +75,19 @@ export async function changeFields(
   request: FieldChanges,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
-  const { content, restored, mustBeComplete } = request
+  const { content, restored, mustBeComplete, variable, listing } = request
   const entry = await withStoredCopies(session, request.entry)
   const absent = (request.entry.copies ?? []).filter((path) => entry.copies?.includes(path) !== true)
   const undeclared = (entry.copies ?? []).filter((path) => request.entry.copies?.includes(path) !== true)
   const before: Values = content?.fields ?? new Map()
   const changes = restored === undefined ? storedChanges(session.hub, entry, before, request.changes) : request.changes
   const given = withChanges(before, changes)
-  if (restored === undefined) requireUsable(session, entry, content, given)
+  const isRemoval = listing?.action === 'remove'
+  if (restored === undefined && !isRemoval) requireUsable(session, entry, content, given)
 
-  const edits = new FileEdits(session)
-  const notes: string[] = []
-  const old = entry.declared?.external === false ? entry.declared : undefined
+  const edits = listing?.edits ?? new FileEdits(session)
+  const notes = [...(listing?.notes ?? [])]
+  const old = entry.declared?.external === false && !isRemoval ? entry.declared : undefined
   if (old !== undefined) await requireAllowedReferences(session, [old])
   const places =
     old === undefined
@@ -100,7 +107,10 @@ export async function changeFields(
     }),
     ...fernetKeyWarnings(entry, before, after),
     ...unansweredWarnings(entry, nameOf(session, entry), after),
-    ...recordChanged(edits, entry.declared, before, after),
+    // `env_vars` already tells a clone about a secret's listed field.
+    ...(variable !== undefined && entry.kind === 'secret' && !isRemoval
+      ? []
+      : recordChanged(edits, isRemoval ? declarationIn(edits.result(), entry) : entry.declared, before, after)),
   )
   const changed = [...new Set([...differences(before, after).keys(), ...places.keys()])]
   const how = withFieldNames(writeOf(request, after), content?.data)
@@ -139,7 +149,11 @@ export async function changeFields(
   return propose(
     session,
     {
-      action: restored === undefined ? 'change' : 'restore',
+      action: listing?.action ?? (restored === undefined ? 'change' : 'restore'),
+      ...(variable && {
+        envVar: variable.name,
+        afterwards: restartNotes(session, entry.declared, [variable.field], !before.has(variable.field)),
+      }),
       entry,
       edits,
       fields: changed.map((name) => ({
@@ -160,22 +174,21 @@ export async function changeFields(
         ...outdated.map((path) => `the copy at ${visible(path)} is out of date and will be updated`),
         ...(await revokedValueNotes(session, entry, after, changed)),
         ...(await twinsNotChanged(session, entry, after, changed)),
-        ...restartNotes(session, entry.declared, content === undefined ? [] : changed),
+        ...restartNotes(session, entry.declared, content === undefined || variable !== undefined ? [] : changed),
         ...staleVariableNotes(session, edits, entry, [...places.keys()]),
         ...overwrittenValueNotes(session, entry, before, [...places.keys()]),
         ...dependentFieldNotes(session, edits.result(), entry, changed),
-        ...forOtherEnvironments(
-          session,
-          edits,
-          (other) =>
-            `environment ${other} uses the same files, so \`plenum apply -e ${other}\` will make this change there too`,
-        ),
+        ...(listing !== undefined && places.size === 0
+          ? []
+          : forOtherEnvironments(
+              session,
+              edits,
+              (other) =>
+                `environment ${other} uses the same files, so \`plenum apply -e ${other}\` will make this change there too`,
+            )),
       ],
-      undo:
-        content === undefined || how.kind === 'none'
-          ? null
-          : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
-      save: changed.length + outdated.length === 0 ? undefined : save,
+      undo: undoOf(session, request, how),
+      save: changed.length + outdated.length === 0 && !edits.changesDeclarations ? undefined : save,
       finish: (version) => [
         () => mark(isOurs && changed.length > 0 ? marks(version) : undefined),
         ...(outdated.length > 0 ? [() => finishCopies(session, current)] : copySteps(session, current, how)),
@@ -183,6 +196,16 @@ export async function changeFields(
     },
     options,
   )
+}
+
+function undoOf(session: Session, { entry, content, variable, listing }: FieldChanges, how: Write): string | null {
+  const restore = (name: string): string => `plenum restore ${name} ${versionOf(entry)}`
+  if (variable === undefined)
+    return content === undefined || how.kind === 'none' ? null : restore(nameOf(session, entry))
+  const isRemoval = listing?.action === 'remove'
+  const name = envVarName((isRemoval ? session : (listing?.edits.result() ?? session)).hub.entries, variable)
+  if (content?.fields.has(variable.field) === true && (isRemoval || how.kind !== 'none')) return restore(name)
+  return !isRemoval && listing?.edits.changesDeclarations === true ? `plenum remove ${name}` : null
 }
 
 export function badValue(message: string, hint: string): CommandError {
@@ -268,6 +291,7 @@ function requireUsable({ hub }: Session, entry: Entry, content: Content | undefi
 function writeOf({ entry, content, restored }: FieldChanges, after: Values): Write {
   const changed = [...differences(content?.fields ?? new Map(), after).keys()]
   if (changed.length === 0) return { kind: 'none' }
+  if (after.size === 0 && restored === undefined) return { kind: 'delete' }
   if (content !== undefined && content.data === undefined)
     return { kind: 'patch', data: patchOf(content.fields, after) }
   const isDecided = entry.declared?.external === false

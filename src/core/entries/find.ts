@@ -1,5 +1,6 @@
 /** Finds an entry by name, first in plenum.yaml and then in the hub's folders in Vault. No values are read. */
 import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/index.ts'
+import { findEnvVars, listEnvVars } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { entryName, objectPath, optionKey, restoreHint, teamFolders } from '../../hub/index.ts'
@@ -92,7 +93,7 @@ export function nameOf({ hub }: OpenHub, entry: Pick<Entry, 'kind' | 'id'>): str
  * With `or-copy`, a user who may not see another team's shared entry gets their own team's copy instead. Only for
  * read-only commands. See `team-copies.ts`.
  */
-type CopyFallback = 'original' | 'or-copy'
+export type CopyFallback = 'original' | 'or-copy'
 
 /**
  * Returns the entry with this name, or throws an error that suggests a similar name.
@@ -100,19 +101,21 @@ type CopyFallback = 'original' | 'or-copy'
  */
 export async function findEntry(session: Session, name: string, wanted?: CopyFallback): Promise<Entry> {
   const found = await entryNamed(session, name, wanted)
-  if (found !== undefined) return found
+  if (found === undefined) throw await unknownEntryError(session, name)
+  return found
+}
+
+export async function unknownEntryError(session: Session, name: string): Promise<CommandError> {
+  const [variable] = findEnvVars(session.hub.entries, name)
+  if (variable !== undefined)
+    return new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
+      hint: `to change it, run \`plenum set ${name}\`. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
+    })
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)
-  const listing = session.hub.entries.find(({ envVars }) => envVars?.some((one) => one.name === name))
-  if (listing !== undefined) {
-    const field = listing.envVars?.find((one) => one.name === name)?.field
-    throw new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
-      hint: `its value is in \`${nameOf(session, listing)} ${field}\`; use that in place of the name`,
-    })
-  }
-  const ids = known.map((one) => one.id)
+  const ids = [...known.map((one) => one.id), ...listEnvVars(session.hub.entries).map((one) => one.name)]
   const nearest = nearestWord(id, ids) ?? ids.find((one) => id.length > 2 && one.includes(id))
-  throw new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
+  return new CommandError('entry-unknown', `entry ${visible(name)} not found in ${session.environment}`, {
     hint: nearest === undefined ? 'run `plenum list` to see all entries' : `did you mean ${visible(nearest)}?`,
   })
 }

@@ -10,7 +10,12 @@ export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly 
   return declared?.envVars?.flatMap(({ name, field }) => (fields.includes(field) ? name : [])) ?? []
 }
 
-export function restartNotes(open: OpenHub, declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
+export function restartNotes(
+  open: OpenHub,
+  declared: DeclaredEntry | undefined,
+  fields: readonly string[],
+  isNew = false,
+): string[] {
   const isValue = declared?.kind === 'secret' && fields.includes('value')
   const options = [...open.hub.airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
   const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
@@ -26,7 +31,9 @@ export function restartNotes(open: OpenHub, declared: DeclaredEntry | undefined,
   return [
     ...(names.length === 0
       ? []
-      : [`running programs keep the old ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`]),
+      : [
+          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`,
+        ]),
     ...(changed.some(({ to }) => to?.length === 0)
       ? ['what `plenum exec` started keeps the old value until you start it again']
       : []),

@@ -36,13 +36,17 @@ import { denied } from './refusals.ts'
 import { withLease } from '../lease/lease.ts'
 import { requireApplied } from '../runtime/check-environment.ts'
 import { requireNoRename } from './unfinished-rename.ts'
-import { usesMachineLogin } from '../runtime/connect.ts'
+import { loginSource } from '../runtime/connect.ts'
 
 export interface EntryReview {
   readonly action: 'add' | 'change' | 'restore' | 'remove' | 'rename'
   readonly kind: Kind
   readonly id: string
   readonly newId?: string
+  /** Set if the change is to this environment variable. `kind` and `id` then name the entry that has its value. */
+  readonly envVar?: string
+  /** What the user must do for running programs to get the variable. */
+  readonly afterwards?: readonly string[]
   readonly environment: string
   /** The Vault's address, unless it is the embedded server. */
   readonly address?: string
@@ -79,7 +83,8 @@ export interface EntryChanged extends EntryReview {
   readonly unfinished: readonly string[]
 }
 
-interface Proposal extends Pick<EntryReview, 'action' | 'newId' | 'fields' | 'notes' | 'undo'> {
+interface Proposal
+  extends Pick<EntryReview, 'action' | 'newId' | 'envVar' | 'afterwards' | 'fields' | 'notes' | 'undo'> {
   readonly entry: Entry
   /** The entry's new path, for a rename. */
   readonly newPath?: string
@@ -107,7 +112,7 @@ export async function propose(
   { approve }: ChangeOptions,
 ): Promise<EntryChanged> {
   const { hub } = edits.result()
-  const updatesPolicies = summary.action === 'add' && usesMachineLogin(session, session.endpoint)
+  const updatesPolicies = (summary.action === 'add' || summary.envVar !== undefined) && isOwnStore(session)
   const review: EntryReview = {
     kind: entry.kind,
     id: entry.id,
@@ -214,6 +219,11 @@ function requireOriginal(entry: Entry, marks: CustomMetadata): void {
         hint: "this plenum.yaml and Vault disagree on the entry's path: update your checkout, or run `plenum apply` first",
       },
     )
+}
+
+/** Whether the session has a local Vault's own login, which may change policies. */
+export function isOwnStore(session: Session): boolean {
+  return loginSource(session, session.endpoint) === 'embedded'
 }
 
 /** Returns a note for each other environment that the edits affect. */

@@ -1,5 +1,6 @@
 /** Summarizes an entry without its values: the sources of its fields, its version and any problems. Pure. */
 import { relative } from 'node:path'
+import type { EnvVar } from '../../hub/hub.ts'
 import {
   describeReference,
   type Hub,
@@ -33,6 +34,14 @@ export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
   readonly writtenAt: string | null
   /** A problem that needs attention, or null. */
   readonly problem: string | null
+  /** The environment variables whose values the entry has. */
+  readonly envVars?: readonly EnvVarSummary[]
+  /** Set if the entry holds nothing else. */
+  readonly onlyEnvVars?: true
+}
+
+export interface EnvVarSummary extends EnvVar, Pick<EntrySummary, 'version' | 'writtenAt' | 'problem'> {
+  readonly source: string
 }
 
 /** Returns the entry's summary. `loss` is the reason why Airflow cannot read the entry, if any. */

@@ -52,7 +52,9 @@ async function ask(session: Session, options: Consultation): Promise<AirflowRepo
   const how = { ...options, observer: session.observer, signal: session.signal }
   const found = await findWorkloads(session, how)
   const { checks, answers } = await askAirflow(session, found, how)
-  if (options.entry === undefined || options.lookups.length > 0) await saveLastProbe(session, checks, options)
+  // One environment variable says nothing about the others in its entry.
+  if (options.entry === undefined || options.lookups.some(({ kind }) => kind !== 'env'))
+    await saveLastProbe(session, checks, options)
   const lacksPods =
     options.kubectl !== undefined &&
     options.entry === undefined &&

@@ -42,7 +42,7 @@ import { roleFor } from '../../core/entries/refusals.ts'
 import { recordAdded } from '../../core/entries/shapes.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
 import type { Shape } from '../../hub/hub.ts'
-import { usesMachineLogin } from '../../core/runtime/connect.ts'
+import { served } from './serve-added.ts'
 
 export interface NewEntry {
   readonly kind: Kind
@@ -120,9 +120,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
       },
       options,
     )
-    if (added.status !== 'saved' || !usesMachineLogin(session, session.endpoint)) return added
-    const { serveAdded } = await import('./serve-added.ts')
-    return { ...added, unfinished: [...added.unfinished, ...(await serveAdded(session))] }
+    return served(session, added)
   })
 }
 
@@ -201,7 +199,7 @@ function connectionFields(id: string, text: Sensitive<string>): Values {
   return reading.fields
 }
 
-function projectFor(hub: Hub, id: string): string {
+export function projectFor(hub: Hub, id: string): string {
   const names = hub.projects.map(({ name }) => name)
   if (names.length === 0) return declaredName(hub).replace(/[.-]+$/, '')
   const [only, ...more] =

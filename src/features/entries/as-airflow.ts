@@ -3,7 +3,8 @@
  * A token that may not read values reads only the field names.
  */
 import { unlessDenied, unreadablePaths } from '../../core/apply/unreadable.ts'
-import { accessOf, type HubRole, type ObjectKind } from '../../hub/index.ts'
+import type { Kind } from '../../core/entries/entry.ts'
+import { accessOf, type HubRole } from '../../hub/index.ts'
 import { readSecretVersions, type VaultClient } from '../../vault/index.ts'
 import { borrowOne } from '../../core/credentials/borrowed-credentials.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -31,7 +32,7 @@ export interface RoleReader {
 export async function roleReaderFor(
   session: Session,
   role: HubRole,
-  kind: ObjectKind,
+  kind: Kind,
   login: KnownLogin,
 ): Promise<RoleReader> {
   const client = await clientOf(session, role, login)
@@ -61,7 +62,7 @@ async function clientOf(
   return typeof borrowed === 'object' ? connect(session, { as: role, endpoint, issued: borrowed }) : undefined
 }
 
-export async function standInReader(session: Session, role: HubRole, kind: ObjectKind): Promise<RoleReader> {
+export async function standInReader(session: Session, role: HubRole, kind: Kind): Promise<RoleReader> {
   const { hub, client, mount, signal } = session
   const standIn = await standInFor(client, role, signal)
   let isNamesOnly = false

@@ -1,7 +1,9 @@
 /** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
 import { entryFoldersOf } from '../../core/apply/index.ts'
-import type { Entry } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { noValueError, resolveName } from '../../core/entries/env-vars.ts'
+import { FileEdits } from '../../core/entries/file-edits.ts'
+import { entryMissingError, type EntryOptions, inSession, unknownEntryError } from '../../core/entries/find.ts'
 import { type Survey, surveyEntries } from '../../core/entries/inventory.ts'
 import type { EntrySummary } from '../../core/entries/summary.ts'
 import {
@@ -20,6 +22,8 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
+import { versionsOfField } from './env-var-summary.ts'
+import { relistEnvVar } from './env-var.ts'
 
 const DEFAULT_CHANGES = 20
 
@@ -73,17 +77,23 @@ interface StoredChange {
 /** Returns the versions of an entry, newest first. @throws {CommandError | VaultError} */
 export function entryHistory(hub: OpenHub, name: string, options: EntryOptions): Promise<EntryVersion[]> {
   return inSession(hub, options, 'look', async (session) => {
-    const entry = await findEntry(session, name)
+    const found = await resolveName(session, name)
+    const named = found ?? (await relistEnvVar(session, new FileEdits(session), name))
+    if (named === undefined) throw await unknownEntryError(session, name)
+    const { entry, variable } = named
     const { stored } = entry
+    const versions = variable === undefined ? (stored?.versions ?? []) : versionsOfField(stored, variable.field)
+    if (variable !== undefined && versions.length === 0) throw noValueError(session, variable)
     if (stored === undefined) throw entryMissingError(session, entry)
     const traces = changesOf(entry).map(({ trace }) => trace)
     const writerOf = await readWriters(session, traces)
-    return stored.versions.toReversed().map((one, index) => {
+    return versions.toReversed().map((one, index) => {
       const deletion = deletionOf(stored, one)
       return {
         version: one.version,
         ...authorshipOf(stored, one, writerOf),
-        state: index === 0 && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+        state:
+          index === 0 && found !== undefined && isLive(stored) && stateOf(one) === 'kept' ? 'current' : stateOf(one),
         ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
       }
     })

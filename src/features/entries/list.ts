@@ -11,6 +11,7 @@ import { inOwnProjects, NOT_COVERED_HINT } from '../../core/entries/refusals.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { firstWrite } from '../../core/entries/writers.ts'
+import { withEnvVarSummaries } from './env-var-summary.ts'
 
 export interface ListFilter {
   /** Include only entries whose id contains this text, ignoring case. */
@@ -52,18 +53,33 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
     const writtenElsewhere = entries
       .filter(({ kind, stored }) => kind !== 'secret' && isLive(stored) && !isInSync(stored))
       .sort((a, b) => writtenAt(b) - writtenAt(a))
-    const losses = new Map(
-      await mapBounded(writtenElsewhere.slice(0, MAX_CHECKED), session.client.pace, async (entry) => {
-        const names = await readNames(session, entry)
-        return [entry, typeof names === 'object' ? lossOf(hub.hub, entry, names) : undefined] as const
+    const listing = entries.filter(({ declared, stored }) => declared?.envVars !== undefined && isLive(stored))
+    const checked = [...new Set([...writtenElsewhere.slice(0, MAX_CHECKED), ...listing])]
+    const names = new Map(
+      await mapBounded(checked, session.client.pace, async (entry) => {
+        const read = await readNames(session, entry)
+        return [entry, typeof read === 'object' ? read : undefined] as const
       }),
     )
     return entries
       .map((entry) => ({ entry, order: `${entry.project ?? '~'} ${entry.kind} ${entry.id}` }))
       .sort((a, b) => (a.order < b.order ? -1 : 1))
-      .map(({ entry }) => summaryOf(hub.hub, entry, losses.get(entry)))
-      .filter(({ problem }) => options.problems !== true || problem !== null)
+      .map(({ entry }) => {
+        const content = names.get(entry)
+        const summary = summaryOf(hub.hub, entry, content && lossOf(hub.hub, entry, content))
+        return withWantedEnvVars(withEnvVarSummaries(hub.hub, entry, summary, content?.fields), options)
+      })
+      .filter(({ problem, envVars = [] }) => options.problems !== true || problem !== null || envVars.length > 0)
   })
+}
+
+const contains = (name: string, text: string): boolean => name.toLowerCase().includes(text.toLowerCase())
+
+function withWantedEnvVars(summary: EntrySummary, { find = '', problems }: ListFilter): EntrySummary {
+  const envVars = summary.envVars?.filter(
+    ({ name, problem }) => [name, summary.id].some((one) => contains(one, find)) && (!problems || problem !== null),
+  )
+  return { ...summary, ...(envVars && { envVars }) }
 }
 
 function isWanted(
@@ -71,7 +87,8 @@ function isWanted(
   { find = '', project = entry.project, deleted = false, olderThan }: ListFilter,
 ): boolean {
   const { id, declared, stored } = entry
-  if (project !== entry.project || !id.toLowerCase().includes(find.toLowerCase())) return false
+  const names = [id, ...(declared?.envVars ?? []).map(({ name }) => name)]
+  if (project !== entry.project || !names.some((name) => contains(name, find))) return false
   if (olderThan !== undefined && writtenAt(entry) >= olderThan) return false
   return deleted ? stored !== undefined && !isLive(stored) : declared !== undefined || isLive(stored)
 }

@@ -3,14 +3,12 @@
  * file that declares or overrides the entry, so that the declaration can be restored. The backups are in
  * `.plenum/removed/` and contain no secrets.
  */
-import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { findNamed } from '../../core/entries/env-vars.ts'
 import { type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
-import { type OpenHub, prepareRecordsFolder, recordsFolder, shown } from '../../core/runtime/open-hub.ts'
-import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import {
   allCopiers,
   type DeclarationFile,
@@ -21,7 +19,7 @@ import {
 } from '../../core/entries/declarations.ts'
 import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
+import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
   type EntryChanged,
@@ -33,15 +31,17 @@ import { declarationIn } from '../../core/entries/sources.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
-import { readStoredFile } from '../../base/text/index.ts'
+import { removeEnvVar } from './env-var.ts'
 import { oldRowNotes } from './old-row.ts'
 import { setShapeComment, shapeCommentAt } from '../../hub/yaml-edit.ts'
+import { readSavedDeclaration, savedDeclarationPath, saveDeclaration } from './saved-declarations.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function removeEntry(hub: OpenHub, name: string, options: ChangeOptions): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) =>
-    removeIn(session, await findEntry(session, name), options),
-  )
+  return inSession(hub, options, 'change', async (session) => {
+    const { entry, variable } = await findNamed(session, name)
+    return variable === undefined ? removeIn(session, entry, options) : removeEnvVar(session, variable, options)
+  })
 }
 
 export async function removeIn(session: Session, entry: Entry, options: ChangeOptions): Promise<EntryChanged> {
@@ -86,11 +86,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
       undo: stored === undefined ? null : `plenum restore ${nameOf(session, entry)} ${versionOf(entry)}`,
       save() {
         deleteSavedDeclaration(session, declared)
-        for (const place of places) {
-          prepareRecordsFolder(session)
-          makePrivateFolder(dirname(savedDeclarationPath(session, entry)))
-          writePrivateFile(savedDeclarationPath(session, entry, place), place.before)
-        }
+        for (const place of places) saveDeclaration(session, entry, place.before, place)
         return writeSteps(session, entry, { kind: isLive(stored) ? 'delete' : 'none' }).save()
       },
       finish: () => [
@@ -103,8 +99,12 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
 }
 
 /** Undeletes the entry's newest version. The token does not need permission to read that version. */
-export function undelete(session: Session, found: Entry, options: ChangeOptions): Promise<EntryChanged> {
-  const edits = new FileEdits(session)
+export function undelete(
+  session: Session,
+  found: Entry,
+  options: ChangeOptions,
+  { edits, envVar }: { readonly edits: FileEdits; readonly envVar: string | undefined },
+): Promise<EntryChanged> {
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
   const declared = declarationIn(edits.result(), found)
   const entry = { ...found, copies: declared?.copies ?? found.copies }
@@ -116,7 +116,8 @@ export function undelete(session: Session, found: Entry, options: ChangeOptions)
       edits,
       fields: [],
       notes,
-      undo: `plenum remove ${nameOf(session, entry)}`,
+      ...(envVar && { envVar }),
+      undo: `plenum remove ${envVar ?? nameOf(session, entry)}`,
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [
         ...copySteps(session, entry, { kind: 'undelete' }),
@@ -177,8 +178,7 @@ function savedDeclarationsOf(
   entry: Entry & { readonly project: string },
 ): (DeclarationFile & { readonly before: string })[] {
   return possiblePlaces(open, entry, !existsSync(savedDeclarationPath(open, entry))).flatMap((place) => {
-    const kept = savedDeclarationPath(open, entry, place)
-    const before = existsSync(kept) ? readStoredFile(kept).toString() : ''
+    const before = readSavedDeclaration(open, entry, place)
     return writtenAt(before, place.keys) === undefined ? [] : { ...place, before }
   })
 }
@@ -187,21 +187,4 @@ function deleteSavedDeclaration(open: OpenHub, declared: DeclaredEntry | undefin
   if (declared === undefined) return
   for (const place of [undefined, ...possiblePlaces(open, declared, declared.override?.isOnlyHere === true)])
     rmSync(savedDeclarationPath(open, declared, place), { force: true })
-}
-
-/**
- * Returns the path at which a removed entry's declaration is backed up. If `place` is an environment's override, the
- * file name includes the environment. The name uses a hash of the id, because an id may contain slashes or be too long.
- */
-function savedDeclarationPath(
-  hub: OpenHub,
-  { project, kind, id }: Pick<Entry, 'project' | 'kind' | 'id'>,
-  place?: DeclarationFile,
-): string {
-  const name = createHash('sha256').update(`${project} ${kind} ${id}`).digest('hex').slice(0, 16)
-  return join(
-    recordsFolder(hub),
-    'removed',
-    place?.environment === undefined ? `${name}.yaml` : `${name}.${place.environment}.yaml`,
-  )
 }

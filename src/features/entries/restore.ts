@@ -1,5 +1,7 @@
 /** Restores an older version of an entry as a new version, and updates the files that define its fields. */
 import { unlessDenied } from '../../core/apply/index.ts'
+import { type ResolvedName, resolveName } from '../../core/entries/env-vars.ts'
+import { envVarName } from '../../hub/env-var-name.ts'
 import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -10,14 +12,16 @@ import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
+import { entryMissingError, inSession, nameOf, type Session, unknownEntryError } from '../../core/entries/find.ts'
 import type { LoginCheck } from '../rotate/index.ts'
+import { relistEnvVar } from './env-var.ts'
 import { hasSavedDeclaration, undelete } from './remove.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
 import { needsDeclaration, undeclaredWarning } from '../../core/entries/summary.ts'
 import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { served } from './serve-added.ts'
 
 export interface EntryRestored extends EntryChanged {
   /**
@@ -35,8 +39,12 @@ export function restoreEntry(
   options: ChangeOptions,
 ): Promise<EntryRestored> {
   return inSession(hub, options, 'change', async (session) => {
-    const entry = await findEntry(session, name)
-    const restored = await restoreVersion(session, entry, version, options)
+    const edits = new FileEdits(session)
+    const named = (await resolveName(session, name)) ?? (await relistEnvVar(session, edits, name))
+    if (named === undefined) throw await unknownEntryError(session, name)
+    const { entry, variable } = named
+    const saved = await restoreVersion(session, { ...named, edits }, version, options)
+    const restored = variable !== undefined && edits.changesDeclarations ? await served(session, saved) : saved
     if (restored.status !== 'saved' || entry.declared?.rotate === undefined) return restored
     const { Journal } = await import('../../core/rotation/journal.ts')
     const { checkRotatedEntries } = await import('../rotate/index.ts')
@@ -53,7 +61,7 @@ export function restoreEntry(
 
 async function restoreVersion(
   session: Session,
-  entry: Entry,
+  { entry, variable, edits }: ResolvedName & { readonly edits: FileEdits },
   version: number,
   options: ChangeOptions,
 ): Promise<EntryChanged> {
@@ -62,7 +70,8 @@ async function restoreVersion(
   if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
   await requireChangeable(session, entry)
   const isDeleted = stateOf(wanted) === 'deleted'
-  if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options)
+  if (isDeleted && version === versionOf(entry))
+    return undelete(session, entry, options, { edits, envVar: variable?.name })
   const content = await readContent(session, entry)
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
     throw entryMissingError(session, entry)
@@ -76,6 +85,16 @@ async function restoreVersion(
   const old = await unlessDenied(() => readSecret(client, mount, entry.path, { version, exactNumbers: true, signal }))
   if (old === 'hidden') throw await denied(session, entry, 'read')
   if (old.kind !== 'found') throw noVersion(session, entry, version)
+  if (variable !== undefined) {
+    const value = fieldsOf(entry, old.data).get(variable.field)
+    if (value === undefined)
+      throw new CommandError('entry-version', `${variable.name} had no value in version ${version}`, {
+        hint: `run \`plenum history ${envVarName(hub.entries, variable)}\` to list its versions`,
+      })
+    const listing = { action: 'restore', edits, notes: [] } as const
+    const change = { entry, content, variable, listing, changes: new Map([[variable.field, value]]) }
+    return changeFields(session, change, { ...options, allowInvalid: true })
+  }
   const changes = differences(content?.fields ?? new Map(), fieldsOf(entry, old.data))
   return changeFields(session, { entry, content, changes, restored: old.data }, options)
 }

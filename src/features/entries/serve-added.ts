@@ -1,12 +1,13 @@
 /**
- * Makes a new entry readable in the OpenBao service. Docker starts that service without Plenum, so no later `plenum up`
- * would create the roles and credential files.
+ * Makes a new entry or environment variable readable in a local Vault. That Vault may be running already, or Docker may
+ * start it, so no later `plenum up` would create the roles and credential files.
  */
 import { existsSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { CommandError, describeFailure, ProblemsError } from '../../base/findings/failure.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { type EntryChanged, isOwnStore } from '../../core/entries/review.ts'
 import type { Change } from '../../core/plan/index.ts'
 import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
@@ -23,9 +24,14 @@ import { warn } from '../../core/runtime/observer.ts'
 /**
  * Applies the roles and policies, but no entry. Writes the credential files, unless that would let a clone's Airflow
  * start without its other values. `session` has the hub from before the entry was added.
- * Returns what could not be done.
  */
-export async function serveAdded(session: Session): Promise<string[]> {
+export async function served(session: Session, changed: EntryChanged): Promise<EntryChanged> {
+  if (changed.status !== 'saved' || !isOwnStore(session)) return changed
+  return { ...changed, unfinished: [...changed.unfinished, ...(await serveAdded(session))] }
+}
+
+/** Returns what could not be done. */
+async function serveAdded(session: Session): Promise<string[]> {
   const finish = `run \`${commandLineFor('up', session)}\` to finish`
   try {
     return (await grantAccess(session)).map((address) => `${address} was not applied: ${finish}`)
@@ -42,18 +48,24 @@ async function grantAccess(session: Session): Promise<string[]> {
   const hasFiles = after.roles
     .flatMap((role) => roleFiles(current, role, undefined) ?? [])
     .every(({ secretId }) => existsSync(secretId))
-  if (hasFiles && hasServiceSettings(current) && isDeepStrictEqual(before.policies, after.policies)) {
+  const isWaiting = target.kind === 'service' && !hasServiceSettings(current)
+  if (hasFiles && !isWaiting && isDeepStrictEqual(before.policies, after.policies)) {
     // A project's folder lists its service secrets.
     await writeReaderCredentials(current, after, session)
     return []
   }
-  const open = reopenHub(session, 'by-project')
+  const open = isWaiting ? reopenHub(session, 'by-project') : current
   const { hub, access, applied, isUnfilled } = await applyInTurn(
     { ...session, ...open },
     {
       async plan() {
-        const wanted = await wantedOf(open, { resolved: resolveIncluded(open), client, observer, signal })
-        const whole = await compareWithVault(wanted.hub, { ...wanted, overwrite: false })
+        const wanted = await wantedOf(open, {
+          resolved: isWaiting ? resolveIncluded(open) : [],
+          client,
+          observer,
+          signal,
+        })
+        const whole = await compareWithVault(wanted.hub, { ...wanted, overwrite: false, partial: !isWaiting })
         const changes = whole.changes.filter((one) => one.action !== 'delete' && !isOfEntry(one))
         return {
           ...wanted,
@@ -66,7 +78,7 @@ async function grantAccess(session: Session): Promise<string[]> {
       publish: async () => undefined,
     },
   )
-  if (isUnfilled && !hasServiceSettings(hub))
+  if (isWaiting && isUnfilled)
     warn(
       observer,
       'Airflow cannot start yet, because other entries have no value on this machine',

@@ -1,19 +1,26 @@
-/** Sets one field of an entry from user input, or removes the field. */
+/** Sets an environment variable or one field of an entry from user input, or removes it. */
 import { CONNECTION_FIELDS, formOf, isJsonObject, isSecretField, parseJsonText } from '../../airflow/index.ts'
+import { usageError } from '../../base/findings/failure.ts'
+import { resolveName } from '../../core/entries/env-vars.ts'
+import { ENV_PREFIX, isEnvVarLike, splitEnvVarName } from '../../hub/env-var-name.ts'
 import { assembleData, flattenData, joinFieldPath, splitFieldPath, URI_FIELD } from '../../hub/index.ts'
 import { readUriText } from '../../hub/connection-text.ts'
 import { parseExactJson, type Sensitive, visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { badValue, changeFields } from '../../core/entries/change-fields.ts'
 import { type Changes, readContent, replacing, UNREAD, type Value, type Values } from '../../core/entries/content.ts'
-import { type Entry, titleOf } from '../../core/entries/entry.ts'
-import { findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
+import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { entryMissingError, inSession, unknownEntryError } from '../../core/entries/find.ts'
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
+import { entriesWithId } from '../../hub/pages.ts'
+import { addEnvVarIn, removeEnvVar } from './env-var.ts'
 import { fieldOfLabel, noField } from './show.ts'
 
 export interface FieldValue {
+  /** The project of an environment variable. */
+  readonly project?: string | undefined
   /**
    * The field to set: `password`, `extra.sslmode`, or a form label such as `Database`. `extra` replaces the whole extra
    * object, and `uri` replaces all the fields that a URI covers. Optional for a variable.
@@ -33,9 +40,25 @@ export interface FieldValue {
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export function setField(hub: OpenHub, name: string, options: ChangeOptions & FieldValue): Promise<EntryChanged> {
-  return inSession(hub, options, 'change', async (session) => {
-    const { value, isJson = false } = options
-    const entry = await findEntry(session, name)
+  const { value, isJson = false, project } = options
+  const isEntry = entriesWithId(hub.hub, name).length > 0
+  // As with `add`, the first value creates the store. A pipeline that has no store has more likely forgotten `-e`.
+  const purpose = !isEntry && isEnvVarLike(name) && !hub.env.get('CI') ? 'add' : 'change'
+  return inSession(hub, options, purpose, async (session) => {
+    const given = project === undefined ? name : `${ENV_PREFIX}${project}/${splitEnvVarName(name).name}`
+    const named = await resolveName(session, given)
+    const isEnvVar = named === undefined ? isEnvVarLike(name) : named.variable !== undefined
+    if ((isEnvVar && options.field !== undefined) || (named === undefined && name.includes('=')))
+      throw usageError(
+        'a value cannot be passed as an argument, where the shell history and other users would see it',
+        'run `plenum set NAME` and type the value, or pipe it to `plenum set NAME --yes`',
+      )
+    if (named === undefined && isEnvVar && value !== null) return addEnvVarIn(session, { name: given, value }, options)
+    if (named === undefined) throw await unknownEntryError(session, given)
+    const { entry, variable } = named
+    if (variable !== undefined && value === null) return removeEnvVar(session, variable, options)
+    if (variable !== undefined && value !== null && !isLive(entry.stored) && variable.entry.external)
+      return addEnvVarIn(session, { name: given, value }, options)
     await requireChangeable(session, entry)
     await requireOneOwner(session, entry)
     const content = await readContent(session, entry)
@@ -44,7 +67,7 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     const fields: Values = content?.fields ?? new Map()
     const known = [...fields.keys(), ...(entry.declared?.fields.keys() ?? [])]
     const type = typeOf(entry, fields)
-    const field = resolveFieldPath(entry, type, options.field, known)
+    const field = variable?.field ?? resolveFieldPath(entry, type, options.field, known)
     const replaced = known.filter((one) => `${one}.`.startsWith(`${field}.`))
     if (value === null) {
       if (replaced.length === 0) throw noField(entry, field, known)
@@ -60,7 +83,8 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
     const isSecret =
       entry.declared?.fields.get(field)?.kind !== 'literal' &&
       (entry.kind !== 'connection' || field.includes('.') || isSecretField(type, [field]))
-    const text = typeof value === 'function' ? await value(`${visible(field)} of ${titleOf(entry)}`, isSecret) : value
+    const question = variable === undefined ? `${visible(field)} of ${titleOf(entry)}` : `value of ${variable.name}`
+    const text = typeof value === 'function' ? await value(question, isSecret) : value
     let changes: Changes = new Map([[field, text]])
     if (entry.kind === 'connection' && field === URI_FIELD)
       changes = replacing(
@@ -72,7 +96,7 @@ export function setField(hub: OpenHub, name: string, options: ChangeOptions & Fi
         [...above, ...replaced],
         extraFields(field, isJson || takesJson(entry, type, field, fields) ? asJson(field, text) : text),
       )
-    return changeFields(session, { entry, content, changes }, options)
+    return changeFields(session, { entry, content, changes, variable }, options)
   })
 }
 

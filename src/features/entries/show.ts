@@ -1,19 +1,24 @@
 /** Shows one entry's fields with secrets masked, or reveals a single value on request. */
 import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/index.ts'
+import { findNamed, noValueError, type ResolvedName } from '../../core/entries/env-vars.ts'
 import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
 import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
+import { type Content, lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
-import { type EntryOptions, findEntry, inSession, entryMissingError } from '../../core/entries/find.ts'
+import { entryMissingError, type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
 import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summary.ts'
 import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
+import { textAtKeys } from '../../vault/listed-variables.ts'
+import { mayHaveField, withEnvVarSummaries } from './env-var-summary.ts'
 
 export interface ShownEntry extends EntrySummary {
+  /** Set if the name was an environment variable's. `fields` and `envVars` are then limited to it. */
+  readonly envVar?: string
   /** The entry's fields. `value` is null if it is masked. */
   readonly fields: readonly { readonly name: string; readonly value: string | null; readonly source: string }[]
 }
@@ -21,9 +26,7 @@ export interface ShownEntry extends EntrySummary {
 /** @throws {CommandError | VaultError} */
 export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Promise<ShownEntry> {
   return inSession(hub, options, 'look', async (session) => {
-    const entry = await findEntry(session, name, 'or-copy')
-    const content = await readContent(session, entry)
-    if (content === undefined) throw entryMissingError(session, entry)
+    const { entry, variable, content } = await readNamed(session, name)
     const type = typeOf(entry, content.fields)
     const fields = [...inFormOrder(content.fields)].map(([field, stored]) => {
       const written = entry.declared?.fields.get(field)
@@ -42,8 +45,21 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
         'run `plenum plan` to see what an apply would change',
       )
     const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
-    return { ...summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), writerOf), fields }
+    const own = summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), writerOf)
+    const summary = withEnvVarSummaries(hub.hub, entry, own, content.fields)
+    if (variable === undefined) return { ...summary, fields }
+    const envVars = summary.envVars?.filter((one) => one.name === variable.name) ?? []
+    return { ...summary, envVar: variable.name, envVars, fields: fields.filter((one) => one.name === variable.field) }
   })
+}
+
+async function readNamed(session: Session, name: string): Promise<ResolvedName & { readonly content: Content }> {
+  const { entry, variable } = await findNamed(session, name, 'or-copy')
+  const content = await readContent(session, entry)
+  if (variable !== undefined && !mayHaveField(content?.fields ?? new Map(), variable.field))
+    throw noValueError(session, variable)
+  if (content === undefined) throw entryMissingError(session, entry)
+  return { entry, variable, content }
 }
 
 /** Compares only a single value that the token can read, and that the declaration spells out. */
@@ -54,7 +70,7 @@ function differsFromFile({ declared }: Entry, values: Values, field: string): bo
 }
 
 /**
- * Returns the value of one field. A value that is not a string is returned as JSON.
+ * Returns the value of one field. A value that is not a string is returned as JSON. An environment variable's field is `value`.
  * @throws {CommandError | VaultError}
  */
 export function revealField(
@@ -66,10 +82,14 @@ export function revealField(
   // Open the session in `change` mode, so that the read goes through the server and appears in the audit log. A
   // read-only session may bypass the embedded server and read a copy of its data.
   return inSession(hub, options, 'change', async (session) => {
-    const entry = await findEntry(session, name, 'or-copy')
-    const content = await readContent(session, entry)
-    if (content === undefined) throw entryMissingError(session, entry)
+    const { entry, variable, content } = await readNamed(session, name)
     if (content.data === undefined) throw await denied(session, entry, 'read')
+    if (variable !== undefined) {
+      if (!['value', variable.name, variable.field].includes(field)) throw noField(entry, field, ['value'])
+      const text = textAtKeys(content.data, splitFieldPath(variable.field))
+      if (text === undefined) throw noValueError(session, variable)
+      return text
+    }
     const stored = new Map(Object.entries(content.data.reveal()))
     const known = [...content.fields.keys()]
     const isExact = known.includes(field) || stored.has(field)

@@ -2,8 +2,9 @@
 import { checkConnectionId, checkVariableKey, providerOf } from '../../airflow/index.ts'
 import { type FingerprintKey, visible } from '../../base/sensitive/index.ts'
 import { unreadablePaths } from '../../core/apply/unreadable.ts'
+import { type NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { differingFields } from '../../core/verify/digest.ts'
-import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, type Kind, titleOf } from '../../core/entries/entry.ts'
 import { entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import { readLoginFacts } from '../../core/reconcile/login-facts.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
@@ -12,12 +13,16 @@ import type { LookupFinding } from '../../core/verify/findings.ts'
 import { deniedHint, explainRefusedLogin, type RefusedLogin, refusedTokenHint } from '../../core/verify/index.ts'
 import { isLoginError, makeLookup, readAsRole } from '../../core/verify/lookup.ts'
 import { valueFindings } from '../../core/verify/values.ts'
+import { isEnvVarLike } from '../../hub/env-var-name.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
+import { setHint } from '../../hub/external.ts'
 import {
   type HubRole,
   isMeantFor,
   lookupFoldersOf,
   type ObjectKind,
   problemsOfData,
+  splitFieldPath,
   type ValueProblem,
 } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
@@ -48,8 +53,10 @@ export interface Trace {
 }
 
 export interface LookupRequest {
-  readonly kind: ObjectKind
+  readonly kind: ObjectKind | 'env'
   readonly id: string
+  /** Set if `kind` is `env`. `entry` then has its value. */
+  readonly variable?: NamedEnvVar | undefined
   readonly entry: Entry | undefined
   /** The existing entry with the most similar id. Set if the requested entry does not exist. */
   readonly near: Entry | undefined
@@ -58,6 +65,8 @@ export interface LookupRequest {
   readonly role: HubRole
   readonly key: FingerprintKey
 }
+
+export const storedKind = ({ kind, entry }: LookupRequest): Kind => (kind === 'env' ? (entry?.kind ?? 'secret') : kind)
 
 /** Closes `reader`. @throws {VaultError} */
 export async function traceLookup(session: Session, reader: RoleReader, asked: LookupRequest): Promise<Trace> {
@@ -79,7 +88,7 @@ export async function traceLookup(session: Session, reader: RoleReader, asked: L
     const why = await explainLogin(session, role, error)
     if (why === undefined) throw error
     const text = `${error.method} ${error.path}: ${error.status ?? ''} ${error.errors.join('; ')} (continuing with your token)`
-    const trace = await traceReads(session, await standInReader(session, role, kind), asked, {
+    const trace = await traceReads(session, await standInReader(session, role, storedKind(asked)), asked, {
       step: 'sign in',
       status: 'failed',
       text,
@@ -110,15 +119,27 @@ async function traceReads(
   login: LookupStep,
 ): Promise<Trace> {
   const { hub, mount } = session
-  const { kind, id, role, entry, key } = asked
-  const before = lookupFoldersOf(hub, role.purpose, kind).map((folder) => `${folder}/${id}`)
-  const path = before.pop() ?? ''
+  const { kind, id, role, entry, key, variable } = asked
+  const before =
+    kind === 'env'
+      ? envVarsOf(hub, role.purpose).flatMap((one) =>
+          one.name === id && one.entry === variable?.entry ? one.path : [],
+        )
+      : lookupFoldersOf(hub, role.purpose, kind).map((folder) => `${folder}/${id}`)
+  const path = before.pop()
+  if (path === undefined)
+    return {
+      steps: [],
+      verdict: fails(`only project ${entry?.project} gets this variable`, undefined),
+      lookup: undefined,
+    }
   const planned = {
     kind,
     id,
     project: entry?.project ?? '',
     request: `${mount}/data/${path}`,
     ...(hub.teams && { role: role.name }),
+    ...(variable && { keys: splitFieldPath(variable.field) }),
   }
   const steps = [login]
   let served: string | undefined
@@ -135,10 +156,10 @@ async function traceReads(
         steps.push({ step: 'ask Vault', status, text: `GET ${mount}/data/${tried}: ${text}` })
       },
       onFound(data) {
-        if (reader.isNamesOnly()) return
+        if (reader.isNamesOnly() || kind === 'env') return
         const problems = entry?.declared
           ? valueFindings(hub, entry.declared, data)
-          : problemsOfData(asked, data, hub.airflow)
+          : problemsOfData({ kind, id }, data, hub.airflow)
         malformed = problems.find(({ severity }) => severity === 'error')
       },
     },
@@ -154,15 +175,15 @@ async function traceReads(
   const end = (verdict: Verdict, ...last: LookupStep[]): Trace => ({
     steps: [...steps, ...last],
     verdict,
-    lookup: isExpected || outcome.kind === 'resolved' ? lookup : undefined,
+    lookup: isExpected || kind === 'env' || outcome.kind === 'resolved' ? lookup : undefined,
   })
-  const step = `make a ${kind}`
+  const step = variable === undefined ? `make a ${kind}` : 'take the field'
   const unusable = (text: string): LookupStep => ({ step: 'use it', status: 'failed', text })
   switch (outcome.kind) {
     case 'resolved': {
       const text = reader.isNamesOnly()
         ? 'field names are valid (values were not checked)'
-        : `valid for provider ${hub.airflow.provider}`
+        : (variable?.field ?? `valid for provider ${hub.airflow.provider}`)
       const parsed = { step, status: 'ok', text } as const
       const isCopy = served !== entry?.path && !reader.isNamesOnly()
       const flaw =
@@ -173,7 +194,8 @@ async function traceReads(
     }
     case 'lost': {
       const text = visible(outcome.reason)
-      const mend = `fix it with \`plenum edit ${nameOf(session, asked)}\``
+      if (kind === 'env') return end(whyAbsent(session, asked), { step, status: 'failed', text })
+      const mend = `fix it with \`plenum edit ${nameOf(session, { kind, id })}\``
       return end(fails(`the entry exists in Vault, but ${text}`, mend), { step, status: 'failed', text })
     }
     case 'failed':
@@ -231,12 +253,18 @@ const READ_STATUSES = {
   hidden: ['unchecked', 'not visible to your token'],
 } as const
 
-function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven }: LookupRequest): Verdict {
+function whyAbsent(session: Session, { kind, id, entry, near, role, isKindGiven, variable }: LookupRequest): Verdict {
+  if (variable !== undefined) return fails(`it has no value in ${session.environment}`, setHint(session.hub, variable))
   if (near?.id === id) return fails(`this id belongs to a ${near.kind}`, `read it as a ${near.kind} in the DAG`)
   if (near !== undefined)
     return fails(
       `${titleOf(near)} has a similar id, but Vault requires an exact match`,
       `use the id ${visible(near.id)} in the DAG`,
+    )
+  if (entry === undefined && !isKindGiven && isEnvVarLike(id))
+    return fails(
+      'the hub has no such environment variable, connection or variable',
+      `run \`plenum set ${id}\` for an environment variable, or \`plenum add variable ${id}\` for Airflow's Variable.get`,
     )
   if (entry === undefined && !isKindGiven)
     return fails(

@@ -3,13 +3,12 @@ import { type CheckResult, VERDICT, workloadsOf } from '../../hub/check-result.t
 import { type Source, subjectOf } from '../../core/probe/answer.ts'
 import type { WorkloadAnswer } from '../../core/probe/combine.ts'
 import { describeCheck } from '../../core/reconcile/report-findings.ts'
-import type { ObjectKind } from '../../hub/index.ts'
-import { FOUND, type LookupStep, type Trace, type Verdict } from './why-trace.ts'
+import { FOUND, type LookupRequest, type LookupStep, type Trace, type Verdict } from './why-trace.ts'
 
 /** Where one of Airflow's workloads got an id from. */
 export interface WorkloadSource {
   readonly workload: string
-  readonly kind: ObjectKind
+  readonly kind: LookupRequest['kind']
   /** `unknown` if the API server or the database could not be asked. */
   readonly source: Source | 'unknown'
   /** The API server, if it answered for the workload. */
@@ -19,7 +18,7 @@ export interface WorkloadSource {
 /** Of several kinds, reports the first that has a value. */
 export function sourcesOf(
   answers: readonly WorkloadAnswer[],
-  kinds: readonly ObjectKind[],
+  kinds: readonly LookupRequest['kind'][],
   id: string,
 ): WorkloadSource[] {
   return answers.flatMap(({ workload, results, databaseError }) => {
@@ -52,7 +51,7 @@ export function stepOf(
     return { step, status: 'unchecked', text: 'gets nothing from Vault; its API server or database could not be asked' }
   if (source === 'none')
     return { step, status: 'failed', text: 'gets nothing from Vault, its environment or its database' }
-  const text = `gets the ${kind} from ${SOURCES[source]}${via === null ? '' : `, through ${via}`}`
+  const text = `gets the ${kind === 'env' ? 'value' : kind} from ${SOURCES[source]}${via === null ? '' : `, through ${via}`}`
   if (source !== 'vault') return { step, status: 'failed', text }
   const states = new Set(checks.filter((one) => workloadsOf(one).includes(step)).map(({ state }) => state))
   if (states.has('problem')) return { step, status: 'failed', text: `${text}, but see the reason above` }

@@ -7,7 +7,8 @@ import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { describeFailure, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
-import { entryNamed, type EntryOptions, inSession, parseName, type Session } from '../../core/entries/find.ts'
+import { resolveName } from '../../core/entries/env-vars.ts'
+import { type EntryOptions, inSession, parseName, type Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { projectReading } from '../../core/entries/team-copies.ts'
 import { runChecks } from '../../core/health/checks.ts'
@@ -17,6 +18,8 @@ import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { checkServing } from '../../core/runtime/with-vault.ts'
 import { type CheckResult, lookupsPass, THIS_MACHINE, VERDICT } from '../../hub/check-result.ts'
+import { findEnvVars } from '../../hub/env-var-name.ts'
+import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import {
   accessOf,
   centralReader,
@@ -30,12 +33,12 @@ import {
 } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { roleReaderFor } from './as-airflow.ts'
-import { fails, type LookupRequest, type LookupStep, traceLookup, type Verdict } from './why-trace.ts'
+import { fails, type LookupRequest, type LookupStep, storedKind, traceLookup, type Verdict } from './why-trace.ts'
 import { hasValue, sourcesOf, verdictHere, verdictOf, type WorkloadSource } from './why-verdict.ts'
 
 export interface ExplainedLookUp extends Verdict {
   readonly ok: boolean
-  readonly kind: ObjectKind
+  readonly kind: LookupRequest['kind']
   readonly id: string
   /** The error that a task gets if Airflow also fails to find the id in its environment variables and database. */
   readonly message: string | null
@@ -91,7 +94,9 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   await checkServing(hub, options.observer)
   const evidence = await inSession(hub, options, 'look', async (session) =>
     examine(session, await requestOf(session, name, options.project), options),
-  ).catch((error: unknown) => evidenceOfError(hub, error, declared ?? 'connection'))
+  ).catch((error: unknown) =>
+    evidenceOfError(hub, error, declared ?? (findEnvVars(hub.hub.entries, name).length > 0 ? 'env' : 'connection')),
+  )
   const { kind, here, steps, workloads } = evidence
   const verdict = verdictOf(here, evidence.checks)
   const checks = [checkOf(here, `${kind}:${id}`), ...evidence.checks]
@@ -101,8 +106,14 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
     kind,
     id,
     ...verdict,
-    message: verdict.outcome === 'not-found' && !workloads.some(hasValue) && !evidence.isFatal ? message : null,
-    steps: here.outcome === 'found' || workloads.length > 0 ? steps : [...steps, ...laterSteps(hub, kind, id)],
+    message:
+      kind !== 'env' && verdict.outcome === 'not-found' && !workloads.some(hasValue) && !evidence.isFatal
+        ? message
+        : null,
+    steps:
+      kind === 'env' || here.outcome === 'found' || workloads.length > 0
+        ? steps
+        : [...steps, ...laterSteps(hub, kind, id)],
     workloads,
     checks,
   }
@@ -111,7 +122,22 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
 async function requestOf(session: Session, name: string, asProject: string | undefined): Promise<LookupRequest> {
   const { hub, target } = session
   const { kind: given, id } = parseName(name)
-  const entry = await entryNamed(session, name, 'or-copy')
+  const { entry, variable } = (await resolveName(session, name, 'or-copy')) ?? {}
+  if (variable !== undefined) {
+    const project = asProject ?? variable.entry.project
+    const purpose = isForAirflow(variable) ? readerOfProject(hub, project) : ({ kind: 'project', project } as const)
+    const role = roleOf(accessOf(hub, target), purpose)
+    return {
+      kind: 'env',
+      id: variable.name,
+      variable,
+      entry,
+      near: undefined,
+      role,
+      isKindGiven: true,
+      key: fingerprintKey(),
+    }
+  }
   const near = entry === undefined ? await nearestTo(session, id) : undefined
   const kind = (given ?? (entry ?? near)?.kind) === 'variable' ? 'variable' : 'connection'
   const project = asProject ?? (entry === undefined ? near?.project : projectReading(hub, entry))
@@ -121,9 +147,20 @@ async function requestOf(session: Session, name: string, asProject: string | und
 
 async function examine(session: Session, asked: LookupRequest, options: LookupOptions): Promise<Evidence> {
   const { kind, id, role, key, entry } = asked
-  const scope = { entry: { kind, id }, project: projectOfRole(role), startedAt: Date.now() }
+  const scope = {
+    entry: { kind: storedKind(asked), id: entry?.id ?? id },
+    project: projectOfRole(role),
+    startedAt: Date.now(),
+  }
+  const isForContainers = containersOf(asked.variable ?? {}).length > 0
   const earlier = await runChecks(session, {
-    checks: ['role-files', 'role-secret-id', 'unfinished', 'revoked-values'],
+    checks: [
+      'role-files',
+      'role-secret-id',
+      'unfinished',
+      'revoked-values',
+      ...(isForContainers ? (['service-env', 'container-state'] as const) : []),
+    ],
     own: ['server', 'login', 'entries', 'values', 'airflow', 'airflow-address'],
     entry: scope.entry,
     roles: [role],
@@ -131,12 +168,14 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   })
   // A borrowed secret ID would hide from the next check that the role has none.
   const mayBorrow = !earlier.some(({ code, state }) => code === 'role-secret-id' && state === 'problem')
-  const reader = await roleReaderFor(session, role, kind, {
+  const reader = await roleReaderFor(session, role, storedKind(asked), {
     mayBorrow,
     isInDoubt: doubtsSecretId(session, role, earlier),
   })
   const trace = await traceLookup(session, reader, asked)
   const { lookup, steps } = trace
+  if (kind === 'env' && (lookup === undefined || role.purpose.kind === 'project'))
+    return { kind, here: verdictHere(trace, false), isFatal: false, steps, workloads: [], checks: earlier }
   const kinds =
     asked.isKindGiven || entry !== undefined ? [kind] : [kind, ...OBJECT_KINDS.filter((one) => one !== kind)]
   // A team's worker may get a shared entry through the API server, which has another role.
@@ -167,7 +206,7 @@ async function examine(session: Session, asked: LookupRequest, options: LookupOp
   }
 }
 
-function evidenceOfError(hub: OpenHub, error: unknown, kind: ObjectKind): Evidence {
+function evidenceOfError(hub: OpenHub, error: unknown, kind: LookupRequest['kind']): Evidence {
   if (!(error instanceof VaultError) || error.code === 'vault-denied' || error.code === 'vault-bad-request') throw error
   const failed = fails(
     "Plenum's request to Vault failed. If the same happens to Airflow, the lookup fails or gets an old value",

@@ -14,6 +14,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import type { ObjectKind } from '../../hub/index.ts'
 import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { EnvFormat } from '../../core/env-files/env-text.ts'
+import { readEnvVarItems, selectEnvVars } from './env-vars.ts'
 import { type ExportFormat, formatItems, type Formatted, type Item, type LeftOut } from './formats.ts'
 import { type Scope, selectEntries, type Selection } from './select.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -40,9 +41,15 @@ export async function exportEntries(hub: OpenHub, options: ExportOptions): Promi
   // Open the session in `change` mode, so that every read appears in the audit log. This mode starts the embedded
   // server if needed. A read-only session would read a copy of the server's data instead.
   return inSession(hub, { observer, signal, isDryRun: options.dryRun }, 'change', async (session) => {
-    const { entries, ...rest } = await selectEntries(session, { kinds: KINDS[format], project, ids })
+    const { variables, otherIds } =
+      format === 'dotenv' ? await selectEnvVars(session, options) : { variables: [], otherIds: ids }
+    const { entries, ...rest } =
+      ids.length > 0 && otherIds.length === 0
+        ? { entries: [], unseenFolders: [], serviceSecrets: 0 }
+        : await selectEntries(session, { kinds: KINDS[format], project, ids: otherIds }, variables)
     const sorted = entries.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1))
     const read = await mapBounded(sorted, session.client.pace, (entry) => readItem(session, entry))
+    read.push(...(await readEnvVarItems(session, variables)))
     const formatted = formatItems(
       read.filter((one) => 'value' in one),
       format,

@@ -12,7 +12,7 @@ import { ENV_LINES, type EnvFormat, fitsFormat } from '../../core/env-files/env-
 
 export type ExportFormat = 'connections' | 'variables' | 'dotenv'
 
-export type EntryIdentity = Pick<Entry, 'kind' | 'id' | 'project'>
+export type EntryIdentity = Pick<Entry, 'id' | 'project'> & { readonly kind: Entry['kind'] | 'env' }
 
 /** A connection or a variable, with its value. */
 export type Item = EntryIdentity & { readonly value: Sensitive<ExportedConnection | string> }
@@ -100,6 +100,7 @@ function unicodeEscape(unit: string): string {
 }
 
 function envName({ kind, id }: EntryIdentity): string {
+  if (kind === 'env') return id
   return kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
 }
 
@@ -115,7 +116,7 @@ function envLine(item: Item, quoting: EnvFormat | undefined): string | Refusal {
   if (!fitsFormat(sensitive(text), quoting ?? 'shell'))
     return {
       reason: 'its value is larger than 64 KiB or contains a character that is not allowed in an environment variable',
-      hint: USE_JSON,
+      hint: item.kind === 'env' ? `\`plenum show ${item.id} --reveal\` prints it` : USE_JSON,
     }
   if (quoting !== undefined) return ENV_LINES[quoting](envName(item), text)
   const quoted = portableQuote(text)

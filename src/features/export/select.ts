@@ -6,10 +6,19 @@ import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { locateInHub } from '../../core/apply/index.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
+import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { findEntry, parseName, type Session } from '../../core/entries/find.ts'
 import { surveyWithCopies } from '../../core/entries/inventory.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { type Hub, objectFolder, type ObjectKind, projectNamed, vaultNameOf } from '../../hub/index.ts'
+import { isEnvSecret } from '../../hub/env-secret.ts'
+import {
+  type DeclaredEntry,
+  type Hub,
+  objectFolder,
+  type ObjectKind,
+  projectNamed,
+  vaultNameOf,
+} from '../../hub/index.ts'
 import { entriesSharedWith } from '../../core/entries/team-copies.ts'
 
 export interface Scope {
@@ -30,8 +39,12 @@ export interface Selection {
   readonly serviceSecrets: number
 }
 
-/** @throws {CommandError | VaultError} */
-export async function selectEntries(session: Session, scope: Scope): Promise<Selection> {
+/** `variables` are exported too. @throws {CommandError | VaultError} */
+export async function selectEntries(
+  session: Session,
+  scope: Scope,
+  variables: readonly NamedEnvVar[],
+): Promise<Selection> {
   const { hub } = session
   const { kinds, project, ids } = scope
   const survey = await surveyWithCopies(session)
@@ -55,13 +68,15 @@ export async function selectEntries(session: Session, scope: Scope): Promise<Sel
     project !== undefined &&
     team === undefined &&
     [...hidden.values()].some((one) => one.kind === kind && one.project === undefined)
+  const isExported = (secret: DeclaredEntry): boolean =>
+    isEnvSecret(secret) && variables.filter(({ entry }) => entry === secret).length === secret.envVars?.length
   return {
     entries: inAirflowFolders(session, wanted),
     unseenFolders: kinds.flatMap((kind) => {
       const folder = objectFolder(hub.vault, kind, team)
       return survey.isListed(folder) && !mayBeOwn(kind) ? [] : folder
     }),
-    serviceSecrets: own.filter(({ kind }) => kind === 'secret').length,
+    serviceSecrets: own.filter(({ kind, declared }) => kind === 'secret' && !(declared && isExported(declared))).length,
   }
 }
 

@@ -16,7 +16,7 @@ export interface ImportOptions extends HubOptions {
   readonly holding: string
   readonly withDefaults?: boolean
   readonly openTeams?: boolean
-  readonly names: 'secrets' | 'variables' | 'none'
+  readonly names: 'secrets' | 'env' | 'variables' | 'none'
   readonly class?: readonly string[]
   readonly spelling: SpellingRules['otherwise']
   readonly prefer?: string

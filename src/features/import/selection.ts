@@ -26,12 +26,14 @@ import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { shown } from '../../core/runtime/open-hub.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import type { SelectOptions } from '../../sources/read/selection.ts'
 import { declaringOptions } from './backend/declare-options.ts'
 import { readBackend } from './backend/read.ts'
 import { dagFiles, lazyDagFiles } from './dags.ts'
 import { openText } from './files.ts'
 import { historyOf } from './history.ts'
 import { type ImportHub, openImportHub } from './import-hub.ts'
+import { listingEnvVars } from './list-env-vars.ts'
 import { otherVault } from './other-vault.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
 import { readLocalSources, type ReadSources } from './sources.ts'
@@ -71,7 +73,17 @@ export async function openImport(
   const hub = openImportHub(options, observer, local.versions)
   const dags = lazyDagFiles(options, local, observer)
   const selection = selectFrom(readings, hub, options, dags)
-  return { ...local, hub, history: new Map(), selection, dags }
+  const unserved = selection.entries.find(
+    ({ id, project, addsFields }) => id === `${project}/${ENV_SECRET}` && !addsFields,
+  )
+  if (source === 'env-file' && unserved !== undefined && hub.current !== undefined && !isAfterImport(options))
+    warn(
+      observer,
+      `Airflow and \`plenum run\` do not get the variables that go to the service secret ${unserved.id}`,
+      'to import them as environment variables instead, pass --names env',
+    )
+  const into = options.names === 'env' ? listingEnvVars(hub, selection.entries) : hub
+  return { ...local, hub: into, history: new Map(), selection, dags }
 }
 
 function withoutFiles(read: Reading): ReadSources {
@@ -115,7 +127,7 @@ function selectFrom(
     [...found.map(({ id }) => id), ...[...asked.values()].flatMap((spellings) => [...spellings.keys()])],
     options.dags === undefined ? [] : dags(),
   )
-  const selection = selectWith(readings, hub, options, { asked, rules })
+  const selection = selectWith(readings, hub, options, { asked, rules, listing: hub.current?.hub.entries })
   if (isAfterImport(options)) requireKnownProjects(hub, selection)
   return selection
 }
@@ -149,6 +161,8 @@ function holdingOf({ current }: ImportHub, options: ImportOptions): string {
   if (current === undefined || given !== 'unassigned') return given
   const { projects, entries } = current.hub
   if (projects.some((project) => project.name === given)) return given
+  const [first, second] = projects
+  if (options.names === 'env' && first !== undefined && second === undefined) return first.name
   const holders = entries.flatMap(({ id, project }) => (id === `${project}/${ENV_SECRET}` ? project : []))
   const only = isAfterImport(options) && holders.length === 1 ? holders[0] : undefined
   return ['shared', declaredName(current.hub)].find((project) => holders.includes(project)) ?? only ?? given
@@ -159,7 +173,7 @@ export function selectWith(
   readings: readonly Reading[],
   hub: ImportHub,
   options: ImportOptions,
-  { asked, rules }: { readonly asked: SpellingRules['asked']; readonly rules: ProjectRules },
+  { asked, rules, listing }: Pick<SpellingRules, 'asked'> & Pick<SelectOptions, 'rules' | 'listing'>,
 ): Selection {
   const { entries = [], projects = [], teams } = hub.current?.hub ?? {}
   const ownFiles = new Set(projects.flatMap(({ name, file }) => (teams === 'apart' && file !== undefined ? name : [])))
@@ -171,6 +185,7 @@ export function selectWith(
     areTeamsApart: teams === 'apart',
     rules,
     names: options.names,
+    listing,
     classes: classesOf(options),
     prefer: preferred(options),
     key: fingerprintKey(),
@@ -224,8 +239,8 @@ function parseRule(text: string): { readonly pattern: string | undefined; readon
   )
 }
 
-function classesOf({ class: given }: ImportOptions): readonly NameClass[] {
-  const classes = given ?? ['secret']
+function classesOf({ class: given, names }: ImportOptions): readonly NameClass[] {
+  const classes = given ?? (names === 'env' ? CLASSES : ['secret'])
   return classes.map((one) => {
     const known = CLASSES.find((name) => name === one)
     if (known !== undefined) return known

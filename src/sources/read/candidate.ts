@@ -11,11 +11,15 @@ import {
   type JsonObject,
   shellQuote,
 } from '../../airflow/index.ts'
+import { isReservedName } from '../../base/text/reserved-variables.ts'
+import { envSecretFor } from '../../hub/env-secret.ts'
 import { isProjectName } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
+import { ENV_NAME } from '../../hub/schema.ts'
 import { type Assigner, type Assignment } from './assign.ts'
 import { isUntouchedDefault } from './default-connections.ts'
 import type { Finding, FoundEntry, Note } from './found.ts'
+import { listedPlace } from './listed-name.ts'
 import { notAValue, notAValueFinding, standInOf } from './not-a-value.ts'
 import { isExact, matches, splitPattern } from './patterns.ts'
 import {
@@ -43,6 +47,8 @@ export interface Candidate {
   readonly targets: readonly [Target, ...Target[]]
   /** The field name, if an environment variable is imported as one field of the entry. */
   readonly field: string | undefined
+  /** Set if `env_vars` lists the imported name, or must list it. */
+  readonly envVar?: 'listed' | 'new'
   /** The entry's data. For a single field, `{"value": "<text>"}`. */
   readonly data: Sensitive<JsonObject>
   readonly found: FoundEntry
@@ -86,9 +92,10 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
     const findings = [notAValueFinding(standIn, found.environmentName ?? found.id, found.origin.where)]
     return { ...skipEntry(found, 'refused', text, hint), findings }
   }
-  const early = found.kind === 'name' ? checkClass(found, options) : undefined
+  const listed = placeListed(found, options)
+  const early = found.kind === 'name' && listed === undefined ? checkClass(found, options) : undefined
   if (early !== undefined) return early
-  const placed = place(found, spellings, options)
+  const placed = listed ?? place(found, spellings, options)
   if (placed.kind === 'left-out') return placed
   const { candidate } = placed
   const declared = candidate.targets.flatMap(({ id }) => options.declared.get(`${candidate.kind}:${id}`) ?? [])
@@ -224,13 +231,41 @@ function placeSecret(found: FoundEntry, { assign }: EvaluateEntryOptions): Entry
   return checked(found, secretFinding(name), { kind: 'secret', targets, field: undefined, data: found.data, found })
 }
 
+function placeListed(
+  found: FoundEntry,
+  { names, listing = [], assign }: EvaluateEntryOptions,
+): EntryEvaluation | undefined {
+  // In a compose file, the same name may be another service's variable.
+  const applies = names === 'env' || (names === 'secrets' && found.origin.source === 'env-file')
+  const at =
+    found.kind === 'name' && applies ? listedPlace(found, listing, assign(found.id, 'name').project) : undefined
+  if (at === undefined) return undefined
+  if ('text' in at) return skipEnvVar(found, at.text, at.hint)
+  const { kind, id, project, field } = at
+  const targets = [{ id, project, because: 'declared', reason: 'listed under env_vars', notes: [] }] as const
+  return {
+    kind: 'candidate',
+    candidate: { kind, targets, field, envVar: 'listed', data: found.data, found },
+    findings: [],
+  }
+}
+
+function skipEnvVar(found: FoundEntry, why: string, hint: string): Refusal {
+  const findings = [findingOf(found, 'warning', 'import-id', `not imported: ${why}`, hint)]
+  return { ...skipEntry(found, 'refused', why, hint), findings }
+}
+
 function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEntryOptions): EntryEvaluation {
   if (options.names === 'variables')
     return checked(found, checkVariableKey(spellings[0].id), entryOf(found, 'variable', spellings, options))
   const home = homeOf(options.assign(found.id, 'name'))
-  const targets = [{ ...home, id: `${home.project}/${ENV_SECRET}`, notes: [] }] as const
+  const isNew = options.names === 'env'
+  if (isNew && (isReservedName(found.id) || !ENV_NAME.test(found.id)))
+    return skipEnvVar(found, 'the name is reserved or invalid', 'set it where the program starts')
+  const secret = isNew ? envSecretFor({ entries: options.listing ?? [] }, home.project, {}) : ENV_SECRET
+  const targets = [{ ...home, id: `${home.project}/${secret}`, notes: [] }] as const
   const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const
-  return { kind: 'candidate', candidate: field, findings: [] }
+  return { kind: 'candidate', candidate: isNew ? { ...field, envVar: 'new' } : field, findings: [] }
 }
 
 function entryOf(

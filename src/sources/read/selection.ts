@@ -7,6 +7,7 @@
  */
 import type { JsonObject } from '../../airflow/index.ts'
 import type { FingerprintKey, Sensitive } from '../../base/sensitive/index.ts'
+import type { DeclaredEntry } from '../../hub/index.ts'
 import type { ProjectRules } from './assign.ts'
 import type { Finding, FoundEntry, Note, Origin, SourceKind } from './found.ts'
 import type { DagSpellings } from './dag-spellings.ts'
@@ -48,9 +49,12 @@ export interface SelectOptions {
   readonly areTeamsApart?: boolean
   readonly rules: ProjectRules
   /**
-   * How to import plain environment variables: as fields of the secret `<project>/env`, as variables, or not at all.
+   * How to import plain environment variables: as fields of the secret `<project>/env`, listed under `env_vars`, as
+   * variables, or not at all.
    */
-  readonly names: 'secrets' | 'variables' | 'none'
+  readonly names: 'secrets' | 'env' | 'variables' | 'none'
+  /** The hub's entries. A name that one of them lists under `env_vars` goes to that entry. */
+  readonly listing?: readonly DeclaredEntry[] | undefined
   /** The classes of environment variables to import. */
   readonly classes: readonly NameClass[]
   /** The source that wins if two sources have different values. */
@@ -93,6 +97,8 @@ export interface ImportedEntry {
   readonly notes: readonly Note[]
   /** Set for a secret whose fields are new, so that earlier changes to its other fields are no conflict. */
   readonly addsFields?: boolean
+  /** The fields to list under `env_vars`. */
+  readonly newEnvVars?: readonly string[]
 }
 
 /**

@@ -8,6 +8,7 @@
  */
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
+import { addEnvVar } from '../env-var.ts'
 import { removeEntry } from '../remove.ts'
 import { renameEntry } from '../rename.ts'
 import { type EntryRestored, restoreEntry } from '../restore.ts'
@@ -27,6 +28,7 @@ import { askSecret, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type {
   AddConnectionFlags,
+  AddEnvFlags,
   AddSecretFlags,
   AddVariableFlags,
   ChangeFlags,
@@ -51,7 +53,13 @@ export function set(options: SetFlags, screen: Screen, name: string, field: stri
   return change(options, screen, (hub, how, memory) => {
     const enter = (question: string, isSecret: boolean) =>
       memory.once(() => enterValue(question, isSecret, screen, how.signal, options.fromFile))
-    return setField(hub, name, { ...how, field, value: options.unset === true ? null : enter, isJson: options.asJson })
+    return setField(hub, name, {
+      ...how,
+      field,
+      project: options.project,
+      value: options.unset === true ? null : enter,
+      isJson: options.asJson,
+    })
   })
 }
 
@@ -67,6 +75,14 @@ export function addVariable(options: AddVariableFlags, screen: Screen, id: strin
     const value = () =>
       memory.once(() => enterValue(`value of variable ${id}`, true, screen, how.signal, options.fromFile))
     return addEntry(hub, { kind: 'variable', id, project: options.project, value }, how)
+  })
+}
+
+export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Promise<number> {
+  const { project, to, asFile, fromFile } = options
+  return change(options, screen, (hub, how, memory) => {
+    const value = (question: string) => memory.once(() => enterValue(question, true, screen, how.signal, fromFile))
+    return addEnvVar(hub, { name, project, to, as: asFile ? 'file' : undefined, value }, how)
   })
 }
 
@@ -201,6 +217,7 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
   screen.say(
     `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; to undo, run ${undo}`}`,
   )
+  for (const text of changed.afterwards ?? []) screen.say(text)
   if (action === 'add' && changed.kind === 'connection')
     screen.say(`Next: run \`plenum test ${shellQuote(changed.id)}\` to test the connection`)
   for (const text of unfinished)

@@ -29,7 +29,7 @@ export const LIST_OPTIONS = {
 export type ListFlags = Flags<typeof LIST_OPTIONS>
 
 export const SHOW_OPTIONS = {
-  '--reveal <field>': "print only this field's value, IN PLAINTEXT",
+  '--reveal [field]': { help: 'print only the value, or this field, IN PLAINTEXT', preset: 'value' },
 } as const
 export type ShowFlags = Flags<typeof SHOW_OPTIONS>
 
@@ -63,6 +63,7 @@ export type ValueFlags = Flags<typeof VALUE_OPTIONS>
 export const SET_OPTIONS = {
   '--from-file <path>': { help: 'read the value from this file', conflicts: ['unset'] },
   '--unset': 'remove the field',
+  '--project <name>': "an environment variable's project, if there are several",
   '--as-json': { help: 'parse the value as JSON (for extra.KEY fields)', conflicts: ['unset'] },
   ...VALUE_OPTIONS,
 } as const
@@ -110,6 +111,13 @@ export const ADD_VARIABLE_OPTIONS = {
   ...VALUE_OPTIONS,
 } as const
 export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
+
+export const ADD_ENV_OPTIONS = {
+  '--as-file': 'give programs the path of a private file that has the value',
+  '--to <service>': { help: 'a compose service that gets it, or `airflow` (default: airflow)', repeat: true },
+  ...ADD_VARIABLE_OPTIONS,
+} as const
+export type AddEnvFlags = Flags<typeof ADD_ENV_OPTIONS>
 
 export const ADD_SECRET_OPTIONS = {
   ...OWNER,

@@ -2,8 +2,10 @@
  * Formats entries, lookups and change reviews as text. Escapes untrusted text so that it is safe to print to a
  * terminal. Pure.
  */
+import { titleOf } from '../../../core/entries/entry.ts'
 import type { EntryReview } from '../../../core/entries/review.ts'
-import type { EntrySummary } from '../../../core/entries/summary.ts'
+import type { EntrySummary, EnvVarSummary } from '../../../core/entries/summary.ts'
+import { isForAirflow, TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import type { ShownEntry } from '../show.ts'
 import type { Paint } from '../../../core/plan/index.ts'
 import { shellQuote } from '../../../airflow/index.ts'
@@ -13,7 +15,11 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
 
-export function listText(entries: readonly EntrySummary[], now: number, paint: Paint): string {
+export function listText(summaries: readonly EntrySummary[], now: number, paint: Paint): string {
+  const entries = summaries.flatMap((entry) => [
+    ...(entry.onlyEnvVars ? [] : [entry]),
+    ...(entry.envVars ?? []).map((one) => ({ ...entry, ...one, kind: 'env', id: one.name, sources: [one.source] })),
+  ])
   const [head = '', ...rows] = table([
     ['PROJECT', 'KIND', 'ID', 'VERSION', 'AGE', 'FROM'],
     ...entries.map((one) => [
@@ -38,6 +44,8 @@ export function listText(entries: readonly EntrySummary[], now: number, paint: P
 /** Formats one entry for `plenum show`. `prefix` is the prefix of the hub's role names. */
 export function entryText(entry: ShownEntry, prefix: string, now: number, paint: Paint): string {
   const { kind, id, project, version, writtenAt, writtenBy, reported, copied, fields, problem } = entry
+  const variable = entry.envVars?.find(({ name }) => name === entry.envVar)
+  if (variable !== undefined) return envVarText(entry, variable, now, paint)
   const by = describeAuthor(prefix, writtenBy, reported)
   const changed = reported && describeFields(reported)
   const written = [
@@ -56,14 +64,29 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
   ].join('\n')
 }
 
+function envVarText(entry: ShownEntry, variable: EnvVarSummary, now: number, paint: Paint): string {
+  const { name, field, isFile, to = [TO_AIRFLOW], version, writtenAt, problem } = variable
+  return [
+    `environment variable ${paint.bold(name)} in project ${entry.project}`,
+    paint.dim(`version ${version}, written ${ageOf(writtenAt, now)} ago`),
+    ...table([
+      ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
+      ['', 'given to', [...to, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],
+      ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
+    ]),
+    ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
+  ].join('\n')
+}
+
 function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>, prefix: string, now: number): string {
   const by = describeAuthor(prefix, writtenBy, reported) || 'unknown'
   return `copied here ${ageOf(at, now)} ago by ${by} via ${describeVia(reported ?? {})}`
 }
 
 /** Describes the change in a phrase such as `change connection warehouse in dev`. */
-export function actionText({ action, kind, id, newId, environment, address }: EntryReview): string {
+export function actionText({ action, kind, id, newId, envVar, environment, address }: EntryReview): string {
   const place = address === undefined ? environment : `${environment} at ${address}`
+  if (envVar !== undefined) return visible(`${action} environment variable ${envVar} in ${place}`)
   return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${place}`)
 }
 
@@ -71,12 +94,15 @@ const SIGNS = { added: '+', changed: '~', removed: '-' }
 
 export function reviewText(review: EntryReview, paint: Paint): string {
   const { follows, fields, files, notes } = review
+  const owner = review.envVar !== undefined && review.kind !== 'secret' ? ` of ${titleOf(review)}` : ''
   return [
-    `${paint.bold(actionText(review))}${follows === 0 ? '' : `, currently at version ${follows}`}`,
-    ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}`, change, place ?? ''])),
+    `${paint.bold(actionText(review))}${follows === 0 || review.envVar !== undefined ? '' : `, currently at version ${follows}`}`,
+    ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}${owner}`, change, place ?? ''])),
     ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
     ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
-    ...((review.action === 'remove' || review.action === 'rename') && review.kind !== 'secret'
+    ...((review.action === 'remove' || review.action === 'rename') &&
+    review.kind !== 'secret' &&
+    review.envVar === undefined
       ? [paint.dim(`  run \`plenum uses ${visible(shellQuote(review.id))}\` to see which DAGs use it`)]
       : []),
   ].join('\n')

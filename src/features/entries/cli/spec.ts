@@ -3,6 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import { defineCommand } from '../../../terminal/command.ts'
 import {
   ADD_CONNECTION_OPTIONS,
+  ADD_ENV_OPTIONS,
   ADD_SECRET_OPTIONS,
   ADD_VARIABLE_OPTIONS,
   CHANGE_OPTIONS,
@@ -16,6 +17,7 @@ import {
 } from './options.ts'
 
 const ID = { '<id>': 'conn_id, variable key or PROJECT/SECRET; use connection:ID or variable:ID if ambiguous' } as const
+const NAME = { '<id>': `an environment variable's name, or a ${ID['<id>']}` } as const
 const VALUE_HINT =
   'values cannot be passed as arguments: omit the value to be prompted for it, or pipe it to standard input'
 const see = () => import('./view-entries.ts')
@@ -41,9 +43,9 @@ export const SHOW_COMMAND = defineCommand({
   name: 'show',
   summary: 'Show an entry, with its secrets masked',
   description: 'Shows the fields of an entry and where each comes from. Secrets are masked.',
-  arguments: ID,
+  arguments: NAME,
   options: SHOW_OPTIONS,
-  examples: ['plenum show warehouse', 'plenum show warehouse --reveal password'],
+  examples: ['plenum show warehouse', 'plenum show warehouse --reveal password', 'plenum show API_KEY --reveal'],
   run: async (options, screen, { id }) => (await see()).show(options, screen, id),
 })
 
@@ -52,7 +54,7 @@ export const WHY_COMMAND = defineCommand({
   summary: 'Explain why Airflow does or does not find an id',
   description:
     "Traces the lookup of an id from this machine, then asks Airflow which source it gets the id from. If the lookup fails, explains why and how to fix it. Exits with status 1 if the entry cannot be read, or if Airflow does not get Vault's value.",
-  arguments: ID,
+  arguments: NAME,
   options: WHY_OPTIONS,
   examples: ['plenum why warehouse', 'plenum why variable:region --project analytics'],
   run: async (options, screen, { id }) => (await import('./why.ts')).why(options, screen, id),
@@ -60,16 +62,17 @@ export const WHY_COMMAND = defineCommand({
 
 export const SET_COMMAND = defineCommand({
   name: 'set',
-  summary: 'Change one field of an entry',
+  summary: 'Set an environment variable, or one field of an entry',
   description:
-    'Changes one field in Vault, and in the file that defines it (plenum.yaml or a file in env_files). Prompts for the value, or reads it from a file or standard input. The value cannot be passed as an argument.',
+    'Changes one field in Vault, and in the file that defines it (plenum.yaml or a file in env_files). A new name in upper case becomes an environment variable. Prompts for the value, or reads it from a file or standard input. The value cannot be passed as an argument.',
   arguments: {
-    ...ID,
+    ...NAME,
     '[field]': 'password, host, extra.KEY, extra, uri, or a form label such as database; omit for a variable',
   },
   excessHint: VALUE_HINT,
   options: SET_OPTIONS,
   examples: [
+    'plenum set API_KEY',
     'plenum set warehouse password',
     'plenum set warehouse password --yes < new-password',
     'plenum set gcp extra.keyfile_dict --from-file key.json',
@@ -112,6 +115,20 @@ export const ADD_COMMAND = defineCommand({
       options: ADD_VARIABLE_OPTIONS,
       examples: ['plenum add variable region --project analytics'],
       run: async (options, screen, { key }) => (await change()).addVariable(options, screen, key),
+    }),
+    defineCommand({
+      name: 'env',
+      summary: 'Add an environment variable',
+      description:
+        'Adds a variable that Airflow, `plenum run` and `plenum exec` get when they start. Prompts for the value, or reads it from a file or standard input.',
+      arguments: { '<name>': 'NAME or PROJECT/NAME' },
+      excessHint: VALUE_HINT,
+      options: ADD_ENV_OPTIONS,
+      examples: [
+        'plenum add env API_KEY',
+        'plenum add env GOOGLE_APPLICATION_CREDENTIALS --as-file --from-file key.json',
+      ],
+      run: async (options, screen, { name }) => (await change()).addEnv(options, screen, name),
     }),
     defineCommand({
       name: 'secret',
@@ -158,7 +175,7 @@ export const HISTORY_COMMAND = defineCommand({
   summary: 'Show who changed what',
   description:
     "Lists the hub's recent changes, or the versions of one entry. Shows who made each change, with which command, and which fields changed. Does not read secret values.",
-  arguments: { '[id]': ID['<id>'] },
+  arguments: { '[id]': NAME['<id>'] },
   options: HISTORY_OPTIONS,
   examples: ['plenum history', 'plenum history warehouse', 'plenum history --since 7d --project analytics -e prod'],
   run: async (options, screen, { id }) => (await import('./history.ts')).history(options, screen, id),
@@ -169,7 +186,7 @@ export const RESTORE_COMMAND = defineCommand({
   summary: 'Restore an older version or a removed entry',
   description:
     "Saves a copy of an older version as the newest version, and updates the files that define the entry's fields. If the entry was removed, undeletes it in Vault and restores its declaration.",
-  arguments: { ...ID, '<version>': { help: 'a version number from `plenum history`', parse: checkVersion } },
+  arguments: { ...NAME, '<version>': { help: 'a version number from `plenum history`', parse: checkVersion } },
   options: CHANGE_OPTIONS,
   examples: ['plenum restore warehouse 3'],
   run: async (options, screen, { id, version }) => (await change()).restore(options, screen, id, version),
@@ -180,7 +197,7 @@ export const REMOVE_COMMAND = defineCommand({
   summary: 'Remove an entry',
   description:
     'Soft-deletes the newest version in Vault and removes the entry from plenum.yaml. Run `plenum restore` to undo both.',
-  arguments: ID,
+  arguments: NAME,
   options: CHANGE_OPTIONS,
   examples: ['plenum remove warehouse'],
   run: async (options, screen, { id }) => (await change()).remove(options, screen, id),

@@ -72,12 +72,13 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
 }
 
 function headline({ kind, id, outcome, message, reason, checks }: ExplainedLookUp, paint: Paint): string {
-  const entry = `${kind} ${visible(id)}`
+  const entry = `${kind === 'env' ? 'environment variable' : kind} ${visible(id)}`
   if (outcome === 'unknown') return paint.warn(`cannot determine whether Airflow can read ${entry} from Vault`)
   if (outcome === 'not-found')
     return paint.bad(message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message))
   if (reason !== null) return paint.bad(`${entry} is in Vault, but Airflow cannot rely on it`)
   const states = new Set(checks.flatMap(({ code, state }) => (code === VERDICT ? state : [])))
+  if (kind === 'env' && states.size === 0) return `${entry} is in Vault, for other programs than Airflow`
   return states.has('ok') && !states.has('not-checked')
     ? paint.good(`Airflow gets ${entry} from Vault`)
     : paint.warn(

@@ -2,7 +2,6 @@
 import { usageError } from '../../../base/findings/failure.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
-import { titleOf } from '../../../core/entries/entry.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
@@ -31,8 +30,12 @@ export async function exportCommand(
     exportEntries(hub, { format, quoting, project, ids, dryRun, observer: screen, signal }),
   )
   const { text, ...report } = result
-  const isOk = reportGaps(result, screen, project !== undefined)
-  const isComplete = isOk && result.unseenFolders.length === 0
+  // Earlier releases exported no environment variables, so only one that was asked for can fail a pipeline.
+  const optional = result.leftOut.filter(({ kind }) => kind === 'env' && ids.length === 0)
+  for (const { id, reason, hint } of optional) screen.warn(`${id} was not exported: ${reason}`, hint)
+  const leftOut = result.leftOut.filter((one) => !optional.includes(one))
+  const isOk = reportGaps({ ...result, leftOut }, screen, project !== undefined)
+  const isComplete = result.leftOut.length === 0 && result.unseenFolders.length === 0
   // Write nothing if every entry failed, so that an empty export cannot replace a good one.
   const isWritten = isOk || result.exported.length > 0
   if (isWritten && dryRun) {
@@ -45,7 +48,7 @@ export async function exportCommand(
     const plaintext = text.reveal()
     screen.verbatim(screen.io.stdout.isTTY === true ? plaintext.split('\n').map(visible).join('\n') : plaintext)
   }
-  screen.say(isWritten ? summary(result, format, out, isOk) : 'Nothing was exported.')
+  screen.say(isWritten ? summary(result, format, out, isOk && optional.length === 0) : 'Nothing was exported.')
   if (isWritten && out !== undefined && format !== 'dotenv' && !/\.json$/i.test(out))
     screen.warn("Airflow's import command requires a file name that ends in .json")
   if (result.serviceSecrets > 0)
@@ -74,7 +77,7 @@ async function checkStdout(options: ExportFlags, { io: { stdout }, json }: Scree
 function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOneProject: boolean): boolean {
   for (const one of leftOut) {
     const owner = one.project === undefined ? '' : ` in project ${one.project}`
-    screen.fail(`${titleOf(one)}${owner} was not exported: ${one.reason}`, one.hint, 'export-incomplete')
+    screen.fail(`${one.kind} ${visible(one.id)}${owner} was not exported: ${one.reason}`, one.hint, 'export-incomplete')
   }
   if (unseenFolders.length === 0) return leftOut.length === 0
   const message = `the export may be incomplete: your token has limited access to ${unseenFolders.join(' and ')}, so entries that exist only in Vault may be missing`
@@ -86,10 +89,12 @@ function reportGaps({ leftOut, unseenFolders }: Export, screen: Screen, isOnePro
 }
 
 function countsOf({ exported }: Export, format: ExportFormat): string {
-  return ['connection', 'variable']
+  const envVars = exported.filter(({ kind }) => kind === 'env').length
+  const entries = ['connection', 'variable']
     .filter((kind) => format === 'dotenv' || format === `${kind}s`)
     .map((kind) => plural(exported.filter((one) => one.kind === kind).length, kind))
     .join(' and ')
+  return envVars === 0 ? entries : `${plural(envVars, 'environment variable')}, ${entries}`
 }
 
 function summary(result: Export, format: ExportFormat, out: string | undefined, isOk: boolean): string {

@@ -23,12 +23,12 @@ const SELECTION = withAll(
     '--with-defaults': "also import Airflow's unmodified default connections",
     '--open-teams': "do not warn when the import makes a team's entries readable by all teams",
     '--names <how>': {
-      help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*',
-      choices: ['secrets', 'variables', 'none'],
+      help: 'how to import environment variables other than AIRFLOW_CONN_* and AIRFLOW_VAR_*; with env, Airflow gets them',
+      choices: ['secrets', 'env', 'variables', 'none'],
       default: 'secrets',
     },
     '--class <class>': {
-      help: 'class of environment variables to import: secret (default), configuration or unknown',
+      help: 'class of environment variables to import: secret, configuration or unknown (default: secret, or all with --names env)',
       repeat: true,
     },
     '--spelling <case>': {

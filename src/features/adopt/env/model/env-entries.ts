@@ -1,6 +1,7 @@
 /** Chooses the entry and field for each secret that moves out of Airflow's environment. Pure. */
 import { groupBy } from '../../../../base/collections/groups.ts'
 import { type Json, type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
+import { envSecretFor } from '../../../../hub/env-secret.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
 import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
 import type { Store } from '../../../../sources/clean-up/index.ts'
@@ -33,10 +34,6 @@ export interface Placing {
   /** Checks whether the variable is built from another one, or the other way round. */
   readonly areLinked: (a: string, b: string) => boolean
 }
-
-const ENV_SECRET = 'airflow_env'
-/** For the secrets that Airflow does not get. */
-const CONTAINER_SECRET = 'container_env'
 
 /** Returns where plenum.yaml says that the variable or option has its value, for all who get it today. */
 export function listedField(hub: Hub, move: EnvMove): Field | undefined {
@@ -145,15 +142,14 @@ function newField(
 ): Field {
   const { name, option } = move
   const project = option === undefined ? projectOf(move) : holding
-  const stem = `${project}/${option?.replace(/.*\./, '') ?? (isForAirflow(move) ? ENV_SECRET : CONTAINER_SECRET)}`
-  const fits = (one: DeclaredEntry): boolean =>
-    one.external && one.envVars !== undefined && variablesOf(hub, one).some(isForAirflow) === isForAirflow(move)
+  if (option === undefined)
+    return { kind: 'secret', id: `${project}/${envSecretFor(hub, project, move)}`, project, field: name }
+  const stem = `${project}/${option.replace(/.*\./, '')}`
   const isTaken = (id: string): boolean =>
-    hub.entries.some((one) => one.id === id && (option !== undefined || !fits(one))) ||
-    (option !== undefined && known.some(({ at }) => at.id === id))
+    hub.entries.some((one) => one.id === id) || known.some(({ at }) => at.id === id)
   let id = stem
   for (let count = 2; isTaken(id); count += 1) id = `${stem}_${count}`
-  return { kind: 'secret', id, project, field: option === undefined ? name : 'value' }
+  return { kind: 'secret', id, project, field: 'value' }
 }
 
 /** Returns the item for `env_vars` in plenum.yaml. */

@@ -1,0 +1,47 @@
+/** Describes each environment variable of an entry by itself, from the entry's metadata. Pure. */
+import type { Values } from '../../core/entries/content.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { type EntrySummary, sourceOf } from '../../core/entries/summary.ts'
+import { authorshipOf, firstWrite, writerOf } from '../../core/entries/writers.ts'
+import { isEnvSecret } from '../../hub/env-secret.ts'
+import { type Hub, splitFieldPath } from '../../hub/index.ts'
+import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
+
+/** `fields` is undefined if the names of the entry's fields are unknown. */
+export function withEnvVarSummaries(
+  hub: Hub,
+  entry: Entry,
+  summary: EntrySummary,
+  fields: Values | undefined,
+): EntrySummary {
+  const { declared, stored } = entry
+  if (declared?.envVars === undefined) return summary
+  const envVars = declared.envVars.map((one) => {
+    const isMissing = !isLive(stored) || (fields !== undefined && !mayHaveField(fields, one.field))
+    const last = isMissing ? undefined : versionsOfField(stored, one.field).at(-1)
+    return {
+      ...one,
+      source: isEnvSecret(declared) ? sourceOf(hub, entry, one.field) : `${one.field} of ${entry.id}`,
+      version: last?.version ?? null,
+      writtenAt: stored && last ? authorshipOf(stored, last, writerOf).writtenAt : null,
+      problem: isMissing ? 'no value' : summary.problem,
+    }
+  })
+  return { ...summary, envVars, ...(isEnvSecret(declared) && { onlyEnvVars: true }) }
+}
+
+/** A field may be an object, or a part of a JSON text. */
+export function mayHaveField(fields: Values, field: string): boolean {
+  return [...fields.keys()].some((one) => `${one}.`.startsWith(`${field}.`) || field.startsWith(`${one}.`))
+}
+
+/** Returns the versions that may have changed the field, oldest first. The oldest one stands for those that Vault dropped. */
+export function versionsOfField(stored: SecretVersions | undefined, field: string): SecretVersion[] {
+  if (stored === undefined) return []
+  const path = `${splitFieldPath(field).join('.')}.`
+  return stored.versions.filter((one, index) => {
+    const { fields, moreFields } = firstWrite(stored, one).trace.record ?? {}
+    const isUnknown = fields === undefined || moreFields !== undefined || (index === 0 && one.version > 1)
+    return isUnknown || fields.some((name) => path.startsWith(`${name}.`))
+  })
+}

@@ -1,0 +1,27 @@
+/** Decides where an imported environment variable goes if plenum.yaml lists it under `env_vars`. Pure. */
+import { findEnvVars } from '../../hub/env-var-name.ts'
+import { setHint } from '../../hub/external.ts'
+import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
+import type { FoundEntry } from './found.ts'
+
+export type ListedPlace =
+  | (Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & { readonly field: string | undefined })
+  | { readonly text: string; readonly hint: string }
+
+/** `project` decides between projects that list the same name. Returns undefined for a name that is not listed. */
+export function listedPlace(
+  found: FoundEntry,
+  entries: readonly DeclaredEntry[],
+  project: string,
+): ListedPlace | undefined {
+  const all = findEnvVars(entries, found.id)
+  if (all.length === 0) return undefined
+  const variable = all.length === 1 ? all[0] : all.find(({ entry }) => entry.project === project)
+  if (variable === undefined) return { text: 'several projects list this variable', hint: 'choose one with --project' }
+  const { entry, field, isFile } = variable
+  const hint = setHint({ entries }, variable)
+  if (found.data.reveal()['value'] === '') return { text: 'the line has no value', hint }
+  if (isFile) return { text: 'Vault keeps the content of this file, not its path', hint }
+  if (entry.kind === 'connection') return { text: `this is only the ${field} of connection ${entry.id}`, hint }
+  return { ...entry, field: entry.kind === 'secret' ? splitFieldPath(field).join('.') : undefined }
+}
