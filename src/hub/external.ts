@@ -47,11 +47,14 @@ export function addHint(entry: DeclaredEntry): string | undefined {
   ].join('\n')
 }
 
-/** Returns the environment that a hint should suggest copying from, preferring `dev`. A local Vault gets none. */
+/**
+ * Returns the environment that a hint should suggest copying from, preferring `dev`. No other is ever suggested
+ * for `dev` or for a local Vault, because it may be production.
+ */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
-  if (environments.get(environment)?.kind !== 'remote') return undefined
   const others = [...environments.keys()].filter((name) => name !== environment)
-  return others.includes('dev') ? 'dev' : others[0]
+  if (others.includes('dev')) return 'dev'
+  return environment !== 'dev' && environments.get(environment)?.kind === 'remote' ? others[0] : undefined
 }
 
 export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {

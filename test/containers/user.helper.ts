@@ -15,7 +15,7 @@ const uid = isRoot ? 1500 : process.getuid()
 
 /** Waits for the end of its input, so it also cleans up when the tests are interrupted or killed. */
 const GUARD = 'cat; exec "$@"'
-const CLEAN_UP = `docker compose down -v -t 0 >down.log 2>&1 || failed=1
+const CLEAN_UP = `docker compose down -v -t 0 >down.log 2>&1 || grep -q "no configuration file" down.log || failed=1
 [ ! -f plenum.yaml ] || plenum down >>down.log 2>&1 || failed=1
 [ -z "$failed" ] && rm -rf "$0"`
 

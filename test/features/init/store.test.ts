@@ -186,6 +186,7 @@ it('init moves all stores after `store` is added, and removing it does not creat
   expect(fs.readdirSync(place.run).sort()).toEqual([
     '.gitignore',
     'airflow.env',
+    'airflow.staging.env',
     'credentials',
     'destinations.prod.json',
   ])

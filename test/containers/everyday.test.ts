@@ -1,0 +1,97 @@
+/** The same commands give the same results for everything that has a name, on each kind of local Vault. */
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { NO_COMPOSE } from './engine.helper.ts'
+import { type User, userWith } from './user.helper.ts'
+
+const DAG = `mkdir dags; echo 'from airflow.sdk import DAG' >dags/empty.py; echo 'apache-airflow==3.3.*' >requirements.txt`
+const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    command: scheduler\\n' >compose.yaml`
+
+const VAULTS = [
+  { vault: 'embedded, from init', create: 'plenum init', kind: 'embedded' },
+  {
+    vault: 'embedded, from adopt',
+    create: `echo AIRFLOW_VAR_OLD_TOKEN=made-up-7Hq2LmZp94 >.env; plenum adopt --yes --skip proof --skip database`,
+    kind: 'embedded',
+  },
+  { vault: 'the service', create: `${COMPOSE}; plenum init --yes`, kind: 'service' },
+]
+
+const ITEMS = [
+  {
+    add: 'add connection stock --type postgres --host db --login app --password-stdin',
+    name: 'stock',
+    field: 'password',
+    serve: 'export dotenv stock',
+  },
+  { add: 'add variable till_token', name: 'till_token', serve: 'export dotenv till_token' },
+  { add: 'add secret card --field key', field: 'key', serve: 'exec -- printenv CARD_KEY' },
+  { add: 'add env MAIL_KEY', name: 'MAIL_KEY', serve: 'exec -- printenv MAIL_KEY' },
+  { add: 'set TILL_KEY', name: 'TILL_KEY', serve: 'run -- printenv TILL_KEY' },
+]
+
+beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
+
+describe.each(VAULTS)('$vault', ({ create, kind }) => {
+  let user: User
+
+  /** A healthy set-up gives no warning, and no message has a value. */
+  async function plenum(line: string, input = '') {
+    const { stdout, stderr } = await user.run(`echo ${input} | plenum ${line}`)
+    expect(stderr, line).not.toMatch(/warning|^ *!|planted/m)
+    return stdout
+  }
+  const json = async (line: string) => JSON.parse(await plenum(`${line} --json`))
+
+  beforeAll(async () => {
+    if (NO_COMPOSE !== undefined) return
+    const empty = mkdtempSync(join(tmpdir(), 'plenum-empty-'))
+    user = userWith(empty, `plenum-test-${randomBytes(4).toString('hex')}`)
+    rmSync(empty, { recursive: true })
+    await user.run(`git init -q; echo .env >.gitignore; ${DAG}; ${create}; grep 'vault: ${kind}' plenum.yaml`)
+  })
+
+  afterAll(() => user?.remove())
+
+  it.each(ITEMS)('$add', async ({ add, field = '', serve, ...item }) => {
+    await plenum('down')
+    const { id, version } = JSON.parse(await plenum(`${add} --yes --json`, 'planted-one'))
+    const name = item.name ?? id
+    expect(await plenum(serve)).toContain('planted-one')
+
+    await plenum(`set ${name} ${field} --yes`, 'planted-two')
+    await plenum('down')
+    expect(await plenum(serve)).toContain('planted-two')
+    expect(await plenum(`show ${name} --reveal ${field}`)).toBe('planted-two\n')
+    for (const line of ['list', `show ${name}`, ...(name.includes('/') ? [] : [`why ${name}`])]) {
+      const text = await plenum(line)
+      expect([line, text.includes(name), text.includes('planted')]).toEqual([line, true, false])
+    }
+    expect((await json(`history ${name}`)).versions.map((one) => one.version)).toEqual([version + 1, version])
+
+    await plenum(`restore ${name} ${version} --yes`)
+    const { undo } = await json(`remove ${name} --yes`)
+    expect(await plenum('list')).not.toContain(name)
+    await expect(user.run(`plenum ${serve}`)).rejects.toMatchObject({ stdout: '' })
+    await user.run(`${undo} --yes`)
+    expect(await plenum(serve)).toContain('planted-one')
+
+    const status = await plenum('status')
+    expect(status).toContain('no problems')
+    expect(status.trimEnd().split('\n').length).toBeLessThanOrEqual(3)
+  })
+
+  it("fills a teammate's clone from an export", async () => {
+    const { stdout } = await user.run(`
+      plenum export dotenv --out ~/values.env; echo CARD_KEY=planted-card >>~/values.env; plenum down
+      git add -A; git -c user.name=test -c user.email=test@example.com commit -qm hub
+      git clone -q . "$PWD-clone"; cd "$PWD-clone"
+      export XDG_DATA_HOME=~/other/data XDG_CONFIG_HOME=~/other/config
+      trap 'plenum down; [ ! -f compose.yaml ] || docker compose down -v' EXIT
+      plenum up --from ~/values.env; plenum exec -- printenv TILL_KEY CARD_KEY; plenum status; git diff --exit-code`)
+    expect(stdout).toMatch(/^planted-one\nplanted-card\n.*no problems/)
+  })
+})

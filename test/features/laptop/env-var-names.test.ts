@@ -1,0 +1,127 @@
+/** Environment variables by name, where the name alone does not say which value is meant. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const LISTED = `
+  shop:
+    connections:
+      stock: { external: true }
+    variables:
+      region: { external: true }
+    secrets:
+      airflow_env: { external: true }
+    env_vars:
+      TILL_KEY: { secret: airflow_env }
+      MAIL_KEY: { secret: airflow_env }
+      KEY_FILE: { secret: airflow_env, as: file }
+      DBT_PASSWORD: { connection: stock, field: password }
+      SHOP_REGION: { variable: region }`
+
+function hubWith(projects: string, settings = '') {
+  const place = newPlace()
+  const file = join(place.hub, 'plenum.yaml')
+  writeFileSync(file, `version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8"${settings} }\nprojects:${projects}\n`)
+  const run = async (line: string, input = '', status = 0) => {
+    const ran = await plenum(place, line.split(' '), { input, env: { CI: '' } })
+    expect(ran.status, ran.stdout + ran.stderr).toBe(status)
+    expect(ran.stderr).not.toContain('planted')
+    return ran.stdout + ran.stderr
+  }
+  return {
+    run,
+    yaml: () => readFileSync(file, 'utf8'),
+    value: async (name: string) => (await run(`show ${name} --reveal`)).trim(),
+    dotenv: (text: string) => writeFileSync(join(place.hub, '.env'), text),
+  }
+}
+
+it('fills a clone name by name without editing plenum.yaml, and says which names have no value', async () => {
+  const { run, yaml } = hubWith(LISTED)
+  const before = yaml()
+  await run('set TILL_KEY --yes', 'planted')
+  for (const command of ['show', 'why', 'history', 'export dotenv'])
+    expect(await run(`${command} MAIL_KEY`, '', 1)).toContain('`plenum set MAIL_KEY`')
+  expect(await run('list --problems _KEY')).toMatch(/^PROJECT.*\nshop +env +MAIL_KEY .*no value\n$/)
+  await run('set MAIL_KEY --yes', 'planted')
+  expect(await run('add env MAIL_KEY --yes', 'planted-other', 1)).toContain('already exists')
+  expect(yaml()).toBe(before)
+})
+
+it('restores one variable without taking the others back', async () => {
+  const { run, value } = hubWith(LISTED)
+  for (const text of ['old', 'new']) for (const name of ['TILL_KEY', 'MAIL_KEY']) await run(`set ${name} --yes`, text)
+  await run('restore TILL_KEY 2 --yes')
+  expect([await value('TILL_KEY'), await value('MAIL_KEY')]).toEqual(['old', 'new'])
+  expect(await run('restore MAIL_KEY 1 --yes', '', 1)).toContain('had no value in version 1')
+})
+
+it("changes a connection's field by its variable, and keeps the field when the variable goes", async () => {
+  const { run, yaml } = hubWith(LISTED)
+  expect(await run('set DBT_PASSWORD --yes', 'planted', 1)).toContain('plenum add connection stock')
+  await run('add connection stock --yes', 'postgres://app:first@db/stock')
+  expect(await run('set DBT_PASSWORD --yes', 'second')).toContain('password of connection stock')
+  await run('remove DBT_PASSWORD --yes')
+  expect([yaml().includes('DBT_PASSWORD'), await run('show stock --reveal password')]).toEqual([false, 'second\n'])
+  await run('restore DBT_PASSWORD 2 --yes')
+  expect(yaml()).toContain('DBT_PASSWORD: { connection: stock, field: password }')
+})
+
+it.each([
+  ['set NEW_KEY=planted', 2, 'cannot be passed as an argument'],
+  ['set NEW_KEY planted', 2, 'cannot be passed as an argument'],
+  ['add env NEW_KEY=planted', 2, 'invalid name'],
+  ['set LD_PRELOAD', 1, 'reserved'],
+  ['set AIRFLOW_CONN_STOCK', 2, '`plenum set stock uri`'],
+  ['set regoin', 1, 'did you mean region?'],
+  ['set NEW_KEY --dry-run', 0, 'nothing was changed'],
+])('`%s` changes nothing', async (line, status, message) => {
+  const { run, yaml } = hubWith(LISTED)
+  await run('set TILL_KEY --yes', 'planted')
+  const before = yaml()
+  expect(await run(`${line} --yes`, 'planted', status)).toContain(message)
+  expect(yaml()).toBe(before)
+})
+
+it("keeps an entry's ID for the entry", async () => {
+  const { run, value } = hubWith(LISTED)
+  await run('set TILL_KEY --yes', 'of-env')
+  await run('add variable TILL_KEY --yes', 'first')
+  expect(await run('set TILL_KEY --yes', 'of-variable')).toContain('env:TILL_KEY')
+  expect([await value('env:TILL_KEY'), await value('variable:TILL_KEY')]).toEqual(['of-env', 'of-variable'])
+})
+
+it("asks for the project, and keeps another container's variable from Airflow", async () => {
+  const { run, yaml, value } = hubWith(`${LISTED}\n  mail: { connections: {} }`, ', compose: true')
+  expect(await run('set NEW_KEY --yes', 'planted', 2)).toContain('--project')
+  await run('set NEW_KEY --project mail --yes', 'for-airflow')
+  await run('add env mail/MAIL_KEY --to sender --yes', 'for-sender')
+  expect(yaml()).toMatch(/MAIL_KEY: \{ secret: container_env/)
+  expect(await run('show MAIL_KEY', '', 2)).toContain('shop/MAIL_KEY or mail/MAIL_KEY')
+  expect(await value('mail/MAIL_KEY')).toBe('for-sender')
+  const exported = await run('export dotenv --project mail')
+  expect([exported.includes("NEW_KEY='for-airflow'"), exported.includes('for-sender')]).toEqual([true, false])
+})
+
+it('imports listed names to where they are served from, and names those that it cannot', async () => {
+  const { run, value, dotenv, yaml } = hubWith(LISTED)
+  const before = yaml()
+  await run('set MAIL_KEY --yes', 'kept')
+  dotenv('TILL_KEY=till\nMAIL_KEY=\nSHOP_REGION=north\nKEY_FILE=/keys/key.json\nDBT_PASSWORD=planted\n')
+  const said = await run('import env-file .env --yes --port 0')
+  for (const name of ['MAIL_KEY', 'KEY_FILE', 'DBT_PASSWORD']) expect(said).toContain(`\`plenum set ${name}`)
+  expect([await value('TILL_KEY'), await value('MAIL_KEY'), await value('region')]).toEqual(['till', 'kept', 'north'])
+  expect(yaml()).toBe(before)
+})
+
+it('gives Airflow a new name from a file only with --names env', async () => {
+  const { run, value, dotenv, yaml } = hubWith('\n  shop: { connections: {} }')
+  dotenv('TILL_TOKEN=till-4711\nZONE=north\nPYTHONPATH=/code\n')
+  expect(await run('import env-file .env --dry-run')).toContain('pass --names env')
+  await run('import env-file .env --names env --yes --port 0')
+  expect([await value('TILL_TOKEN'), await value('ZONE')]).toEqual(['till-4711', 'north'])
+  expect(yaml()).not.toMatch(/PYTHONPATH|unassigned/)
+})
