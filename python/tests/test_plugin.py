@@ -55,6 +55,36 @@ def test_a_test_gives_values(plenum_hub: Hub) -> None:
         plenum_hub.set_connection("new", "localhost")
 
 
+@pytest.mark.plenum(env={"KEY_FILE": "{}"})
+def test_environment_variables_follow_their_entries(plenum_hub: Hub, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert os.environ["DBT_ROLE"] == "placeholder-added-extra.role"
+    file = Path(os.environ["KEY_FILE"])
+    assert (file.suffix, file.read_text()) == (".json", "{}")
+    monkeypatch.setenv("API_TOKEN", "own")
+    plenum_hub.set_env("DBT_PASSWORD", "new")
+    orders = read(plenum_hub, "airflow/connections/orders")
+    assert (os.environ["DBT_PASSWORD"], orders["password"], orders["host"]) == ("new", "new", "orders.example.com")
+    plenum_hub.set_connection("orders", "postgres://db")
+    assert [os.environ.get(name) for name in ("DBT_PASSWORD", "EXEC_ONLY", "API_TOKEN")] == [None, None, "own"]
+    with pytest.raises(PlenumError, match="gets no API_TOKN"):
+        plenum_hub.set_env("API_TOKN", "x")
+
+
+def test_environment_variables_at_import(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
+    shutil.copy(HUB, pytester.path)
+    monkeypatch.setenv("DBT_PASSWORD", "developer")
+    pytester.makeini("[pytest]\nplenum_always = true\nplenum_values = values.json")
+    pytester.makefile(".json", values='{"env_vars": {"API_TOKEN": "given"}}')
+    pytester.makepyfile("""
+        import os
+        assert (os.environ["API_TOKEN"], os.environ["DBT_PASSWORD"]) == ("given", "placeholder-ORDERS_PASSWORD")
+        def test_set(plenum_hub): plenum_hub.set_env("API_TOKEN", "other")
+        def test_after(): assert os.environ["API_TOKEN"] == "given" and os.path.isfile(os.environ["KEY_FILE"])
+    """)
+    pytester.runpytest().assert_outcomes(passed=2)
+    assert (os.environ["DBT_PASSWORD"], os.environ.get("API_TOKEN")) == ("developer", None)
+
+
 def test_outages_clock_and_audit_log(plenum_hub: Hub) -> None:
     token = plenum_hub.env("project-shop")["VAULT_TOKEN"]
     with plenum_hub.outage(502):

@@ -20,11 +20,13 @@ const CALL = z.discriminatedUnion('call', [
   }),
   z.object({ call: z.literal('stop') }),
   z.object({ call: z.literal('env'), argument: z.string().nullish() }),
+  z.object({ call: z.literal('envVars'), argument: z.string() }),
   z.object({
     call: z.literal('put'),
     argument: z.strictObject({
       connections: z.record(z.string(), z.union([z.string(), FIELDS])).optional(),
       variables: FIELDS.optional(),
+      env_vars: TEXTS.optional(),
       kv: z.record(z.string(), FIELDS).optional(),
     }),
   }),
@@ -82,6 +84,8 @@ export class Calls {
     switch (request.call) {
       case 'env':
         return server.env(request.argument ?? undefined)
+      case 'envVars':
+        return server.envVars(request.argument)
       case 'put':
         return server.put(request.argument)
       case 'advance':

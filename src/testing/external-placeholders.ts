@@ -20,7 +20,15 @@ const OMITTED: ReadonlyMap<string, readonly string[]> = new Map([
   ['vault', ['auth_type']],
 ])
 
-export function externalPlaceholders({ kind, id, shape }: DeclaredEntry): Map<string, Sensitive<Json>> {
+export function externalPlaceholders(entry: DeclaredEntry): Map<string, Sensitive<Json>> {
+  const values = recordedPlaceholders(entry)
+  for (const { field } of entry.envVars ?? [])
+    if (!values.has(field) && !OMITTED.get(entry.shape?.type ?? '')?.includes(field.replace('extra.', '')))
+      values.set(field, placeholder(entry.kind, entry.id, field))
+  return values
+}
+
+function recordedPlaceholders({ kind, id, shape }: DeclaredEntry): Map<string, Sensitive<Json>> {
   if (shape === undefined) return new Map(WITHOUT_SHAPE[kind].map((name) => [name, placeholder(kind, id, name)]))
   const { type, fields } = shape
   const values = new Map<string, Sensitive<Json>>()

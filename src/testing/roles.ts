@@ -24,6 +24,7 @@ import {
   type VaultClient,
   type VaultClientOptions,
 } from '../vault/index.ts'
+import { readEnvVars, type TestEnvVars } from './env-vars.ts'
 import { TestServerError } from './errors.ts'
 import { CONFIG_PATH } from './secrets.ts'
 
@@ -101,6 +102,10 @@ export class Roles {
     const { roleId, secretId } = credentials
     const { token } = await loginAppRole(local, { mount: access.authMount, roleId: sensitive(roleId), secretId })
     return { VAULT_ADDR: address, VAULT_TOKEN: token.reveal() }
+  }
+
+  envVars(name: string): Promise<TestEnvVars> {
+    return readEnvVars(this.#options.local, this.#options.hub, this.#role(name).purpose)
   }
 
   #airflowEnv(reader: RolePurpose, { roleId, secretId }: TestCredentials): Record<string, string> {

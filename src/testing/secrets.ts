@@ -113,6 +113,6 @@ function revealValue(written: Written): Json {
   return typeof written === 'object' && written !== null ? revealRecord(written as TestSecretRecord) : written
 }
 
-function invalidSecret(name: string, why: string): TestServerError {
+export function invalidSecret(name: string, why: string): TestServerError {
   return new TestServerError('testing-secrets', `${JSON.stringify(name)}: ${why}`)
 }

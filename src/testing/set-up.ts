@@ -5,6 +5,7 @@
 import { accessOf } from '../hub/index.ts'
 import { enableSecretsEngine, type VaultClient } from '../vault/index.ts'
 import { type VerifyReport, verifyHub } from '../core/verify/index.ts'
+import { putEnvVars } from './env-vars.ts'
 import { emptyHub, type HubSource, type HubValues, readHub, resolveHub } from './hub-source.ts'
 import { Roles, type RolesOptions } from './roles.ts'
 import { seedsOf, type TestSecrets } from './secrets.ts'
@@ -19,7 +20,7 @@ export interface HubFixtureOptions extends HubValues {
 
 export interface HubFixture {
   rolesAt(place: Pick<RolesOptions, 'open' | 'address' | 'now'>): Roles
-  put(secrets: Omit<TestSecrets, 'configs'>): Promise<void>
+  put(secrets: Omit<TestSecrets, 'configs'> & { readonly env_vars?: Record<string, string> | undefined }): Promise<void>
   verify(roles: Roles): Promise<VerifyReport>
 }
 
@@ -36,7 +37,10 @@ export async function setUpServer(local: VaultClient, options: HubFixtureOptions
   if (hasConfigs) await allowConfigs(local, hub, access)
   return {
     rolesAt: (place) => new Roles({ ...place, hub, access, local, hasConfigs }),
-    put: (more) => putSecrets(local, hub, seedsOf(more, hub)),
+    async put(more) {
+      await putSecrets(local, hub, seedsOf(more, hub))
+      await putEnvVars(local, hub, more.env_vars ?? {})
+    },
     async verify(roles) {
       const clients = await Promise.all(roles.all.map(async ({ name }) => [name, await roles.clientFor(name)] as const))
       const byRole = new Map(clients)

@@ -6,6 +6,7 @@ import type { VerifyReport } from '../core/verify/index.ts'
 import { type AuditEntry, type AuditFilter, AuditRecord } from './audit-record.ts'
 import { createClock, type TestClock } from './clock.ts'
 import type { HubFixture, HubFixtureOptions } from './set-up.ts'
+import type { TestEnvVars } from './env-vars.ts'
 import { TestServerError } from './errors.ts'
 import { createFailures, type Failure, type FailureOptions } from './failures.ts'
 import type { Patience, TestCredentials } from './roles.ts'
@@ -70,8 +71,10 @@ export interface TestServer {
    * @throws the same errors as `credentials`
    */
   env(role?: string): Promise<Record<string, string>>
+  /** Returns the variables under `env_vars` that this role gets, by name and in plaintext. */
+  envVars(role: string): Promise<TestEnvVars>
   /**
-   * Adds or replaces secrets, in the same format as the `secrets` option.
+   * Adds or replaces secrets, in the same format as the `secrets` option. `env_vars` sets listed variables by name.
    * @throws {TestServerError} 'testing-secrets', or 'testing-role' if the server was started without `hub` or `secrets`
    */
   put(secrets: Parameters<HubFixture['put']>[0]): Promise<void>
@@ -172,6 +175,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     clientFor: async (role, patience) => withHub(roles).clientFor(role, patience),
     env: async (role) =>
       role === undefined ? { VAULT_ADDR: address, VAULT_TOKEN: token.reveal() } : withHub(roles).env(role),
+    envVars: async (role) => withHub(roles).envVars(role),
     put: async (secrets) => withHub(equipment).put(secrets),
     verify: async () => withHub(equipment).verify(withHub(roles)),
     auditEntries(filter = {}) {

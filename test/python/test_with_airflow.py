@@ -22,6 +22,7 @@ def query(region):
     import psycopg2
 
     orders = BaseHook.get_connection("orders")
+    assert (os.environ["DBT_PASSWORD"], os.environ["API_TOKEN"]) == (orders.password, "given")
     address = {"host": orders.host, "port": orders.port, "dbname": orders.schema}
     with psycopg2.connect(user=orders.login, password=orders.password, **address) as database:
         cursor = database.cursor()
@@ -84,6 +85,7 @@ def test_an_outage_does_not_fall_back_to_the_database(plenum_hub):
 
 def test_a_dag(plenum_hub):
     plenum_hub.set_connection("orders", os.environ["POSTGRES_URI"])
+    plenum_hub.set_env("API_TOKEN", "given")
     assert dag.test().state == "success"
 
 

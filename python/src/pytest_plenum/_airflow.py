@@ -35,7 +35,7 @@ def is_imported_with_other_values() -> bool:
 
 
 @contextmanager
-def reading_from(address: str, settings: Mapping[str, str]) -> Iterator[None]:
+def reading_from(address: str, settings: Mapping[str, str]) -> Iterator[pytest.MonkeyPatch]:
     _require_provider()
     before = list(_cached_backends())
     try:
@@ -44,7 +44,7 @@ def reading_from(address: str, settings: Mapping[str, str]) -> Iterator[None]:
             _clear_sdk_caches()
             if configuration := sys.modules.get("airflow.configuration"):
                 _cached_backends()[:] = configuration.initialize_secrets_backends()
-            yield
+            yield patch
     finally:
         _clear_sdk_caches()
         # Airflow reloads its backend settings when the list contains only its two default backends.

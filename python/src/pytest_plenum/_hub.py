@@ -4,29 +4,40 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
-from pytest_plenum._server import Server
+from pytest_plenum._env_vars import EnvVars
+from pytest_plenum._server import PlenumError, Server
 
 
 class Hub:
     """The hub defined in plenum.yaml, on a server that only this test uses."""
 
-    def __init__(self, server: Server, address: str) -> None:
-        self._server = server
+    def __init__(self, server: Server, address: str, env_vars: EnvVars) -> None:
+        self._server, self._env_vars = server, env_vars
         self.address = address
         """The URL of the server."""
 
     def set_connection(self, conn_id: str, connection: str | Mapping[str, object]) -> None:
         """Adds or replaces a connection: a URI, or Airflow's fields such as `conn_type`, `host` and `extra`."""
         value = connection if isinstance(connection, str) else dict(connection)
-        self._server.call("put", {"connections": {conn_id: value}})
+        self._put({"connections": {conn_id: value}})
 
     def set_variable(self, key: str, value: object) -> None:
         """Adds or replaces a variable. A value that is not a string is stored as JSON."""
-        self._server.call("put", {"variables": {key: value}})
+        self._put({"variables": {key: value}})
 
     def set_secret(self, path: str, fields: Mapping[str, object]) -> None:
         """Adds or replaces the secret at a path under the mount, such as `projects/trading/exchange`."""
-        self._server.call("put", {"kv": {path: dict(fields)}})
+        self._put({"kv": {path: dict(fields)}})
+
+    def set_env(self, name: str, value: str) -> None:
+        """Sets a variable under `env_vars`, in `os.environ` and in its entry. With `as: file`, pass the content."""
+        if name not in self._env_vars.values:
+            raise PlenumError(f"Airflow's role gets no {name} from env_vars. List it there, or use monkeypatch.setenv.")
+        self._put({"env_vars": {name: value}}, name)
+
+    def _put(self, values: Mapping[str, object], name: str | None = None) -> None:
+        self._server.call("put", values)
+        self._env_vars.update(name)
 
     def env(self, role: str) -> dict[str, str]:
         """

@@ -4,10 +4,13 @@ import json
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
 
 import pytest
 
 from pytest_plenum import _airflow
+from pytest_plenum._env_vars import EnvVars
 from pytest_plenum._hub import Hub
 from pytest_plenum._server import PlenumError, Server
 
@@ -15,7 +18,7 @@ from pytest_plenum._server import PlenumError, Server
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("plenum_hub", "plenum.yaml or its folder (default: the nearest one above the test)")
     parser.addini("plenum_role", "the role that Airflow reads with, such as team-trading", default="airflow")
-    parser.addini("plenum_values", "a JSON file with connections, variables and kv for every test")
+    parser.addini("plenum_values", "a JSON file with connections, variables, env_vars and kv for every test")
     parser.addini("plenum_always", "also use a test hub during collection and in all tests", type="bool", default=False)
 
 
@@ -81,21 +84,27 @@ def _keywords(marker: pytest.Mark) -> Mapping[str, object]:
 
 
 @contextmanager
-def _open_hub(server: Server, config: pytest.Config, near: Path, options: Mapping[str, object]) -> Iterator[Hub]:
+def _open_hub(server: Server, config: pytest.Config, near: Path, options: Mapping[str, Any]) -> Iterator[Hub]:
     values = dict(options)
     role = str(values.pop("role", config.getini("plenum_role")))
     path = values.pop("hub", config.getini("plenum_hub"))
     folder = config.inipath.parent if config.inipath else config.rootpath
-    hub = Hub(server, server.call("start", {**values, "hub": str(folder / str(path) if path else _nearest_hub(near))}))
+    address = server.call("start", {**values, "hub": str(folder / str(path) if path else _nearest_hub(near))})
     if file := config.getini("plenum_values"):
         _put_values(server, folder / file)
     try:
-        settings = hub.env(role)
+        settings = server.call("env", role)
     except PlenumError as error:
         raise PlenumError(f"{error}\nChoose the role that Airflow reads with: set plenum_role.") from None
     if "AIRFLOW__SECRETS__BACKEND" not in settings:
         raise PlenumError(f"Airflow does not read with the role {role}: use airflow, or team-NAME if teams are apart.")
-    with _airflow.reading_from(hub.address, settings):
+    with _airflow.reading_from(address, settings) as patch, TemporaryDirectory(prefix="plenum-") as files:
+        env_vars = EnvVars(server, role, patch, Path(files))
+        env_vars.update()
+        hub = Hub(server, address, env_vars)
+        for name, value in values.get("env", {}).items():
+            if name in env_vars.values:
+                hub.set_env(name, value)
         yield hub
     # This call fails if the server has died. Airflow alone would only report an undefined ID.
     server.call("stop")
