@@ -23,6 +23,8 @@ export interface HookTest {
   readonly path: string
   /** The keys that lead to each secret, by dotted field name. */
   readonly secrets: Readonly<Record<string, readonly string[]>>
+  /** For a secret that is a URL, the start and length of each key in it. */
+  readonly urlKeys?: Readonly<Record<string, readonly (readonly number[])[]>>
   /** The secrets that must not be sent. */
   readonly withheld: readonly string[]
   /** Whether secrets may be sent over plain HTTP. */

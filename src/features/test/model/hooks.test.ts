@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { addressOf, shownAddress } from './address.ts'
 import { failureOf, HOOK_RULES, isForHook, verdictOfPassedHook, checkHookUsable, localKeysOf } from './hooks.ts'
-import { planRequest } from './http.ts'
+import { planRequest, verdictOfHttpStatus } from './http.ts'
 import { outcomeOf, passed } from './result.ts'
 import { allowsPlainHttp, redactError, secretsOf } from './secrets.ts'
 import { subjectOf } from './subject.ts'
@@ -173,4 +173,52 @@ it.each([
 ])('sends a password beside an API key only if asked: %s, %j', (login, test, kind) => {
   const one = { ...subject('http', { host: 'https://localhost', login, password: 'signs' }), test }
   expect([planRequest(one).kind, isForHook(one)]).toEqual([kind, kind === 'request'])
+})
+
+const TOKEN = 'q7Zp2Lx9Vb4Nc8Rt1Yw6Km3D'
+const UUID = '3f2c9a1e-7b4d-4e8a-9c55-0d1e2f3a4b5c'
+const HEADER = { 'X-Api-Key': 'valid' }
+
+/** The result on a server that responds with 200, and with 401 to a request without credential headers. */
+function statusOf(fields: Record<string, unknown>, path?: string): string {
+  const plan = planRequest({ ...subject('http', { host: 'https://api.test', ...fields }), test: { path } })
+  return plan.kind === 'request' ? verdictOfHttpStatus(plan, 200, 401).status : plan.kind
+}
+
+it.each<[string, Record<string, unknown>]>([
+  ['short', { host: 'https://api.test/quotes?apikey=short' }],
+  ['short', { host: 'api.test/?page=1&access_key=short', schema: 'https' }],
+  ['a/b+c', { host: 'https://api.test/?api-key=a%2Fb%2Bc', extra: HEADER }],
+  [TOKEN, { host: `https://api.test/?code=${TOKEN}` }],
+  [TOKEN, { host: `https://api.test/hooks/${TOKEN}` }],
+  [TOKEN, { host: `https://api.test/hooks/${TOKEN}`, extra: { 'X-Team': 'a' } }],
+  [UUID, { host: `https://api.test/ping/${UUID}` }],
+  ['/services/T/B/x', { host: 'https://hooks.slack.com/services/T/B/x', extra: HEADER }],
+  ['short', { host: 'https://old:short@api.test', login: 'etl', password: 'valid' }],
+  ['short', { host: 'https://etl:valid@api.test/?token=short' }],
+  ['short', { extra: { ...HEADER, feed_url: 'https://other.test/?token=short' } }],
+  ['short', { extra: { ...HEADER, store: 'redis://:short@cache' } }],
+  [TOKEN, { extra: { ...HEADER, webhook_url: `https://other.test/${TOKEN}` } }],
+])('neither passes nor prints the key %s in %j', (key, fields) => {
+  expect(statusOf(fields)).toBe('unverified')
+  const one = subject('http', fields)
+  expect(redactError(one, `unknown ${key}`).reveal()).not.toContain(key)
+  const answer = {
+    kind: 'passed',
+    hook: 'a:b',
+    tester: 'a:b',
+    used: ['password', 'extra.X-Api-Key'],
+    isPublic: false,
+  } as const
+  expect(verdictOfPassedHook({ ...one, test: { call: 'a:b' } }, answer).status).toBe('unverified')
+})
+
+it.each([
+  { host: 'https://api.test/v1/quotes?format=json&sort_key=name&api-version=2024-01-01' },
+  { host: 'https://etl:valid@api.test' },
+  { host: 'https://:valid@api.test' },
+  { host: `https://api.test/accounts/${UUID}`, extra: HEADER },
+  { extra: { ...HEADER, token_url: 'https://login.test/oauth/token' } },
+])('passes %j, which has no untested key', (fields) => {
+  expect([statusOf(fields), statusOf(fields, '/?apikey=short')]).toEqual(['ok', 'unverified'])
 })

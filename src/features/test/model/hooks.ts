@@ -15,6 +15,7 @@ import {
   redactError,
   requireUsed,
   secretsOf,
+  urlKeysOf,
   withheldOf,
   withheldVerdict,
 } from './secrets.ts'
@@ -117,7 +118,9 @@ function impliedSecrets(subject: Subject): string[] {
     field === 'password'
       ? !hidden.some(({ name }) => name === field)
       : !isKnown || extra.some(({ name }) => key.endsWith(name))
-  const read = secrets.filter((name) => isRead(splitFieldPath(name)))
+  // The probe sees HTTP requests itself. Any other host, such as a JDBC URL, goes to the driver.
+  const isSeen = (name: string): boolean => urlKeysOf(subject).has(name) && /^https?:/i.test(fieldOf(subject, name))
+  const read = secrets.filter((name) => !isSeen(name) && (name === 'host' || isRead(splitFieldPath(name))))
   return read.length === 1 ? read : []
 }
 
@@ -321,6 +324,10 @@ function stoppedVerdict(subject: Subject, cause: StopCause): Verdict {
 export function hookTestOf(subject: Subject): HookTest {
   const address = addressOf(subject)
   const { call, path = '' } = subject.test
+  const spans = [...urlKeysOf(subject)].map(([name, keys]) => [
+    name,
+    keys.map((key) => [fieldOf(subject, name).indexOf(key), key.length]),
+  ])
   return {
     id: subject.id,
     address: typeof address === 'string' ? null : address,
@@ -328,6 +335,7 @@ export function hookTestOf(subject: Subject): HookTest {
     ...(call !== undefined && { call }),
     path,
     secrets: Object.fromEntries(secretsOf(subject).map((name) => [name, splitFieldPath(name)])),
+    urlKeys: Object.fromEntries(spans),
     withheld: withheldOf(subject),
     allowsPlain: allowsPlainHttp(subject),
   }

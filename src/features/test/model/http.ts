@@ -16,10 +16,12 @@ import {
   noSchemeVerdict,
   requireUsed,
   secretsOf,
+  urlKeysOf,
   withheldOf,
   withheldVerdict,
 } from './secrets.ts'
 import { fieldOf, type Subject } from './subject.ts'
+import { urlKeys } from './url-keys.ts'
 
 export type Headers = Readonly<Record<string, string>>
 
@@ -37,6 +39,8 @@ export interface HttpRequest {
    * although a DAG's own code may.
    */
   readonly hasUnsentPassword: boolean
+  /** True if the path or query has a key. Many servers reject a wrong one only in the body of a 200 response. */
+  readonly hasUrlKey: boolean
   /**
    * A boolean says whether to verify the server's certificate. A string is the path of the CA file to verify the
    * certificate with.
@@ -105,7 +109,7 @@ export function planHookRequest(subject: Subject): HttpPlan {
   const wrong = given.find((header) => !isHeader(header))
   if (wrong !== undefined)
     return invalid(`HttpHook sends extra as headers, and extra.${visible(wrong[0])} is not a valid one`, DECLARE_CALL)
-  const inUrl = url.username === '' ? undefined : `${unquote(url.username)}:${unquote(url.password)}`
+  const inUrl = url.username + url.password === '' ? undefined : `${unquote(url.username)}:${unquote(url.password)}`
   const user = login === '' ? inUrl : `${login}:${fieldOf(subject, 'password') || 'None'}`
   if (user !== undefined && /[^\0-\u00FF]/.test(user))
     return invalid('HttpHook cannot send a login or password with characters outside Latin-1')
@@ -119,10 +123,16 @@ export function planHookRequest(subject: Subject): HttpPlan {
     )
   const verify = verifyOf(extra)
   const { timeout } = extra
+  const inUrls = urlKeysOf(subject)
   return {
     kind: 'request',
     subject,
-    sent: login === '' ? sent : [...sent, 'password'],
+    // Sending a URL as a header does not test its key.
+    sent: [
+      ...sent.filter((name) => !inUrls.has(name)),
+      ...(user === undefined ? [] : [login === '' ? 'host' : 'password']),
+    ],
+    hasUrlKey: urlKeys(url.href, inUrls.has('host') && user === undefined).length > 0,
     url: sensitive(url),
     headers: only(true),
     credentials: sensitive(only(false)),
@@ -228,8 +238,10 @@ function judgeStatus(request: HttpRequest, status: number, anonymous: number | u
   if (isDenied(status))
     return failed(
       'login',
-      `the server ${hasCredentials(request) ? 'rejected the credentials' : 'requires credentials'} (HTTP ${status})`,
+      `the server ${hasCredentials(request) || request.hasUrlKey ? 'rejected the credentials' : 'requires credentials'} (HTTP ${status})`,
     )
+  if (request.hasUrlKey)
+    return unverified(`HTTP ${status}, which does not show whether the key in the URL works`, DECLARE_CALL)
   if (isRedirect(status))
     return unverified(
       `HTTP ${status}; the redirect was not followed: it points to another server, it loops, or \`extra\` disables redirects`,

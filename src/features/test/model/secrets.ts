@@ -1,9 +1,11 @@
 /** Decides which of a connection's secrets a test may send, and whether the test used them all. Pure. */
 import { credentialFields, isSecretField, isSigningSecret } from '../../../airflow/index.ts'
+import { unquote } from '../../../airflow/python-url.ts'
 import { redactor, type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { joinFieldPath, splitFieldPath } from '../../../hub/index.ts'
 import { unverified, type Verdict } from './result.ts'
 import { fieldOf, type Subject } from './subject.ts'
+import { urlKeys } from './url-keys.ts'
 
 /** Settings that are masked because of a word in their name, such as `token_endpoint`. No server checks them. */
 const SETTING =
@@ -11,6 +13,29 @@ const SETTING =
 
 /** Returns the dotted names of the secrets that a test must use. */
 export function secretsOf(subject: Subject): string[] {
+  return [...new Set([...namedSecrets(subject), ...urlKeysOf(subject).keys()])]
+}
+
+/**
+ * Returns the keys in the URLs of `host` and `extra`, by dotted field name. If the connection has another secret, a
+ * random part of a URL is taken as an account's ID.
+ */
+export function urlKeysOf(subject: Subject): Map<string, string[]> {
+  const named = namedSecrets(subject)
+  const found = [...subject.fields.keys()]
+    .filter((name) => /^(?:host$|extra\.(?!(?:.*[._])?prox(?:y|ies)(?:[._]|$)))/i.test(name))
+    .map((name) => [name, urlKeys(urlText(subject, name), named.length === 0 || named.includes(name))] as const)
+  return new Map(found.filter(([, keys]) => keys.length > 0))
+}
+
+function urlText(subject: Subject, name: string): string {
+  const text = fieldOf(subject, name)
+  return name === 'host' && /^\w/.test(text) && !text.includes('://') && subject.type !== 'sqlite'
+    ? `https://${text}`
+    : text
+}
+
+function namedSecrets(subject: Subject): string[] {
   const { type, fields } = subject
   const credential = credentialFields(type, [...fields.keys()])
   return [...fields.keys()].filter((name) => {
@@ -78,8 +103,9 @@ export function withheldVerdict(names: readonly string[], what: string, advice: 
 export function requireUsed(subject: Subject, verdict: Verdict, used: readonly string[]): Verdict {
   const unused = secretsOf(subject).filter((name) => !used.includes(name))
   if (verdict.status !== 'ok' || unused.length === 0) return verdict
+  const names = unused.map((name) => (urlKeysOf(subject).has(name) ? `the key in ${visible(name)}` : visible(name)))
   return unverified(
-    `the test passed, but the server was not seen to accept ${unused.map(visible).join(', ')}`,
+    `the test passed, but the server was not seen to accept ${names.join(', ')}`,
     'remove a secret that tasks do not need, or set test.call in plenum.yaml to a method that uses it',
   )
 }
@@ -89,12 +115,15 @@ const MAX_ERROR_LENGTH = 1000
 /** Returns a server's error on one line, without the connection's secrets. `sent` adds values that were made from them. */
 export function redactError(subject: Subject, text: string, sent: readonly string[] = []): Sensitive<string> {
   const stored = [...subject.fields.keys()]
-    .filter((name) => isSecretField(subject.type, splitFieldPath(name)) || secretsOf(subject).includes(name))
+    .filter((name) => isSecretField(subject.type, splitFieldPath(name)) || namedSecrets(subject).includes(name))
     .map((name) => fieldOf(subject, name).trim())
   // A host may have a password, or a token in its path.
   const [, inHost = '', path = ''] = /^(?:\w+:\/\/)?(?:[^:]*:(.*)@)?[^/]*(.*)/.exec(fieldOf(subject, 'host')) ?? []
+  const urls = [...subject.fields.keys()].map((name) => urlText(subject, name))
+  const keys = [...urls, `https://host/${subject.test.path ?? ''}`].flatMap((url) => urlKeys(url, true))
   const values = [
     ...stored,
+    ...keys.flatMap((key) => [key, unquote(key)]),
     inHost,
     ...(path.match(/[^/?&=]{16,}/g) ?? []),
     ...sent.map((one) => one.replace(/^\w+ /, '')),

@@ -91,6 +91,13 @@ def pattern_of(value: str) -> re.Pattern[bytes]:
     return re.compile(either if len(value) >= 8 else rb"(?<![\w.-])(?:%s)(?![\w.-])" % either)
 
 
+def field_pattern(value: object, spans: list[list[int]]) -> re.Pattern[bytes]:
+    """A URL is not sent in one piece, so its keys match too."""
+    keys = [value[start : start + length] for start, length in spans] if isinstance(value, str) else []
+    texts = [str(value), *filter(str.strip, [*keys, *map(urllib.parse.unquote, keys)])]
+    return re.compile(b"|".join(pattern_of(text).pattern for text in texts))
+
+
 @dataclass
 class Exchange:
     # None for a protocol other than HTTP.
@@ -106,9 +113,10 @@ class Exchange:
 
 class SecretWatch:
     def __init__(self, connection: Any, test: dict[str, Any]) -> None:
-        fields: Any = {"password": connection.password, "extra": connection.extra_dejson}
+        fields: Any = {"host": connection.host, "password": connection.password, "extra": connection.extra_dejson}
         self.patterns = {
-            name: pattern_of(str(functools.reduce(dict.get, keys, fields))) for name, keys in test["secrets"].items()
+            name: field_pattern(functools.reduce(dict.get, keys, fields), test.get("urlKeys", {}).get(name, []))
+            for name, keys in test["secrets"].items()
         }
         self.test, self.login = test, str(connection.login or "").strip()
         # Signatures and public keys, each with the secrets behind it.
