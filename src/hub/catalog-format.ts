@@ -33,7 +33,7 @@ export interface Catalog {
 export interface CatalogEntry
   extends Pick<
     DeclaredEntry,
-    'kind' | 'id' | 'path' | 'copies' | 'sharedWith' | 'external' | 'isFernetKey' | 'rotate'
+    'kind' | 'id' | 'path' | 'copies' | 'sharedWith' | 'external' | 'isFernetKey' | 'rotate' | 'envVars'
   > {
   /** The references by dotted field name. File paths are relative to the hub's folder. */
   readonly fields: Readonly<Record<string, Reference>>

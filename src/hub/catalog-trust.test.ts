@@ -14,6 +14,7 @@ projects:
     connections: { wire: { conn_type: http, password: { generate: {} }, share_with: [cranes] } }
     variables: { day: { value: monday, shared: true }, note: { prompt: a, rotate: { by: hand, every: 9d } } }
     secrets: { radio: { key: { vault: { path: other/radio, field: key } } } }
+    env_vars: { WIRE: { connection: wire, field: password }, RADIO: { secret: radio, field: key, as: file, to: [] } }
   cranes: {}
 `)
   const [catalog] = hub.projects.flatMap((one) => catalogOf(hub, one))
@@ -40,6 +41,15 @@ it.each<object>([{ by: 'magic' }, { field: 7 }, { everyMs: '9d' }, { users: [{}]
     const rotate = { by: 'hand', field: 'password', graceMs: 0, users: [], command: [] }
     const ruleOf = (rule: object) => trusted({ entries: [{ ...WIRE, rotate: rule }] }).catalog.entries[0]?.rotate
     expect([ruleOf(rotate), ruleOf({ ...rotate, ...changes })]).toEqual([rotate, undefined])
+  },
+)
+
+it.each<object>([{ name: 'A B' }, { field: 7 }, { isFile: 'no' }, { to: 'db' }, { to: ['`x`'] }])(
+  'drops an environment variable with %j',
+  (changes) => {
+    const valid = { name: 'KEY', field: 'password', isFile: false }
+    const entries = [{ ...WIRE, envVars: [valid, { ...valid, ...changes }, null] }]
+    expect(trusted({ entries }).catalog.entries[0]?.envVars).toEqual([valid])
   },
 )
 

@@ -12,7 +12,7 @@ import { checkConnectionId, checkVariableKey } from '../airflow/ids.ts'
 import { supportedRelease } from '../airflow/versions.ts'
 import { fieldsIn } from '../base/json/record.ts'
 import type { Catalog, CatalogEntry } from './catalog-format.ts'
-import type { Reference, RotationRule } from './hub.ts'
+import type { EnvVar, Reference, RotationRule } from './hub.ts'
 import { objectPath, SHARED } from './layout.ts'
 import { ROTATION_METHODS } from './rotation-methods.ts'
 
@@ -95,7 +95,7 @@ export function trustCatalog(
 
 function ownEntry(stored: unknown, place: Omit<TrustedCatalogContext, 'vaultNames'>): CatalogEntry | undefined {
   const { project, vaultName, vault, teams } = place
-  const { kind, id, path, external, sharedWith, isFernetKey, rotate, fields } = fieldsIn(stored)
+  const { kind, id, path, external, sharedWith, isFernetKey, rotate, envVars, fields } = fieldsIn(stored)
   if ((kind !== 'connection' && kind !== 'variable' && kind !== 'secret') || !isText(id)) return undefined
   const name = kind === 'secret' ? id.slice(id.indexOf('/') + 1) : id
   if ((kind === 'variable' ? checkVariableKey : checkConnectionId)(name)?.severity === 'error') return undefined
@@ -116,6 +116,7 @@ function ownEntry(stored: unknown, place: Omit<TrustedCatalogContext, 'vaultName
     ...(isSharing ? { sharedWith } : {}),
     ...(isFernetKey === true ? { isFernetKey } : {}),
     ...(isRotationRule(rotate) ? { rotate } : {}),
+    ...(Array.isArray(envVars) ? { envVars: envVars.filter(isEnvVar) } : {}),
   }
 }
 
@@ -142,6 +143,12 @@ function isReference(stored: unknown): boolean {
     default:
       return kind === 'prompt'
   }
+}
+
+function isEnvVar(stored: unknown): stored is EnvVar {
+  const { name, field, isFile, to = [] } = fieldsIn(stored)
+  const hasServices = Array.isArray(to) && to.every((one) => isText(one) && /^[\w.-]+$/.test(one))
+  return isText(name) && /^\w+$/.test(name) && isText(field) && typeof isFile === 'boolean' && hasServices
 }
 
 function isRotationRule(stored: unknown): stored is RotationRule {

@@ -11,17 +11,23 @@ import {
   entryIn,
   findDeclared,
   isDefinedInConfig,
+  isEditable,
   belongsToOtherProject,
   nameProblem,
 } from './entry.ts'
+import { envVarFinder, type Listed } from './env-vars.ts'
+import { dataOf, readEdit } from './fields.ts'
 import { connectionFrom, envNameOf } from './formats.ts'
 
-type Outcome = { readonly entry: Entry; readonly data: JsonObject } | { readonly leftOut: string }
+/** `field` is set for a name under `env_vars`. Its `data` has only that field. */
+type Outcome =
+  | { readonly entry: Entry; readonly data: JsonObject; readonly field?: string }
+  | { readonly leftOut: string }
 export type PastedLine = { readonly line: number; readonly name: string } & Outcome
 
 /**
- * Decides how to import each pasted line. Environment variables that are unrelated to Airflow become fields of the
- * service secret named by `secret`. Pass an empty name to skip these variables.
+ * Decides how to import each pasted line. A name under `env_vars` goes to the field that serves it. Other names that are
+ * unrelated to Airflow become fields of the service secret named by `secret`. An empty name skips them.
  */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)
@@ -36,14 +42,35 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     ),
   )
 
+  const findListed = envVarFinder(catalogs)
+  const written = new Map<string, string>()
+
+  function listedOutcome({ entry, field, isFile }: Listed, text: string): Outcome {
+    if (isFile) return { leftOut: `This is a file’s path. Enter the file’s content in ${entry.id}.` }
+    if (!isEditable(entry, field)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
+    if (text === '') return { leftOut: 'The value is empty.' }
+    const read = readEdit(entry.kind, field, { text, isJson: false })
+    if ('problem' in read) return { leftOut: read.problem }
+    const place = `${field} of ${entry.id}`
+    if ((written.get(place) ?? text) !== text) return { leftOut: `Another line gives ${place} a different value.` }
+    written.set(place, text)
+    return { entry, field, data: dataOf([[field, read.value]]) }
+  }
+
   function outcomeOf(name: string, value: string): Outcome {
+    const listed = findListed(name)
+    // Any team can list any name, so a value goes only to the project that the user chose.
+    const own = listed.find(({ entry }) => entry.project === catalog.project)
+    if (own) return listedOutcome(own, value)
+    if (listed[0] && (secret === '' || catalog.teams !== 'apart'))
+      return { leftOut: `Project ${listed[0].entry.project} lists this variable. Choose that project.` }
     if (referred.has(name)) return { leftOut: 'plenum.yaml already refers to this variable.' }
     if (name.startsWith('AIRFLOW__')) return { leftOut: 'This is an Airflow setting.' }
     const [, family, rest] = /^AIRFLOW_(CONN|VAR)_(.+)/.exec(name) ?? []
     const kind = family === undefined ? 'secret' : family === 'CONN' ? 'connection' : 'variable'
     const id = rest?.toLowerCase() ?? secret
     const problem =
-      id === '' ? 'Not a connection or variable. To import it, enter a service secret name.' : nameProblem(kind, id)
+      id === '' ? 'Not listed under env_vars. To import it, enter a service secret name.' : nameProblem(kind, id)
     if (problem !== undefined) return { leftOut: problem }
     const fresh = entryIn(catalog, kind, id)
     const entry =

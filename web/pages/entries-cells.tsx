@@ -2,6 +2,7 @@
 import { abridged, plural } from '../../src/base/text/plural.ts'
 import { entryAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
+import { envVarsIn } from '../model/env-vars.ts'
 import type { DagUsage } from '../model/published.ts'
 import { usageCaveats } from '../model/usage.ts'
 import { Age } from '../parts/notices.tsx'
@@ -34,6 +35,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
     : {}
   const host = summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`
   const sharing = sharingText(item?.entry ?? entry)
+  const variables = envVarsIn(item?.entry ?? entry).map(({ name }) => name)
   const issues = showsIssues ? issuesOf(row) : []
   return (
     <>
@@ -52,6 +54,9 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           <span class="tag" title={sharing}>
             shared
           </span>
+        )}
+        {variables.length > 0 && (
+          <small title={`Environment variables: ${variables.join(', ')}`}>{variables.join(', ')}</small>
         )}
       </span>
       <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>

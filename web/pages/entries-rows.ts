@@ -1,5 +1,6 @@
 /** Builds the rows of the entry list by merging the inventories of all environments, and searches and filters them. */
 import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
+import { envVarsIn } from '../model/env-vars.ts'
 import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
 import type { Loaded } from '../parts/hooks.ts'
 import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
@@ -93,6 +94,7 @@ function searchableOf(row: Row): Searchable {
     const { summary, by = '', usage } = detailsOf(item, 0)
     evident.push(isKnown(item) ? summary?.type : declaredType(item.entry))
     details.push([summary?.host?.toLowerCase() ?? '', 'host'], [by.toLowerCase(), `changed by ${by}`])
+    for (const { name } of envVarsIn(item.entry)) details.push([name.toLowerCase(), `environment variable ${name}`])
     for (const dag of [...(usage?.dags ?? []), ...(usage?.possible ?? [])])
       details.push([dag.toLowerCase(), `DAG ${dag}`])
   }

@@ -4,13 +4,15 @@
  */
 import { useState } from 'preact/hooks'
 import { addressOf, entryAddress, parameter, setParameter } from '../address.ts'
-import { editedIn, isDefinedInConfig } from '../model/entry.ts'
+import { editedIn, findDeclared, isDefinedInConfig } from '../model/entry.ts'
+import { envVarsIn } from '../model/env-vars.ts'
 import { unusableReasonFromNames } from '../model/fields.ts'
 import { rowsOf } from '../model/form.ts'
 import { type Indexed, indexedVersion } from '../model/published.ts'
 import type { Reading } from '../model/values.ts'
 import { ConnectionTest } from '../parts/connection-test.tsx'
 import { Button } from '../parts/controls.tsx'
+import { EnvVarList } from '../parts/env-vars.tsx'
 import { useLoad } from '../parts/hooks.ts'
 import { Age } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
@@ -24,7 +26,7 @@ import { messageOf } from '../format.ts'
 import { EntryHistory } from './entry-history.tsx'
 import { Rotation, UsedBy } from './entry-published.tsx'
 import { Section } from './entry-section.tsx'
-import { explainDenial } from '../vault/current-declarations.ts'
+import { explainDenial, readCurrentCatalogs } from '../vault/current-declarations.ts'
 
 interface SideProps {
   readonly seen: EntrySnapshot
@@ -56,6 +58,7 @@ export function EntrySide(props: SideProps) {
           </div>
         )}
         <div>
+          {isOwn && <EnvVars {...props} />}
           {isOwn && <Rotation seen={seen} indexed={indexed} />}
           {history && (
             <EntryHistory
@@ -71,6 +74,17 @@ export function EntrySide(props: SideProps) {
         </div>
       )}
     </>
+  )
+}
+
+function EnvVars({ seen: { env, entry, history, names } }: SideProps) {
+  const { value: catalogs } = useLoad(() => readCurrentCatalogs(env), [history])
+  const own = catalogs?.find(({ project }) => project === entry.catalog?.project)
+  const variables = envVarsIn((own && findDeclared([own], entry.kind, entry.id)) ?? entry)
+  return variables.length === 0 ? null : (
+    <Section title="Environment variables">
+      <EnvVarList variables={variables} names={names} />
+    </Section>
   )
 }
 

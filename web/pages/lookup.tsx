@@ -9,13 +9,16 @@ import type { Catalog } from '../../src/hub/catalog-format.ts'
 import type { ObjectKind } from '../../src/hub/layout.ts'
 import { addressOf, entryAddress, go, here, parameter } from '../address.ts'
 import { isDefinedInConfig } from '../model/entry.ts'
+import { envVarFinder } from '../model/env-vars.ts'
 import { isConnectionField } from '../model/form.ts'
 import { envNameOf } from '../model/formats.ts'
 import { Button, Choice, Form, Search, Select } from '../parts/controls.tsx'
+import { EnvVarVerdict } from '../parts/env-vars.tsx'
 import { useAction, useLoad, useTitle, useWindowEvent } from '../parts/hooks.ts'
 import { Command, Pending, ErrorNotice } from '../parts/notices.tsx'
 import { Review } from '../parts/review.tsx'
 import type { EntrySnapshot } from '../vault/catalogs.ts'
+import { readCurrentCatalogs } from '../vault/current-declarations.ts'
 import { readCatalogs } from '../vault/read-catalogs.ts'
 import { readValues } from '../vault/kv.ts'
 import { type Lookup, runAirflowLookup, type LookupStep } from '../vault/lookup.ts'
@@ -113,7 +116,9 @@ function Introduction({ env, kind, catalogs = [] }: LookupQuery & { catalogs: re
     <div class="lookup stack">
       <div class="verdict">
         <h2>Why can’t a DAG find its {kind}?</h2>
-        <p class="quiet">Enter the id exactly as it appears in the DAG. No value is shown.</p>
+        <p class="quiet">
+          Enter the id exactly as it appears in the DAG, or the name of an environment variable. No value is shown.
+        </p>
         {ids.length > 0 && (
           <p class="tools">
             <span class="quiet">For example:</span>
@@ -140,7 +145,11 @@ function Introduction({ env, kind, catalogs = [] }: LookupQuery & { catalogs: re
 
 function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
   const { kind, id } = asked
-  const loaded = useLoad(() => runAirflowLookup({ ...asked, project: parameter('project') }))
+  const loaded = useLoad(async () => {
+    const lookup = await runAirflowLookup({ ...asked, project: parameter('project') })
+    const isEntry = lookup.outcome.is === 'found' || lookup.seen?.history || lookup.seen?.entry.declared
+    return { ...lookup, variables: isEntry ? [] : envVarFinder(await readCurrentCatalogs(asked.env))(id) }
+  })
   const [write, setWrite] = useState<Write>()
   const { run, error } = useAction()
   const found = loaded.value
@@ -157,6 +166,15 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
       </>
     )
   }
+  if (found.variables.length > 0)
+    return (
+      <div class="lookup stack">
+        {found.variables.map((one) => (
+          <EnvVarVerdict key={one.entry.path} env={asked.env} listed={one} />
+        ))}
+        <p class="quiet">No Airflow {kind} with this name was found.</p>
+      </div>
+    )
   const { outcome, seen, isExact, asker, mayWrite, issue } = found
   const isUsable = outcome.is === 'found' && outcome.loss === undefined
   const isLost = !isUsable && outcome.is !== 'unseen'

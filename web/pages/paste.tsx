@@ -1,7 +1,8 @@
 /** The "Paste .env" dialog: previews how each line will be imported before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { fieldsOf } from '../model/fields.ts'
+import { inStoredForm } from '../model/checks.ts'
+import { dataOf, fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
@@ -32,11 +33,18 @@ export function Paste({
   const taken = lines.filter((line) => 'entry' in line)
   const targets = [...new Map(taken.map((line) => [line.entry.path, line])).values()]
   const prepare = async () => {
-    const ofSecret = new Map(taken.flatMap(({ entry, data }) => (entry.kind === 'secret' ? [...fieldsOf(data)] : [])))
     onReview(
-      await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry, data }) => {
+      await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry }) => {
         const seen = await readEntrySnapshot(env, entry)
-        return entry.kind === 'secret' ? preparePatch(seen, ofSecret) : prepareReplace(seen, data)
+        const own = taken.filter((line) => line.entry.path === entry.path)
+        const parts = own.filter(({ field }) => entry.kind === 'secret' || field !== undefined)
+        const patch = new Map(parts.flatMap(({ data }) => [...fieldsOf(data)]))
+        const whole = own.findLast((line) => !parts.includes(line))?.data
+        if (whole === undefined) return preparePatch(seen, patch)
+        return prepareReplace(
+          seen,
+          patch.size === 0 ? whole : dataOf([...fieldsOf(inStoredForm(entry, whole)), ...patch]),
+        )
       }),
     )
   }
@@ -57,13 +65,14 @@ export function Paste({
             onInput={(event) => setText(event.currentTarget.value)}
           />
           <small id="lines-hint">
-            AIRFLOW_CONN_ lines become connections and AIRFLOW_VAR_ lines become variables, with lowercase names.
+            AIRFLOW_CONN_ lines become connections and AIRFLOW_VAR_ lines become variables, with lowercase names. A name
+            under env_vars updates its entry.
           </small>
         </div>
         <Field
           label="Secret for other lines"
           isOptional
-          hint="Optional. All other lines become fields of the service secret with this name."
+          hint="Optional. All other lines become fields of the service secret with this name. For new environment variables, enter airflow_env."
           value={secret}
           onChange={setSecret}
         />
@@ -85,7 +94,15 @@ export function Paste({
                   </td>
                   {'entry' in line ? (
                     <td>
-                      {line.entry.kind === 'secret' ? 'field of' : line.entry.kind} <code>{line.entry.id}</code>
+                      {line.field !== undefined && line.field !== line.name
+                        ? `${line.field} of`
+                        : line.entry.kind === 'secret'
+                          ? 'field of'
+                          : line.entry.kind}{' '}
+                      <code>{line.entry.id}</code>
+                      {line.entry.kind === 'secret' && line.field === undefined && (
+                        <div class="quiet">Not listed under env_vars yet.</div>
+                      )}
                     </td>
                   ) : (
                     <td class="quiet">Skipped. {line.leftOut}</td>

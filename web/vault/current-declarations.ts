@@ -47,6 +47,11 @@ export async function withCurrentDeclarations(
   }
 }
 
+export async function readCurrentCatalogs(env: string): Promise<Catalogs> {
+  const applied = await readCatalogs(env)
+  return isLocal ? (await withCurrentDeclarations(env, applied)).catalogs : applied
+}
+
 /**
  * Adds and removes entries so that the catalog matches plenum.yaml. Existing entries keep their fields from the last
  * apply, because those fields describe what is in Vault.
@@ -59,7 +64,7 @@ function updated(catalog: Catalog, projects: readonly Catalog[]): Catalog {
     // Compute the path with the folder layout from the last apply. The layout in plenum.yaml may have changed since
     // then.
     const { path } = entryIn(catalog, entry.kind, nameOf(entry))
-    return applied.get(path) ?? { ...entry, path, copies: [], isUnapplied: true }
+    return { ...(applied.get(path) ?? { ...entry, path, copies: [], isUnapplied: true }), envVars: entry.envVars ?? [] }
   })
   return { ...catalog, entries }
 }
@@ -74,8 +79,7 @@ export async function explainDenial(
   error: unknown,
 ): Promise<never> {
   if (!isLocal || !isRequestFailure(error, 'denied')) throw error
-  const { catalogs } = await withCurrentDeclarations(env, await readCatalogs(env))
-  throw findDeclared(catalogs, kind, id)?.declared?.isUnapplied
+  throw findDeclared(await readCurrentCatalogs(env), kind, id)?.declared?.isUnapplied
     ? new RequestFailure('absent', unappliedIssue(env).text)
     : error
 }

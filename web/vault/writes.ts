@@ -43,7 +43,7 @@ import {
   unusableReasonFromNames,
   unusableReason,
 } from '../model/fields.ts'
-import { rowsOf } from '../model/form.ts'
+import { isUri, rowsOf } from '../model/form.ts'
 import { summaryOf } from '../model/published.ts'
 import { deletionFindings } from '../model/usage.ts'
 import { applyCommand } from '../format.ts'
@@ -130,6 +130,11 @@ function skipped(seen: EntrySnapshot, why: string): Write {
 /** Prepares a write that changes only the fields in `patch`. The other fields never pass through the browser. */
 export function preparePatch(seen: EntrySnapshot, patch: Fields): Write {
   if (seen.history?.state !== 'there') return prepareReplace(seen, dataOf(patch))
+  const isInText = (name: string) =>
+    (isUri(seen.names) && !seen.names.includes(name) && !isUri([...patch.keys()])) ||
+    (name.startsWith('extra.') && seen.names.includes('extra') && !patch.has('extra'))
+  if (seen.entry.kind === 'connection' && [...patch.keys()].some(isInText))
+    return skipped(seen, 'This field is stored inside a URI or a string of JSON. Open the entry to replace that.')
   return blockIfErrors(patchWrite(seen, patchInStoredForm(seen.entry, typeOf(seen), patch)))
 }
 
