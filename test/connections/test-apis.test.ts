@@ -67,6 +67,10 @@ def with_http_hook(conn_id):
     from airflow.providers.http.hooks.http import HttpHook
     HttpHook("GET", conn_id).run("/keyed")
 
+def by_url(conn_id): requests.get(BaseHook.get_connection(conn_id).extra_dejson["feed_url"]).raise_for_status()
+
+def by_host(conn_id): requests.get(BaseHook.get_connection(conn_id).host).raise_for_status()
+
 def other(conn_id): Exchange()
 `
 
@@ -81,7 +85,8 @@ let api: Listening, plain: Listening, elsewhere: Listening, authority: string
 const answer: RequestListener = ({ url, headers }, response) => {
   const { pathname, searchParams } = new URL(url, 'https://localhost')
   const signature = searchParams.get('signature') ?? ''
-  const hasKey = headers['x-key'] === PASSWORD || headers.authorization === `Basic ${BASIC}`
+  const hasKey =
+    (headers['x-key'] ?? searchParams.get('apikey')) === PASSWORD || headers.authorization === `Basic ${BASIC}`
   const isSigned =
     signature === SIGNATURE || verify(null, Buffer.from('text'), pair.publicKey, Buffer.from(signature, 'base64'))
   const isKnown = hasKey && (pathname !== '/account' || isSigned)
@@ -125,6 +130,8 @@ async function deploy(connections: object, isTeamFile = false) {
   writeFileSync(join(folder, 'dags/trading/hooks.py'), HOOKS)
   writeFileSync(join(folder, 'etl.yaml'), JSON.stringify({ connections }))
   Object.assign(hub.env, { SIGNING, PEM: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) })
+  const url = (path: string, key: string) => `https://127.0.0.1:${api.port}/${path}?apikey=${encodeURIComponent(key)}`
+  Object.assign(hub.env, { KEYED: url('keyed', PASSWORD), PUBLIC: url('ping', WRONG), DENIED: url('keyed', WRONG) })
   const server = await hub
     .declare(connections, {
       environments: { dev: { vault: 'embedded', airflow_location: { python: DRIVERS_PYTHON, home: '.' } } },
@@ -148,6 +155,28 @@ async function deploy(connections: object, isTeamFile = false) {
   }
   return { hub, open, test, wasImported: () => existsSync(join(folder, 'dags/trading/imported')) }
 }
+
+it('says ok about a key in a URL only if a declared call needed it', async () => {
+  const at = (env: string, more = {}) =>
+    calling('by_host', { host: { env }, port: undefined, password: undefined, extra: {}, ...more })
+  const { test } = await deploy({
+    right: at('KEYED'),
+    in_extra: calling('by_url', { password: undefined, extra: { feed_url: { env: 'KEYED' } } }),
+    public: at('PUBLIC'),
+    no_call: at('PUBLIC', { test: undefined }),
+    wrong: at('DENIED'),
+  })
+  const results = await test({ showsError: true })
+  expect(outcomesOf(results)).toEqual({
+    right: 'ok airflow',
+    in_extra: 'ok airflow',
+    public: 'unverified airflow',
+    no_call: 'unverified airflow',
+    wrong: 'failed airflow login',
+  })
+  expect(results['wrong'].error.reveal()).toContain('apikey=[sensitive]')
+  expect(JSON.stringify(results) + results['wrong'].error.reveal()).not.toContain(WRONG)
+})
 
 it('says ok only if the server accepted every secret, and exposes none', async () => {
   const wrong = { extra: { api_secret: WRONG_ONE } }
