@@ -48,9 +48,15 @@ export interface LocalActions {
 export const MAX_DECLARATIONS = 20
 
 export interface DeclarationRequest {
-  /** `restore` undoes a `remove`. It works only on the machine where the declaration was removed. */
-  readonly change: 'add' | 'remove' | 'restore'
-  readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & { readonly project: string })[]
+  /**
+   * `restore` undoes a `remove`. It works only on the machine where the declaration was removed. `list` is like `add`,
+   * and also lists a secret's `fields` under `env_vars`.
+   */
+  readonly change: 'add' | 'remove' | 'restore' | 'list'
+  readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & {
+    readonly project: string
+    readonly fields?: readonly string[] | undefined
+  })[]
   readonly isDryRun: boolean
 }
 

@@ -329,3 +329,84 @@ describe('in a company’s web UI', () => {
     await person.sees('web_limit already exists, and differs only in - and _')
   })
 })
+
+describe('environment variables', () => {
+  beforeAll(async () => {
+    await start('apart')
+    await add('connection orders', URI)
+    const written = parse(readFileSync(file(), 'utf8'))
+    written.projects.trading.env_vars = {
+      DBT_PASSWORD: { connection: 'orders', field: 'password' },
+      DBT_PORT: { connection: 'orders', field: 'port' },
+      DBT_ROLE: { connection: 'orders', field: 'extra.role' },
+      BROKER_HOST: { connection: 'broker', field: 'host' },
+      EXCHANGE_KEY: { secret: 'exchange', field: 'key' },
+      KEY_FILE: { secret: 'exchange', field: 'key', as: 'file' },
+    }
+    written.projects.analytics.env_vars = { BI_TOKEN: { secret: 'dashboards', field: 'token' } }
+    await hub.declare({ projects: JSON.stringify(written.projects) }).apply()
+  })
+
+  it('are found by name in the list, on the entry and in Lookup', async () => {
+    const person = await open('edit-trading', 'company')
+    await person.inspects('DBT_PASSWORD, DBT_PORT')
+    await person.type('Name, type, host, person or DAG', 'dbt_pass')
+    await person.sees('Search matches: environment variable DBT_PASSWORD')
+    await person.press('orders')
+    await person.inspects('DBT_PASSWORD is password')
+    await person.sees('After a change, restart Airflow')
+    await person.press('Lookup')
+    await person.enter('conn_id', 'DBT_ROLE')
+    await person.inspects('DBT_ROLE is an environment variable without a value in dev')
+  })
+
+  it('are pasted into the fields that serve them, in the chosen project only', async () => {
+    const person = await visit(`${address}/ui/entries`, { token: hub.target.token })
+    await paste(
+      person,
+      `DBT_PASSWORD=${CANARY}2\nDBT_PORT=6543\nEXCHANGE_KEY=k\nKEY_FILE=/k\nBROKER_HOST=h\nBI_TOKEN=t`,
+    )
+    await person.inspects('password of orders')
+    for (const text of ['a file’s path', 'broker is set in plenum.yaml', 'Project analytics lists'])
+      await person.sees(text)
+    await person.press('Review 2 entries')
+    await person.inspects('Running programs keep the old DBT_PASSWORD, DBT_PORT')
+    await person.press('Save 2 entries')
+    await saved(person)
+    expect(await hub.read('connections/trading/orders')).toMatchObject({
+      login: 'app',
+      password: `${CANARY}2`,
+      port: 6543,
+    })
+    expect((await stored('projects/trading/exchange')).data).toEqual({ key: 'k' })
+
+    await paste(person, 'DBT_ROLE=etl\nAIRFLOW_CONN_ORDERS=postgres://new?sslmode=require')
+    await person.press('Review 1 entry', 'Save version 3')
+    await saved(person)
+    expect(await hub.read('connections/trading/orders')).toEqual({
+      conn_type: 'postgres',
+      host: 'new',
+      extra: { sslmode: 'require', role: 'etl' },
+    })
+
+    await hub.write('connections/trading/orders', { conn_type: 'postgres', extra: '{"sslmode":"require"}' })
+    await paste(person, 'DBT_ROLE=etl')
+    await person.press('Review 1 entry')
+    await person.sees('stored inside a URI or a string of JSON')
+  })
+
+  it.each([
+    ['FIRST', 'local', 1, 'Also lists FIRST under env_vars'],
+    ['SECOND', 'local', 2, 'Also lists SECOND under env_vars'],
+    ['THIRD', 'company', 3, 'Airflow does not get THIRD yet'],
+  ] as const)('lists the new name %s only locally (%s)', async (name, server, version, text) => {
+    const person = await open('edit-trading', server)
+    await paste(person, `${name}=${CANARY}\nPATH=/bin`, 'airflow_env')
+    await person.inspects('the name is reserved')
+    await person.press('Review 1 entry')
+    await person.inspects(text)
+    await person.press(`Save version ${version}`)
+    await saved(person)
+    expect(declared('env_vars')[name]).toEqual(server === 'local' ? { secret: 'airflow_env' } : undefined)
+  })
+})

@@ -4,6 +4,7 @@
  */
 import { useMemo, useRef } from 'preact/hooks'
 import { nameOf } from '../model/entry.ts'
+import { envVarsIn } from '../model/env-vars.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { Pending, Tag } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
@@ -22,6 +23,7 @@ const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', sou
 const MARGIN = 12
 /** The width of the "shared" tag, in characters. */
 const TAG_WIDTH = 8
+const ENV_VAR_WIDTH = 16
 
 interface TableProps {
   readonly columns: readonly Column[]
@@ -56,7 +58,11 @@ export function EntriesTable(props: TableProps) {
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (max, { entry }) => Math.max(max, nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0)),
+        (max, { entry }) =>
+          Math.max(
+            max,
+            nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0) + envVarsIn(entry).length * ENV_VAR_WIDTH,
+          ),
         longest.current,
       ),
     [rows],

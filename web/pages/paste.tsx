@@ -1,6 +1,7 @@
 /** The "Paste .env" dialog: previews how each line will be imported before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
+import { isReservedName } from '../../src/base/text/reserved-variables.ts'
 import { inStoredForm } from '../model/checks.ts'
 import { dataOf, fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
@@ -101,7 +102,11 @@ export function Paste({
                           : line.entry.kind}{' '}
                       <code>{line.entry.id}</code>
                       {line.entry.kind === 'secret' && line.field === undefined && (
-                        <div class="quiet">Not listed under env_vars yet.</div>
+                        <div class="quiet">
+                          {isReservedName(line.name)
+                            ? 'Airflow does not get it: the name is reserved.'
+                            : 'Airflow gets it only once plenum.yaml lists it under env_vars.'}
+                        </div>
                       )}
                     </td>
                   ) : (

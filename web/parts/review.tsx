@@ -6,8 +6,10 @@ import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/ui-format.ts'
 import type { Findings } from '../model/checks.ts'
+import { nameOf } from '../model/entry.ts'
+import { changeNotes } from '../model/env-vars.ts'
 import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { editDeclarations } from '../vault/declarations.ts'
+import { editDeclarations, newEnvVars } from '../vault/declarations.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { isLocal } from '../vault/local.ts'
 import { isRequestFailure } from '../vault/request.ts'
@@ -91,6 +93,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
       ))}
       <Pending of={checked} />
       {edit && <Declarations due={due} edit={edit} />}
+      {edit && due.map((write) => <NewEnvVars write={write} edit={edit} />)}
       <ErrorNotice error={error}>
         {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
       </ErrorNotice>
@@ -148,6 +151,7 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
         texts={[
           ...(isValid ? [`Valid Airflow ${entry.kind} (format checked, not tested).`] : []),
           ...notes,
+          ...changeNotes(entry, [...(changes?.keys() ?? [])]),
           ...moreNotes,
         ]}
       />
@@ -165,6 +169,7 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
   const [first] = undeclared
   const isRemoval = due.some(({ declaration }) => declaration === 'remove')
   if ('files' in edit && edit.files.length > 0) {
+    if (due.every(({ declaration }) => declaration === undefined)) return null
     const them = due.length === 1 ? 'it' : 'them'
     return (
       <section class="declaration">
@@ -203,6 +208,16 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
       )}
     </section>
   )
+}
+
+function NewEnvVars({ write, edit }: { write: Write; edit: Checked['edit'] }) {
+  const names = newEnvVars(write).join(', ')
+  if (names === '') return null
+  const then = `run \`plenum up -e ${write.seen.env}\` and restart Airflow`
+  if (isLocal && 'files' in edit)
+    return <Lines tone="quiet" texts={[`Also lists ${names} under env_vars. Commit that change, ${then}`]} />
+  const todo = `Airflow does not get ${names} yet. Under the project’s env_vars in plenum.yaml, list each name with \`{ secret: ${nameOf(write.seen.entry)} }\`, then ${then}`
+  return <Lines tone="warn" texts={[...('refused' in edit && !isNew(write) ? [sentence(edit.refused)] : []), todo]} />
 }
 
 function Lines({ tone, texts }: { tone: 'bad' | 'warn' | 'quiet'; texts: readonly string[] }) {

@@ -47,9 +47,13 @@ export async function withCurrentDeclarations(
   }
 }
 
+/** Parsing a larger plenum.yaml would delay the page. */
+const MAX_ENTRIES = 1000
+
 export async function readCurrentCatalogs(env: string): Promise<Catalogs> {
   const applied = await readCatalogs(env)
-  return isLocal ? (await withCurrentDeclarations(env, applied)).catalogs : applied
+  const isSmall = applied.flatMap(({ entries }) => entries).length <= MAX_ENTRIES
+  return isLocal && isSmall ? (await withCurrentDeclarations(env, applied)).catalogs : applied
 }
 
 /**
@@ -79,7 +83,8 @@ export async function explainDenial(
   error: unknown,
 ): Promise<never> {
   if (!isLocal || !isRequestFailure(error, 'denied')) throw error
-  throw findDeclared(await readCurrentCatalogs(env), kind, id)?.declared?.isUnapplied
+  const { catalogs } = await withCurrentDeclarations(env, await readCatalogs(env))
+  throw findDeclared(catalogs, kind, id)?.declared?.isUnapplied
     ? new RequestFailure('absent', unappliedIssue(env).text)
     : error
 }

@@ -30,9 +30,16 @@ function action<Request, Response>(
 const CONNECT_TIMEOUT_MS = 10_000
 
 const DECLARATIONS = z.strictObject({
-  change: z.enum(['add', 'remove', 'restore']),
+  change: z.enum(['add', 'remove', 'restore', 'list']),
   entries: z
-    .array(z.strictObject({ kind: z.enum(['connection', 'variable', 'secret']), id: z.string(), project: z.string() }))
+    .array(
+      z.strictObject({
+        kind: z.enum(['connection', 'variable', 'secret']),
+        id: z.string(),
+        project: z.string(),
+        fields: z.array(z.string()).max(1000).optional(),
+      }),
+    )
     .min(1)
     .max(MAX_DECLARATIONS),
   isDryRun: z.boolean(),
