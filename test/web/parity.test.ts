@@ -353,11 +353,12 @@ describe('environment variables', () => {
     await person.type('Name, type, host, person or DAG', 'dbt_pass')
     await person.sees('Search matches: environment variable DBT_PASSWORD')
     await person.press('orders')
-    await person.inspects('DBT_PASSWORD is password')
+    await person.inspects('DBT_PASSWORD from the field password')
     await person.sees('After a change, restart Airflow')
     await person.press('Lookup')
     await person.enter('conn_id', 'DBT_ROLE')
     await person.inspects('DBT_ROLE is an environment variable without a value in dev')
+    expect(person.reads).toEqual([])
   })
 
   it('are pasted into the fields that serve them, in the chosen project only', async () => {
@@ -408,5 +409,7 @@ describe('environment variables', () => {
     await person.press(`Save version ${version}`)
     await saved(person)
     expect(declared('env_vars')[name]).toEqual(server === 'local' ? { secret: 'airflow_env' } : undefined)
+    await plenum('up --yes')
+    expect(readFileSync(hub.file('team-trading', 'env_vars.json'), 'utf8').includes(name)).toBe(server === 'local')
   })
 })

@@ -166,7 +166,7 @@ function LookupResultView(asked: LookupQuery & { mayRead: boolean }) {
       </>
     )
   }
-  if (found.variables.length > 0)
+  if (found.variables.length > 0 && found.outcome.is !== 'locked-out')
     return (
       <div class="lookup stack">
         {found.variables.map((one) => (

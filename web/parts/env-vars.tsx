@@ -17,7 +17,7 @@ export function EnvVarList({ variables, names }: { variables: readonly EnvVar[];
         <p key={one.name}>
           <code>{one.name}</code>{' '}
           <span class="quiet">
-            {one.isFile ? 'is a file with' : 'is'} {one.field === one.name ? 'the field of that name' : one.field}
+            {one.field !== one.name && `from the field ${one.field}`} {one.isFile && '(as a file)'}
           </span>{' '}
           {!hasField(names, one) && <span class="warn">(no value)</span>}
         </p>
