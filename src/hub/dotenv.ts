@@ -289,4 +289,6 @@ class DotenvScanner {
 /** Provides the variables of the process environment, without env files. */
 export interface EnvSource {
   get(name: string): string | undefined
+  /** Whether `get` hides the variable, because Plenum itself put its value into the shell. */
+  isDelivered?(name: string): boolean
 }

@@ -49,7 +49,7 @@ export type EnvValue =
   /** The variable may be set in a file whose `${NAME}` references exceed the limit at this line. */
   | { readonly kind: 'too-large'; readonly file: EnvFile; readonly line: number }
 
-export interface EnvLayers {
+export interface EnvLayers extends Pick<EnvSource, 'isDelivered'> {
   readonly files: readonly EnvFile[]
   get(name: string): EnvValue | undefined
 }
@@ -59,6 +59,7 @@ export function readEnvLayers(paths: readonly string[], env: EnvSource, source: 
   const files = paths.map((path) => readEnvFile(path, env, source))
   return {
     files,
+    isDelivered: (name) => env.isDelivered?.(name) === true,
     get: (name) => {
       const own = env.get(name)
       // Node replaces invalid UTF-8 in environment variables with U+FFFD.

@@ -87,7 +87,10 @@ export async function followFolder(
   return followSecrets({ client, describe, ownsToken: true }, options)
 }
 
-export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'>
+export type FollowOptions = Omit<ServiceOptions, 'credentials' | 'env'> & {
+  /** Decides whether to go on without a listed variable that has no value. Default: the read fails. */
+  readonly mayLack?: ((variable: ListedVariable) => boolean) | undefined
+}
 
 interface SecretSource {
   /** The client to read with. It is closed when `ServiceSecrets.close` is called. */
@@ -108,7 +111,7 @@ export async function followSecrets(source: SecretSource, options: FollowOptions
   const report = (error: unknown) => onError(error instanceof Error ? error : new Error(String(error)))
   const reading = new AbortController()
   setMaxListeners(0, reading.signal)
-  const read = () => readServiceFields(source, options.secrets, reading.signal)
+  const read = () => readServiceFields(source, options.secrets, reading.signal, options.mayLack)
   let held = await read().catch(async (error: unknown) => {
     await client.close()
     throw error
@@ -161,6 +164,7 @@ export async function readServiceFields(
   { client, describe }: Omit<SecretSource, 'ownsToken'>,
   only: ServiceOptions['secrets'],
   signal: AbortSignal,
+  mayLack: FollowOptions['mayLack'] = () => false,
 ): Promise<ServiceField[]> {
   const { mount, path, secrets, binary, envVars = [] } = describe()
   const own = (only ?? secrets).map((secret) => `${path}/${secret}`)
@@ -171,6 +175,8 @@ export async function readServiceFields(
       return new VaultError('vault-no-field', `${mount}/${secretPath} ${what}`, call)
     }
     const read = await readSecret(client, mount, secretPath, { exactNumbers: true, signal })
+    const wanted = envVars.filter((one) => one.path === secretPath)
+    if (read.kind !== 'found' && wanted.length > 0 && wanted.every(mayLack)) return []
     if (read.kind !== 'found') throw lacks(`is ${read.kind}; run \`plenum plan\` to see what is missing from Vault`)
     const isOwn = own.includes(secretPath)
     const secret = isOwn ? secretPath.slice(path.length + 1) : secretPath
@@ -180,13 +186,13 @@ export async function readServiceFields(
       value,
       isBinary: binary.includes(`${secret}.${field}`),
     })
-    const listed = envVars
-      .filter((one) => one.path === secretPath)
-      .map(({ name, keys, isFile }) => {
-        const value = textAtKeys(read.data, keys)
-        if (value === undefined) throw lacks(`has no field ${keys.join('.')} for ${name}; set it with \`plenum set\``)
-        return { ...fieldOf(keys.join('.'), value), listed: { name, isFile } }
-      })
+    const listed = wanted.flatMap((one) => {
+      const { name, keys, isFile } = one
+      const value = textAtKeys(read.data, keys)
+      if (value !== undefined) return { ...fieldOf(keys.join('.'), value), listed: { name, isFile } }
+      if (mayLack(one)) return []
+      throw lacks(`has no field ${keys.join('.')} for ${name}; set it with \`plenum set ${name}\``)
+    })
     const others = Object.entries(isOwn ? read.data.reveal() : {})
       .filter(([field]) => !listed.some((one) => one.field === field))
       .map(([field, value]) => fieldOf(field, sensitive(typeof value === 'string' ? value : exactJsonText(value))))

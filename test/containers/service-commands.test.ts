@@ -82,15 +82,17 @@ it("gives the browser the operator's permissions, not the machine's", async () =
   expect((await request('GET', 'auth/token/lookup-self', token)).policies).toEqual(['default', 'plenum-quay-operator'])
 })
 
-it('stops despite a broken plenum.yaml; then checks fail, and `exec` starts the service', async () => {
+it('stops despite a broken plenum.yaml; then the monitor fails, and commands start the service', async () => {
   await user.run('cp plenum.yaml good.yaml; echo "[" >plenum.yaml')
   expect((await plenum('down')).json.stopped).toBe(true)
   await user.run('mv good.yaml plenum.yaml')
-  for (const line of ['verify', 'why region', 'test --all'])
-    expect(await plenum(line)).toMatchObject({ status: 1, text: expect.stringContaining('service-not-running') })
   expect(await plenum('monitor --once')).toMatchObject({ status: 1, text: expect.stringContaining('PlenumVaultDown') })
   expect((await plenum('status')).json.checks[0]).toMatchObject({ code: 'server', state: 'problem' })
   expect((await plenum('down')).json.stopped).toBe(false)
+  for (const line of ['verify', 'why region', 'test --all']) {
+    expect((await plenum(line)).text).not.toContain('service-not-running')
+    expect((await plenum('down')).json.stopped).toBe(true)
+  }
   expect(await output('plenum exec --project crane -- printenv API_KEY')).toBe('made-up')
   expect(await served('region')).toBe('north')
 })

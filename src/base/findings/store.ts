@@ -43,7 +43,7 @@ export const STORE = {
   'store-untrusted': {
     happened:
       'Plenum did not open a named store or the store of the OpenBao service, because that store was created for a `plenum.yaml` in another folder',
-    fix: 'if both folders contain the same hub, run `plenum init` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name, or run `plenum init --new-store` for the service',
+    fix: 'if both folders contain the same hub, run `plenum up` to [share the store](cli.md#clones-worktrees-and-moved-folders). Otherwise, choose another store name, or run `plenum init --new-store` for the service',
   },
   'store-unmoved': {
     happened:

@@ -31,7 +31,11 @@ export function fitsFormat(value: Sensitive<string>, format: EnvFormat): boolean
 }
 
 /** @throws {CommandError} if a value cannot be represented exactly in the format */
-export function envText(variables: readonly Variable[], format: EnvFormat): Sensitive<string> {
+export function envText(
+  variables: readonly Variable[],
+  format: EnvFormat,
+  mark: Record<string, string> = {},
+): Sensitive<string> {
   const unfit = variables.find(({ value }) => !fitsFormat(value, format))
   if (unfit !== undefined)
     throw new CommandError(
@@ -39,7 +43,6 @@ export function envText(variables: readonly Variable[], format: EnvFormat): Sens
       `${label(unfit)} cannot be written in the ${format} format: the value is larger than 64 KiB, or contains an unsupported character such as NUL`,
       { hint: 'use `plenum exec`, or choose other secrets with --secret' },
     )
-  return sensitive(
-    ENV_HEAD + variables.map(({ name, value }) => `${ENV_LINES[format](name, value.reveal())}\n`).join(''),
-  )
+  const lines = [...variables.map(({ name, value }) => [name, value.reveal()] as const), ...Object.entries(mark)]
+  return sensitive(ENV_HEAD + lines.map(([name, value]) => `${ENV_LINES[format](name, value)}\n`).join(''))
 }

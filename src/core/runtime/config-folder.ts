@@ -11,13 +11,18 @@
  *     trusted/<digest>.json                        an address trusted for a folder (0600), see consent-records.ts
  *     hubs/<digest>.json                           the embedded stores of a hub (0600), see known-stores.ts
  *     locations/<digest>.json                      where an environment was last applied (0600), see last-location.ts
+ *     shell.key                                    signs the values put into a shell (0600), see delivered.ts
  *     services/                                    the compose service's keys and records, see service/store.ts
  *
  * A copy of `.plenum` alone cannot be decrypted, and this folder alone contains keys but no store.
  */
+import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { type CredentialFiles, credentialFiles } from './credential-files.ts'
-import { homeOf } from './process-env.ts'
+
+export function homeOf(env: NodeJS.ProcessEnv): string {
+  return env['HOME'] || homedir()
+}
 
 export interface ConfigFolder {
   readonly path: string

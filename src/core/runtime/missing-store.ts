@@ -12,9 +12,16 @@ import { abridged } from '../../base/text/plural.ts'
 import { type DeclaredEntry, declaredName } from '../../hub/index.ts'
 import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } from './known-stores.ts'
 import { type Observer, warn } from './observer.ts'
-import { type OpenHub, shown } from './open-hub.ts'
+import { type OpenHub, reopenHub, shown } from './open-hub.ts'
 import { runFolder, runPath } from './run-folder.ts'
-import { hasStore, locateStores, requireStoreConsent, updateStoreConsent } from './store-location.ts'
+import {
+  allowStore,
+  describeUntrusted,
+  hasStore,
+  locateStores,
+  requireStoreConsent,
+  updateStoreConsent,
+} from './store-location.ts'
 import { findStores } from './stores.ts'
 
 export interface MissingStore {
@@ -144,6 +151,20 @@ export function forgetStore(open: StoreHub): void {
 export function rememberLocation(open: StoreHub): void {
   const all = keysOf(open).flatMap((key) => Object.entries(recordOf(open, key)?.stores ?? {}))
   updateRecords(open, () => Object.fromEntries(all))
+}
+
+/** Lets a second clone or a worktree use the named store that another folder created, if the user approves. */
+export async function shareStore(
+  open: OpenHub,
+  { approve, dryRun }: { approve(problem: string): Promise<boolean>; readonly dryRun?: boolean | undefined },
+): Promise<'unchanged' | 'declined' | 'shared'> {
+  const location = locateStores(open)
+  if (location.kind !== 'untrusted') return 'unchanged'
+  if (!(await approve(describeUntrusted(open.config, location.name)))) return 'declined'
+  if (dryRun === true) return 'shared'
+  allowStore(open, location.name)
+  rememberLocation(reopenHub(open, 'unchecked'))
+  return 'shared'
 }
 
 function updateRecords(open: StoreHub, change: (stores: KnownStores['stores']) => KnownStores['stores']): void {

@@ -9,9 +9,10 @@
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { makePrivateFolder, writePrivateFile } from '../../base/system/private-files.ts'
+import { writePrivateFile } from '../../base/system/private-files.ts'
 import { MAX_RECORD_SIZE, readStoredFile } from '../../base/text/index.ts'
 import type { OpenHub } from './open-hub.ts'
+import { hasStore, prepareHome } from './store-location.ts'
 
 type Starter = 'run' | 'up'
 
@@ -22,7 +23,16 @@ type Starter = 'run' | 'up'
 export function isOnDemand(open: OpenHub): boolean {
   const starter = starterOf(open)
   if (starter !== undefined) return starter === 'run'
-  return open.hub.store !== undefined || open.environment !== open.stores.first
+  return isOnDemandByDefault(open) || (isUnannounced(open) && hasStore(open.run.home))
+}
+
+function isOnDemandByDefault({ hub, environment, stores }: OpenHub): boolean {
+  return hub.store !== undefined || environment !== stores.first
+}
+
+/** Call it before writing Airflow's settings for a server that need not keep running. */
+export function keepOnDemand(open: OpenHub): void {
+  if (isUnannounced(open) && starterOf(open) === undefined && !isOnDemandByDefault(open)) recordStarter(open, 'run')
 }
 
 /** Returns true if no command has written this server's address to Airflow's settings yet. */
@@ -31,7 +41,7 @@ export function isUnannounced({ run }: OpenHub): boolean {
 }
 
 export function recordStarter(open: OpenHub, starter: Starter): void {
-  makePrivateFolder(open.run.home)
+  prepareHome(open)
   writePrivateFile(fileOf(open), `${starter}\n`)
 }
 

@@ -92,7 +92,7 @@ export function requireStoreConsent(owner: StoreOwner): void {
   if (location.kind !== 'untrusted') return
   throw new CommandError('store-untrusted', describeUntrusted(owner.config, location.name), {
     hint: [
-      'if this is the same hub (a copy, a second clone or a worktree), run `plenum init` to share the store (pass --trust when not running in a terminal)',
+      'if this is the same hub (a copy, a second clone or a worktree), run `plenum up` to share the store (pass --trust when not running in a terminal)',
       'for a separate, empty store, change `store` in plenum.yaml',
     ].join('\n'),
   })

@@ -1,13 +1,9 @@
 /** Runs a function that needs the hub's Vault. A Vault on this machine is held for the duration of the call. */
 import type { VaultClient } from '../../vault/index.ts'
 import type { OpenHub } from './open-hub.ts'
-import { findRunning } from './running.ts'
-import { type Endpoint, endpointOf, notRunning } from './endpoint.ts'
+import { type Endpoint, endpointOf } from './endpoint.ts'
 import { checkNamespace } from './ignored-namespace.ts'
-import { type Observer, warn } from './observer.ts'
-import { isOnDemand } from './on-demand.ts'
 import { connect, type Job, usesMachineLogin, usesOwnRole } from './connect.ts'
-import { requireStoreConsent } from './store-location.ts'
 import { localVaultOf } from './local-vault.ts'
 import type { HoldOptions } from './local-vault-type.ts'
 import { hasWritten, noteWritten } from './written.ts'
@@ -91,24 +87,4 @@ async function doWork<T>({ hub, work, observer }: VaultWork<T>, endpoint: Endpoi
     await noteWritten(hub.hub, client, observer)
     if (hasWritten(client)) await refreshEnvFiles(hub, client, observer)
   }
-}
-
-/**
- * Checks that the embedded server is running. A stopped server is an error, or a warning if the server normally starts
- * on demand.
- *
- * Without this check, Plenum would test Airflow's lookups against a temporary server. The tests would pass, even though
- * Airflow has no server to connect to.
- * @throws {CommandError}
- */
-export async function checkServing(hub: OpenHub, observer: Observer): Promise<void> {
-  if (usesService(hub)) await endpointOf(hub)
-  if (!usesEmbedded(hub) || (await findRunning(hub.run)) !== undefined) return
-  requireStoreConsent(hub)
-  if (!isOnDemand(hub)) throw notRunning(hub)
-  warn(
-    observer,
-    'the embedded server is not running, so Plenum is checking its data on disk instead',
-    'Airflow can read secrets only while `plenum run` or `plenum up` is running the server',
-  )
 }

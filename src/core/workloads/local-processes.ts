@@ -26,8 +26,8 @@ export function canListProcesses(): boolean {
   return existsSync('/proc/self/environ')
 }
 
-/** Returns the components that run in the virtualenv of `python`, without their child processes. */
-export async function listAirflowProcesses(python: string): Promise<AirflowProcess[]> {
+/** Returns the components that run in the virtualenv of `python`, or in any, without their child processes. */
+export async function listAirflowProcesses(python?: string): Promise<AirflowProcess[]> {
   if (!canListProcesses()) return []
   const found = (await listProcesses()).flatMap(({ pid, parent, started }) => {
     // In Airflow 2, setproctitle has already joined the arguments with spaces.
@@ -40,7 +40,7 @@ export async function listAirflowProcesses(python: string): Promise<AirflowProce
     const env = Object.fromEntries([...variables].map(([, name = '', value]) => [name, value]))
     const cwd = realpathSync(`/proc/${pid}/cwd`)
     const path = program.includes('/') ? resolve(cwd, program) : findProgram(program, env)
-    if (path === undefined || realPath(dirname(path)) !== realPath(dirname(python))) return []
+    if (path === undefined || realPath(dirname(path)) !== realPath(dirname(python ?? path))) return []
     const startedAt = Date.now() - uptime() * 1000 + Number(started) * TICK_MS
     return { pid, parent, component, command: words, env: environ.includes('\0\0') ? {} : env, cwd, startedAt }
   })

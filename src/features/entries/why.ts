@@ -16,7 +16,7 @@ import { type AirflowOptions, consultAirflow } from '../../core/health/consult-a
 import { doubtsSecretId } from '../../core/health/role-files.ts'
 import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { checkServing } from '../../core/runtime/with-vault.ts'
+import { checkServing } from '../../core/workloads/serving.ts'
 import { type CheckResult, lookupsPass, THIS_MACHINE, VERDICT } from '../../hub/check-result.ts'
 import { findEnvVars } from '../../hub/env-var-name.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
@@ -91,7 +91,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
       'Airflow does not look up service secrets',
       'run `plenum verify` to check that the project can read its service secrets',
     )
-  await checkServing(hub, options.observer)
+  await checkServing(hub, options)
   const evidence = await inSession(hub, options, 'look', async (session) =>
     examine(session, await requestOf(session, name, options.project), options),
   ).catch((error: unknown) =>

@@ -2,7 +2,7 @@
  * Handles `plenum init` in a folder that already has a plenum.yaml. Connects the folder to the store (the embedded
  * server's data folder) that plenum.yaml names.
  */
-import { findEmbeddedLoss, forgetStore, rememberLocation } from '../../core/runtime/missing-store.ts'
+import { findEmbeddedLoss, forgetStore, rememberLocation, shareStore } from '../../core/runtime/missing-store.ts'
 import { type Observer, silent } from '../../core/runtime/observer.ts'
 import {
   embeddedOf,
@@ -15,7 +15,7 @@ import {
 import { claimServiceStore, resetServiceStore } from '../../core/runtime/service/claim.ts'
 import { findOthersStore } from '../../core/runtime/service/problems.ts'
 import { servicePaths } from '../../core/runtime/service/store.ts'
-import { allowStore, describeUntrusted, locateStores } from '../../core/runtime/store-location.ts'
+import { locateStores } from '../../core/runtime/store-location.ts'
 import { moveStores } from './move-store.ts'
 
 export interface AttachOptions extends EnvironmentOptions {
@@ -61,11 +61,11 @@ export async function attachStore(found: FoundHub, options: AttachOptions): Prom
   const location = locateStores(hub)
   if (location.kind === 'local' || location.kind === 'named') return { outcome: 'unchanged' }
   const { kind, name, named } = location
-  if (kind === 'unmoved') await moveStores(hub, name, named, dryRun)
-  else if (!(await options.approve(describeUntrusted(hub.config, name)))) return { outcome: 'declined' }
-  else if (!dryRun) allowStore(hub, name)
+  if (kind === 'untrusted')
+    return (await shareStore(hub, options)) === 'shared' ? { outcome: 'shared', store: named } : { outcome: 'declined' }
+  await moveStores(hub, name, named, dryRun)
   if (!dryRun) rememberLocation(open(environment))
-  return { outcome: kind === 'unmoved' ? 'moved' : 'shared', store: named }
+  return { outcome: 'moved', store: named }
 }
 
 async function attachService(

@@ -19,7 +19,8 @@ import { addressAt, atAnyPort, settlePort } from '../../core/runtime/ports.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { isAlive } from '../../base/system/proc.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
-import { asTemporary } from '../../core/runtime/temporary-server.ts'
+import { asTemporary, isHandoverRequested } from '../../core/runtime/temporary-server.ts'
+import { keepOnDemand } from '../../core/runtime/on-demand.ts'
 import { inTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { type PreparationPreview, prepareOwnHub, previewPreparation } from './prepare-hub.ts'
@@ -72,12 +73,14 @@ export async function holdServer(hub: OpenHub, options: OperationOptions): Promi
     if (running !== undefined) {
       const endpoint = { ...embeddedEndpoint(running), airflowAddress: addressAt(usual) }
       const report = await withVault({ hub, endpoint, observer, signal, work: prepare })
-      return { endpoint, report, release: standBy(hub, running, observer) }
+      return { endpoint, report, release: standBy(hub, running.address, running, observer) }
     }
     const own = await atAnyPort(usual, (port) => start(hub, port, observer))
     try {
       const endpoint = { ...own.endpoint, airflowAddress: addressAt(usual) }
-      return { endpoint, report: await own.asRoot((client) => prepare(endpoint, client)), release: () => own.close() }
+      keepOnDemand(hub)
+      const report = await own.asRoot((client) => prepare(endpoint, client))
+      return { endpoint, report, release: standBy(hub, endpoint.address, own, observer) }
     } catch (error) {
       await own.close()
       throw error
@@ -133,28 +136,34 @@ function holdService(
 }
 
 /**
- * Watches a server that runs in another process. If that server exits, starts a replacement in this process. The
- * returned function stops the watcher and any replacement server.
+ * Keeps a server at `address`: replaces one whose process exits, and hands this process's own over to `plenum up`. The
+ * returned function stops the watcher and this process's server.
  */
-function standBy(hub: OpenHub, first: RunningServer, observer: Observer): () => Promise<void> {
+function standBy(
+  hub: OpenHub,
+  address: string,
+  first: RunningServer | Embedded,
+  observer: Observer,
+): () => Promise<void> {
   const watch = new AbortController()
   const takeOver = async (): Promise<Embedded | undefined> => {
-    for (let pid = first.pid; !watch.signal.aborted; await sleep(WATCH_MS)) {
-      if (isAlive(pid)) continue
-      const next = await inTurn(
+    let server = first
+    for (; !watch.signal.aborted; await sleep(WATCH_MS)) {
+      if ('pid' in server ? isAlive(server.pid) : !isHandoverRequested(hub)) continue
+      if (!('pid' in server)) await server.close()
+      server = await inTurn(
         hub,
         { observer },
-        async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(first.address).port), observer),
+        async () => (await findRunning(hub.run)) ?? start(hub, Number(new URL(address).port), observer),
       )
-      if (!('pid' in next)) return next
-      if (next.address !== first.address) throw new Error(`the server is now running at ${next.address}`)
-      pid = next.pid
+      if ('pid' in server && server.address !== address)
+        throw new Error(`the server is now running at ${server.address}`)
     }
-    return undefined
+    return 'pid' in server ? undefined : server
   }
   const taken = takeOver().catch((error: unknown) => {
     const why = describeFailure(error).problems.map(({ message }) => message)
-    const text = `the embedded server at ${first.address} has stopped, so Airflow's lookups will fail: ${why.join('; ')}`
+    const text = `the embedded server at ${address} has stopped, so Airflow's lookups will fail: ${why.join('; ')}`
     warn(observer, text, 'stop this command and start it again')
     return undefined
   })

@@ -8,6 +8,7 @@ import type { AirflowLogin } from '../../core/credentials/airflow-login.ts'
 import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { deliveredMark, envVarsFiles } from '../../core/credentials/env-vars-files.ts'
 import { listedVariables } from '../../core/env-files/declared.ts'
+import { setCommand, warnOfUnset } from '../../core/runtime/unset-variable.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -38,18 +39,25 @@ export async function withEnvVars(
     const value = typeof read === 'object' && read.kind === 'found' ? textAtKeys(read.data, keys) : undefined
     if (value !== undefined)
       return { secret: path, field: keys.join('.'), value, isBinary: false, listed: { name, isFile } }
-    const why =
-      read === 'denied'
-        ? `${own === undefined ? `role ${role.name}` : 'your login'} may not read ${path}`
-        : 'Vault has no value for it'
-    warn(observer, `${name} is not set, because ${why}`, 'run `plenum verify`')
+    const reader = own === undefined ? `role ${role.name}` : 'your login'
+    if (read !== 'denied') warnOfUnset(hub, { name, path }, observer)
+    else warn(observer, `${name} is not set, because ${reader} may not read ${path}`, 'run `plenum verify`')
     return []
   })
   const delivered = listed.filter(({ name }) => fields.some((one) => one.listed.name === name))
   writeClientFiles(envVarsFiles(folder, delivered))
+  const unset = new Set(listed.flatMap((one) => (delivered.includes(one) ? [] : one.name)))
   const inherited = {
-    ...Object.fromEntries(Object.entries(env).filter(([name]) => !listed.some((one) => one.name === name))),
+    ...Object.fromEntries(Object.entries(env).filter(([name]) => !unset.has(name))),
     [DELIVERED_VARIABLE]: deliveredMark(delivered),
   }
-  return prepareProgramEnv(fields, inherited, { filesIn: findMemoryDisk(env) ?? folder })
+  const prepared = prepareProgramEnv(fields, inherited, { filesIn: findMemoryDisk(env) ?? folder, existing: 'replace' })
+  for (const { name, path } of listed)
+    if (hub.env.get(name) && hub.env.get(name) !== prepared.env[name])
+      warn(
+        observer,
+        `${name} from your shell is ${unset.has(name) ? 'not passed on' : "replaced with Vault's value"}`,
+        `to store your value, run \`${setCommand(hub, { name, path })}\``,
+      )
+  return prepared
 }

@@ -20,9 +20,8 @@ import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
 import { type InstalledAirflow, PROVIDER_PACKAGE, probeAirflow, pythonOf } from '../../core/runtime/find-python.ts'
 import { describeHolder, type Identity, identify } from '../../core/runtime/identity.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
-import { isOnDemand, isUnannounced, recordStarter } from '../../core/runtime/on-demand.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { usesEmbedded, withVault, usesLocalVault } from '../../core/runtime/with-vault.ts'
+import { withVault, usesLocalVault } from '../../core/runtime/with-vault.ts'
 import { ROLE_FOLDER_VARIABLE } from '../../core/workloads/role-folders.ts'
 import { shellQuote } from '../../airflow/settings.ts'
 import type { Grant } from '../../hub/index.ts'
@@ -67,13 +66,11 @@ export async function runWithAirflow(
   const { observer, signal, onReady } = options
   const project = await teamOf(hub, options)
   const installed = await checkAirflow(hub, command[0] ?? '', signal)
-  const isFirstUse = usesEmbedded(hub) && isUnannounced(hub) && !isOnDemand(hub)
   const held = usesLocalVault(hub) ? await (await import('./hold-server.ts')).holdServer(hub, options) : undefined
   let program: Program | undefined
   let prepared: PreparedProgramEnv | undefined
   let release = (): void => undefined
   try {
-    if (isFirstUse) recordStarter(hub, 'run')
     const complete = async () => held && ((await options.complete?.(held.report)) ?? held.report)
     const report = await (held?.within?.(complete) ?? complete())
     const endpoint = held?.endpoint ?? (await endpointOf(hub))

@@ -17,8 +17,8 @@ import { embeddedEndpoint, type Endpoint, endpointOf } from '../../core/runtime/
 import { findRunning } from '../../core/runtime/running.ts'
 import type { RunningServer } from '../../core/runtime/server-file.ts'
 import type { UpReport } from '../../core/reconcile/up-report.ts'
-import { isTemporary } from '../../core/runtime/temporary-server.ts'
-import { inTurn } from '../../core/runtime/turn.ts'
+import { isTemporary, requestHandover } from '../../core/runtime/temporary-server.ts'
+import { inTurn, waitForOthersTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
@@ -41,19 +41,32 @@ export async function placeToBringUp(
     port,
     observer,
     dryRun = false,
-  }: { readonly port?: number | undefined; readonly observer: Observer; readonly dryRun?: boolean | undefined },
+    keepsOnDemand = false,
+  }: {
+    readonly port?: number | undefined
+    readonly observer: Observer
+    readonly dryRun?: boolean | undefined
+    /** If true, it is no problem when the server is stopped later. Default false. */
+    readonly keepsOnDemand?: boolean
+  },
 ): Promise<UpPlace> {
   if (hub.target.kind === 'remote') return { kind: 'there', endpoint: await endpointOf(hub), running: undefined }
   warnOfVaultAddr(hub, observer)
   if (hub.target.kind === 'service') return { kind: 'there', endpoint: await endpointOf(hub, {}), running: undefined }
+  if (!dryRun && isTemporary(hub)) await waitForOthersTurn(hub, { observer })
   const running = await findRunning(hub.run)
-  if (running !== undefined && isTemporary(hub))
+  // Another command's server is taken over at its address, which that command's program uses.
+  const held = running !== undefined && isTemporary(hub) ? Number(new URL(running.address).port) : undefined
+  if (held !== undefined && port !== 0 && held !== (await portFor(hub, port)))
     throw new CommandError(
       'store-locked',
-      `the embedded server was started temporarily by another command (process ${running.pid}) and will stop when that command exits`,
-      { hint: `wait for that command to exit, then run \`${commandLineFor('up', hub)}\` again` },
+      `another command (process ${running?.pid}) runs the server on port ${held}`,
+      {
+        hint: `run \`${commandLineFor(`up --port ${held}`, hub)}\`, or wait for that command to exit`,
+      },
     )
-  if (!dryRun) forgetStarter(hub, 'run')
+  if (!dryRun && !keepsOnDemand) forgetStarter(hub, 'run')
+  if (!dryRun && held !== undefined) return { kind: 'here', port: held }
   if (!dryRun && running !== undefined) rememberStore(hub, running.storeId, observer)
   if (running !== undefined) return { kind: 'there', endpoint: embeddedEndpoint(running), running }
   const settled = await settlePort(hub, port, observer)
@@ -158,7 +171,10 @@ export async function bringUpHere(
   // If the store is missing, fail before `inTurn` creates empty folders in its place.
   if (findEmbeddedLoss(hub)?.isError === true) checkEmbeddedStore(hub, observer)
   // `plenum ui` may have the store open, but closes the store when another command is waiting.
-  const embedded = await inTurn(hub, { observer, signal }, () => startEmbedded(hub, own, observer, listen))
+  const embedded = await inTurn(hub, { observer, signal }, async () => {
+    await requestHandover(hub, signal)
+    return startEmbedded(hub, own, observer, listen)
+  })
   try {
     const { endpoint } = embedded
     const report = await embedded.asRoot((client) =>

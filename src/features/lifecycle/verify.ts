@@ -23,7 +23,8 @@ import { openClient } from '../../core/runtime/endpoint.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireCredentials } from '../../core/runtime/role-files.ts'
-import { checkServing, withVault } from '../../core/runtime/with-vault.ts'
+import { checkServing } from '../../core/workloads/serving.ts'
+import { withVault } from '../../core/runtime/with-vault.ts'
 import type { VerifyReport } from '../../core/verify/index.ts'
 import { judgeReport } from '../../core/verify/results.ts'
 import { readDeployedCode } from '../../core/workloads/deployed-code.ts'
@@ -67,7 +68,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       'use -e to select an environment that has a Vault address',
     )
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
-  await checkServing(hub, observer)
+  await checkServing(hub, options)
   const recorded = kubectl && locationOf(hub)?.kubernetes
   const { release = recorded?.release, namespace = recorded?.namespace } = options
   const asksAirflow = options.asksAirflow !== false && (python === undefined || kubectl !== undefined)

@@ -5,7 +5,8 @@ import { connect, loginSource } from '../../core/runtime/connect.ts'
 import { type Identity, identify, SOURCES } from '../../core/runtime/identity.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withClient } from '../../vault/with-client.ts'
-import { servingEndpoint } from '../../core/runtime/local-vault.ts'
+import { type Endpoint, endpointOf } from '../../core/runtime/endpoint.ts'
+import { localVaultOf } from '../../core/runtime/local-vault.ts'
 import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
 import { lastHelperResult } from '../../core/runtime/token-helper.ts'
 
@@ -15,7 +16,14 @@ export async function whoAmI(
   signal: AbortSignal,
   observer: Observer = silent,
 ): Promise<Identity & { readonly address: string }> {
-  const endpoint = await servingEndpoint(hub, { observer: silent, signal })
+  const work = (endpoint: Endpoint) => identityAt(hub, endpoint, signal, observer)
+  return (
+    localVaultOf(hub)?.hold({ hub, observer, signal, port: 0, needsStore: 'always' }, work) ??
+    work(await endpointOf(hub))
+  )
+}
+
+async function identityAt(hub: OpenHub, endpoint: Endpoint, signal: AbortSignal, observer: Observer) {
   const identity = await withClient(connect(hub, { as: 'operator', endpoint }), (client) =>
     unlessDenied(() => identify(hub, endpoint, client, signal)),
   )

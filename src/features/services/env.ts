@@ -6,14 +6,19 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { ENV_HEAD } from '../../core/env-files/env-text.ts'
-import { findService, type ServiceChoice } from './find-service.ts'
+import { allowUnset, findService, type ServiceChoice } from './find-service.ts'
 import { type Variable, variablesOf } from '../../core/env-files/variables.ts'
 
-export async function readVariables(choice: ServiceChoice, observer: Observer): Promise<Variable[]> {
+export async function readVariables(
+  choice: ServiceChoice & { readonly out?: string | undefined },
+  observer: Observer,
+): Promise<Variable[]> {
   const service = await findService(choice, observer)
   const secrets = await service.open({
     secrets: choice.secret,
     refreshMs: 0,
+    // An incomplete file must not replace a complete one.
+    mayLack: (one) => choice.out === undefined && allowUnset(choice, one, observer),
     onError: ({ message }) => warn(observer, message),
   })
   await secrets.close()

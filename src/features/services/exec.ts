@@ -16,9 +16,9 @@ import {
 } from '../../base/system/program.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { withoutLogins } from '../../vault/login-variables.ts'
-import { findService, type ServiceChoice } from './find-service.ts'
+import { allowUnset, findService, type ServiceChoice } from './find-service.ts'
 import { type PreparedProgramEnv, prepareProgramEnv, type ProgramEnvOptions } from './program-env.ts'
-import { processEnvOf } from '../../core/runtime/process-env.ts'
+import { envSourceOf, processEnvOf } from '../../core/runtime/process-env.ts'
 
 export interface ExecOptions extends ServiceChoice, ProgramEnvOptions, ProgramOptions {
   readonly restart?: boolean | undefined
@@ -44,7 +44,13 @@ export async function execService(
   // Secrets are read in parallel, so a single outage can produce several different error messages, one after another.
   // Each distinct message is shown only once.
   const warned = new Set<string>()
+  const unset = new Set<string>()
   const secrets = await service.open({
+    // A value that disappears later is an error, so that the program keeps it.
+    mayLack(one) {
+      if (running === undefined && allowUnset(options, one, observer)) unset.add(one.name)
+      return unset.has(one.name)
+    },
     secrets: options.secret,
     refreshMs: restart ? interval : 0,
     onError({ message }) {
@@ -64,6 +70,8 @@ export async function execService(
       void running?.stop()
     },
   })
+  // An outer command's value must not stand in for a missing one.
+  for (const name of unset) inherited[name] = envSourceOf(options).get(name)
   const release = catchSignals((signal) => {
     isEnding ||= TERMINATION_SIGNALS.includes(signal)
     running?.pass(signal)
@@ -83,7 +91,7 @@ export async function execService(
     }
   }
   try {
-    if (secrets.fields().length === 0)
+    if (secrets.fields().length + unset.size === 0)
       warn(observer, 'the project has no secrets', 'declare them under `secrets:` in plenum.yaml')
     next = prepareProgramEnv(secrets.fields(), inherited, options)
     for (;;) {

@@ -6,8 +6,10 @@ import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readServiceFile, SERVICE_FILE } from '../../vault/service-folder.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
-import type { Observer } from '../../core/runtime/observer.ts'
-import type { HubOptions } from '../../core/runtime/open-hub.ts'
+import { type Observer, silent } from '../../core/runtime/observer.ts'
+import { type HubOptions, openHub } from '../../core/runtime/open-hub.ts'
+import { warnOfUnset } from '../../core/runtime/unset-variable.ts'
+import type { ListedVariable } from '../../vault/listed-variables.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { stampOf } from '../../core/credentials/stamp.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
@@ -36,7 +38,6 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
   const env = { ...processEnvOf(choice), VAULT_ADDR: choice.address, VAULT_NAMESPACE: undefined }
   const current = currentFolder(choice)
   if (current !== undefined) return inFolder(current, env)
-  const { openHub } = await import('../../core/runtime/open-hub.ts')
   const { chooseProject, declaredService, updateServiceFile } = await import('../../core/credentials/service-file.ts')
   const hub = openHub(choice, observer, 'unchecked')
   const project = chooseProject(hub.hub, choice.project)
@@ -44,6 +45,14 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
   if (folder !== undefined)
     return inFolder(folder, env, choice.dryRun === true ? declaredService(hub.hub, project) : undefined)
   return (await import('./own-login.ts')).withOwnLogin(hub, project, observer)
+}
+
+/** On a local Vault, a variable without a value is only a warning, as in `run`. A deployed service must not start. */
+export function allowUnset(choice: ServiceChoice, variable: ListedVariable, observer: Observer): boolean {
+  const hub = choice.credentials ? undefined : openHub(choice, silent, 'unchecked')
+  if (hub === undefined || hub.target.kind === 'remote') return false
+  warnOfUnset(hub, variable, observer)
+  return true
 }
 
 function currentFolder({ hub, environment, project }: ServiceChoice): string | undefined {

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
+import { deliveryMark, withoutDelivered } from '../../core/runtime/delivered.ts'
 import { fitsVariable, label, type Variable, variablesOf } from '../../core/env-files/variables.ts'
 
 export interface ProgramEnvOptions {
@@ -37,7 +38,7 @@ export function prepareProgramEnv(
   platform: NodeJS.Platform = process.platform,
 ): PreparedProgramEnv {
   const variables = selectVariables(fields, inherited, options)
-  const env = { ...inherited }
+  const env: NodeJS.ProcessEnv = {}
   // macOS has no RAM disk unless the user creates one.
   const usesDisk = platform === 'darwin' && options.filesIn === undefined
   const parent = usesDisk ? inherited['TMPDIR'] || tmpdir() : options.filesIn
@@ -63,7 +64,11 @@ export function prepareProgramEnv(
       cause,
     })
   }
-  return { env, onDisk: usesDisk ? folder : undefined, removeFiles }
+  return {
+    env: { ...inherited, ...env, ...deliveryMark(env, inherited) },
+    onDisk: usesDisk ? folder : undefined,
+    removeFiles,
+  }
 }
 
 function selectVariables(
@@ -80,7 +85,8 @@ function selectVariables(
   const unknown = file.find((wanted) => !all.some(({ name, isFile }) => isFile && name === `${wanted}_FILE`))
   if (unknown !== undefined)
     throw usageError(`unknown variable ${unknown} in --file`, `available variables: ${names(all)}`)
-  const taken = all.filter(({ name, value }) => inherited[name] !== undefined && inherited[name] !== value.reveal())
+  const own = existing === 'keep' ? inherited : withoutDelivered(inherited)
+  const taken = all.filter(({ name, value }) => own[name] !== undefined && own[name] !== value.reveal())
   if (taken.length > 0 && existing === undefined)
     throw new CommandError(
       'variable-collision',

@@ -22,7 +22,8 @@ import { type TestedInAirflow, testInAirflow } from './in-airflow.ts'
 import { connectionIn, type FoundConnection, type Lookup, lookUpConnections, type Selection } from './lookup.ts'
 import { shownAddress } from './model/address.ts'
 import { type ConnectionTest, outcomeOf, untested, type Verdict } from './model/result.ts'
-import { checkServing, usesService } from '../../core/runtime/with-vault.ts'
+import { checkServing } from '../../core/workloads/serving.ts'
+import { usesService } from '../../core/runtime/with-vault.ts'
 
 export interface TestConnectionsOptions extends TestOptions, Selection, FindOptions {
   /** The path to request for HTTP connections, relative to their base URL. It replaces a declared path. */
@@ -44,7 +45,7 @@ export interface TestedConnections {
 export async function testConnections(hub: OpenHub, options: TestConnectionsOptions): Promise<TestedConnections> {
   const { project, observer, signal } = options
   if (project !== undefined) requireProject(hub.hub, project)
-  if (usesService(hub)) await checkServing(hub, observer)
+  if (usesService(hub)) await checkServing(hub, options)
   // The session ends first: Airflow must not read from an embedded server that runs only for this command.
   const lookups = await inSession(hub, { observer, signal }, 'look', (session) => lookUpConnections(session, options))
   return testLookups(

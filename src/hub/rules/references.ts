@@ -94,7 +94,7 @@ function checkVariable(
   if (found === undefined) {
     findings.error(spot, {
       code: 'hub-unresolved',
-      text: `${unsetVariable(name)} is not set`,
+      text: `${unsetVariable(name)} is ${layers.isDelivered?.(name) ? 'ignored, because Plenum itself set it in this shell' : 'not set'}`,
       hint: whereToSet(name, draft.hub),
     })
     return false

@@ -31,10 +31,10 @@ import {
   writeDotenv,
 } from './clone-files.ts'
 import { filesBeforeAdoption } from './history.ts'
-import { findValues, ownVariables, suppliedVariables } from './find-values.ts'
+import { findValues, ownsFiles, ownVariables, suppliedVariables } from './find-values.ts'
 import { createMissing, type StoreSession } from './create-missing.ts'
 import { readSavedKeys, restoreKeys, saveKeys } from './dotenv-keys.ts'
-import { type Held, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
+import { type Found, type Held, imported, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
 import { someOf } from '../model/step.ts'
 import { copyOldStore, retireOldStore } from '../upgrade/move-store.ts'
 import { findUnmoved, projectOf, readOldStore } from '../upgrade/old-store.ts'
@@ -42,6 +42,9 @@ import type { Project } from '../project.ts'
 import { readEntryOrNothing } from '../survey.ts'
 import { lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
+import { unlessDenied } from '../../../core/apply/index.ts'
+import { envVarName } from '../../../hub/env-var-name.ts'
+import { splitFieldPath } from '../../../hub/field-path.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 
@@ -65,6 +68,8 @@ export interface FilledClone {
     readonly variables: readonly string[]
     readonly hint: string
   }[]
+  /** The variables without a value in secrets that have others. */
+  readonly lacking: readonly string[]
   /** What else keeps Compose from starting. */
   readonly unset: readonly LeftAlone[]
   readonly files: readonly string[]
@@ -92,10 +97,10 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
 
   const filled = await carryOver(hub, project, options)
   const { empty, held, files } = await inStore(async (session) => ({
-    files: await supplyKeys(session, project, dryRun),
+    files: ownsFiles(hub) ? await supplyKeys(session, project, dryRun) : [],
     ...(await readExternal(session)),
   }))
-  const supplied = suppliedVariables(project, source.file, envFilesOf(project))
+  const supplied = suppliedVariables(project, source.file, ownsFiles(hub) ? envFilesOf(project) : [])
   const unused = held.flatMap((one) =>
     unusedValues(one, hub.hub.entries, supplied).map((text) => ({ address: addressOf(one.entry), text })),
   )
@@ -111,7 +116,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     warn(
       observer,
       `not taken from ${source.hub.environment}, because this clone has its own value: ${someOf(held.map(({ entry }) => entry.id))}`,
-      `to replace them, run \`plenum promote --from ${source.hub.environment} --to ${hub.environment} --overwrite\``,
+      'to replace a value, use `plenum set`',
     )
   const left = (): DeclaredEntry[] => {
     const done = new Set(filled.map(({ address }) => address))
@@ -120,10 +125,15 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   if (source.hub !== undefined && left().length > 0)
     filled.push(...(await promoteMissing(source.hub, hub, left(), options)))
   const partial = held.filter(({ entry, data }) => lackingVariables(hub.hub, entry, data).length > 0)
-  const own = partial.length === 0 ? [] : suppliedVariables(project, source.file, ownVariables(project))
+  const own =
+    partial.length === 0 ? [] : suppliedVariables(project, source.file, ownsFiles(hub) ? ownVariables(project) : [])
+  const shared = source.hub && partial.length > 0 ? await fieldsFrom(source.hub, hub, partial, options) : []
   const found = [
     ...(await findValues(hub, project, left(), { ...options, file: source.file })),
-    ...partial.flatMap(({ entry, data }) => listedSecret(project, hub.hub, entry, own, data) ?? []),
+    ...partial.flatMap(
+      ({ entry, data }) =>
+        shared.find((one) => one.entry.id === entry.id) ?? listedSecret(project, hub.hub, entry, own, data) ?? [],
+    ),
   ]
   const entries = found.map(({ entry }) => entry)
   const refused =
@@ -139,22 +149,48 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   const missing = left().map((entry) =>
     describeMissing(hub, entry, isEnvCopy(entry) ? [...supplied, ...containerVariables(project)] : []),
   )
-  warnOfLackingFields(hub, [...held, ...entries.map((entry) => ({ entry, data: entry.data }))], observer)
+  const lacking = warnOfLackingFields(
+    hub,
+    [...held, ...entries.map((entry) => ({ entry, data: entry.data }))],
+    observer,
+  )
   // A file may have the only copy of a secret's unused value.
   const unsaved = [...missing, ...unused.filter(({ address }) => address.startsWith('secret:'))]
-  if (!dryRun) warnOfFallbacks(hub, project, new Set(unsaved.map(({ address }) => address)), observer)
-  return { filled, missing, files, unset: unsetForCompose(project) }
+  if (!dryRun && ownsFiles(hub)) warnOfFallbacks(hub, project, new Set(unsaved.map(({ address }) => address)), observer)
+  return { filled, missing, lacking, files, unset: unsetForCompose(project) }
 }
 
-/** `values` may have several parts of one secret. */
-function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Observer): void {
-  for (const parts of groupBy(values, ({ entry }) => addressOf(entry)).values()) {
+/** `values` may have several parts of one secret. Returns the variables that could supply the rest. */
+function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Observer): string[] {
+  return [...groupBy(values, ({ entry }) => addressOf(entry)).values()].flatMap((parts) => {
     const [{ entry }] = parts
     const data = sensitive(Object.fromEntries(parts.flatMap((one) => Object.entries(one.data.reveal()))))
-    const names = lackingVariables(hub.hub, entry, data).map(({ name }) => name)
-    const hint = `set each in the environment and run \`${commandLineFor('up', hub)}\` again, or use \`plenum set\``
-    if (names.length > 0) warn(observer, `${entry.id} has no value for ${names.join(', ')}`, hint)
+    const lacking = lackingVariables(hub.hub, entry, data)
+    const names = lacking.map(({ name }) => name)
+    if (names.length > 0) warn(observer, `${entry.id} has no value for ${names.join(', ')}`, setHint(hub, entry, names))
+    return lacking.flatMap((one) => (ownsName(hub.hub, one) && data.reveal()[one.field] !== '' ? one.name : []))
+  })
+}
+
+function setHint(hub: OpenHub, entry: Held['entry'], names: readonly string[]): string {
+  const commands = names.map((name) => commandLineFor(`set ${envVarName(hub.hub.entries, { name, entry })}`, hub))
+  return `run \`${commands.join('`, `')}\``
+}
+
+/** Takes the variables that were added to a secret since this clone got it. `promote` copies only whole entries. */
+function fieldsFrom(source: OpenHub, { hub }: OpenHub, partial: readonly Held[], { observer, signal }: FillOptions) {
+  const take = async (client: StoreSession['client'], { entry, data }: Held): Promise<Found[]> => {
+    const path = source.hub.entries.find((one) => addressOf(one) === addressOf(entry))?.path
+    const read = path && (await unlessDenied(() => readEntryOrNothing(client, source.hub.vault.mount, path, signal)))
+    if (typeof read !== 'object' || read.kind !== 'found') return []
+    const wanted = lackingVariables(hub, entry, data).map(({ field }) => splitFieldPath(field).join())
+    const fields = Object.entries(read.data.reveal()).filter(([key, value]) => wanted.includes(key) && value !== '')
+    const added = { ...imported(entry, sensitive(Object.fromEntries(fields))), addsFields: true }
+    return fields.length === 0 ? [] : [{ entry: added, from: `environment ${source.environment}` }]
   }
+  const work = async (_: unknown, client: StoreSession['client']) =>
+    (await mapBounded(partial, client.pace, (one) => take(client, one))).flat()
+  return withVault({ hub: source, observer, signal, readOnly: true, work })
 }
 
 function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; file?: EnvFile } {
@@ -165,7 +201,7 @@ function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; fi
   if (file !== undefined) return { file: fileVariables(file, hub.env) }
   throw usageError(
     `--from ${from} is neither another environment nor a readable file`,
-    `pass a file of NAME=value lines${others.length === 0 ? '' : `, or one of: ${others.join(', ')}`}`,
+    'pass a file of NAME=value lines, or the name of a shared development environment',
   )
 }
 
@@ -261,6 +297,8 @@ function describeMissing(
   const variables = (listed.length > 0 ? names : namesToSet(entry, hub.hub.entries)).filter((name) =>
     known.every(({ get }) => get(name) === undefined),
   )
+  const exported = entry.kind === 'secret' ? entry.envVars?.map(({ name }) => name) : undefined
+  if (exported?.length) return { address: addressOf(entry), variables, hint: setHint(hub, entry, exported) }
   const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``
   const set = `set ${variables.join(', ')} and run \`${commandLineFor('up', hub)}\` again, or `
   return { address: addressOf(entry), variables, hint: variables.length === 0 ? add : set + add }

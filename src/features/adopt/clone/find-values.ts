@@ -64,6 +64,10 @@ export function ownVariables(project: Project): Variables[] {
   return [...ofServices, ...envFilesOf(project)]
 }
 
+/** A folder's files have the development values, so no other embedded environment is filled from them. */
+export const ownsFiles = ({ target, environment }: OpenHub): boolean =>
+  target.kind === 'service' || environment === 'dev'
+
 export async function findValues(
   hub: OpenHub,
   project: Project,
@@ -73,20 +77,25 @@ export async function findValues(
   if (wanted.length === 0) return []
   const { file, observer } = options
   const isLost = hub.target.kind === 'service' && hadOtherStore(hub, project)
-  const sources = suppliedVariables(project, file, isLost ? [] : ownVariables(project))
+  const skipsFiles = isLost || !ownsFiles(hub)
+  const sources = suppliedVariables(project, file, skipsFiles ? [] : ownVariables(project))
   const old = filesBeforeAdoption(project)
-  const earlier = isLost ? [] : earlierVariables(project, old)
+  const earlier = skipsFiles ? [] : earlierVariables(project, old)
   const [found, rest]: [Found[], DeclaredEntry[]] = [[], []]
   for (const entry of wanted) {
     const given =
       entry.kind === 'secret' && variablesOf(hub.hub, entry).length > 0
         ? listedSecret(project, hub.hub, entry, [...sources, ...earlier])
-        : givenValue(entry, hub.hub.entries, isEnvCopy(entry) ? [...sources, ...containerVariables(project)] : sources)
+        : givenValue(
+            entry,
+            hub.hub.entries,
+            isEnvCopy(entry) && ownsFiles(hub) ? [...sources, ...containerVariables(project)] : sources,
+          )
     if (given === undefined) rest.push(entry)
     else if ('problem' in given) warn(observer, given.problem)
     else found.push(given)
   }
-  if (rest.length === 0) return found
+  if (rest.length === 0 || !ownsFiles(hub)) return found
   if (!isLost) {
     const more = await fromFiles(hub, project, { ...options, wanted: rest, old, sources }).catch((error: unknown) => {
       if (!(error instanceof ImportError)) throw error

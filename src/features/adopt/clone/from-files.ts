@@ -2,6 +2,7 @@
 import { relative } from 'node:path'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { type OperationOptions } from '../../../core/runtime/observer.ts'
+import { withoutDelivered } from '../../../core/runtime/delivered.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
 import { caselessKey, isSameData, readingCode } from '../../../sources/clean-up/index.ts'
@@ -28,7 +29,7 @@ export async function fromFiles(hub: OpenHub, project: Project, search: Search):
   const { wanted, old, sources, file, observer, signal } = search
   const home = project.at(project.deployment.home)
   const variables = Object.fromEntries((file?.names ?? []).map((name) => [name, file?.get(name)?.reveal()]))
-  const processEnv = { ...project.env.all(), ...variables }
+  const processEnv = { ...withoutDelivered(project.env.all()), ...variables }
   const composeFiles = project.composeFiles()?.map((one) => relative(home, one))
   const reading = {
     environment: hub.environment,

@@ -45,8 +45,7 @@ export function readersOf({ survey, project, env, hub, wired }: Planned): OtherR
   const departures = [...names].map((name): Departure => {
     const owner = moves.find((one) => one.name === name)?.at.project
     const command = hub.hub.projects.length > 1 ? `plenum exec --project ${owner}` : 'plenum exec'
-    // Without containers, only `plenum run` starts the embedded server.
-    const exec = owner && inEnvironment(project.hasContainers ? command : 'plenum run', hub)
+    const exec = owner && inEnvironment(command, hub)
     return { name, exec, files: departed.flatMap(([path, gone]) => (gone.has(name) ? path : [])) }
   })
   const code = survey.code.filter(({ path }) => !moves.some(({ keyFile }) => keyFile === path))

@@ -294,7 +294,7 @@ function* values(
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}If an .env file from before the adoption has the values, restore that file and run \`plenum adopt\` again. If this is a shallow clone, fetch the full git history and run \`plenum adopt\` again. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}If an env file has the values, run \`plenum up --from FILE\`. If this is a shallow clone, fetch the full git history and run \`plenum up\`. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }

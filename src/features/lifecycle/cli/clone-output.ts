@@ -12,22 +12,21 @@ export function plannedFills({ filled, files }: FilledClone): string[] {
   return [...filled.map(({ address, from }) => `fill ${address} from ${from}`), ...files.map((file) => `write ${file}`)]
 }
 
-export function withClone(
-  report: UpReport,
-  { filled, missing, unset }: FilledClone,
-): UpReport & Pick<FilledClone, 'filled'> {
+export function withClone(report: UpReport, { filled, missing }: FilledClone): UpReport & Pick<FilledClone, 'filled'> {
   const advice = new Map(missing.flatMap((one) => (report.missing.includes(one.address) ? [[one.address, one]] : [])))
   const leftAlone = report.leftAlone.map((one) => ({ ...one, ...advice.get(one.address) }))
-  return { ...report, filled, leftAlone: [...leftAlone, ...unset] }
+  return { ...report, filled, leftAlone }
 }
 
 /** The last lines of a failed run, where a reader of a CI log looks first. */
-export function missingLines(report: UpReport, { missing }: FilledClone): string[] {
-  const names = missing.flatMap(({ address, variables }) => (report.missing.includes(address) ? variables : []))
+export function missingLines(report: UpReport, { missing, lacking }: FilledClone): string[] {
+  const names = missing
+    .flatMap(({ address, variables }) => (report.missing.includes(address) ? variables : []))
+    .concat(lacking)
   if (names.length === 0) return []
   return [
     '',
-    'Values are missing. Pass --from ENVIRONMENT or --from FILE, or set these variables:',
+    'Values are missing. Pass --from FILE, or set these variables:',
     ...[...new Set(names)].map((name) => `  ${visible(name)}`),
   ]
 }

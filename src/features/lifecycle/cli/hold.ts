@@ -12,11 +12,11 @@ import { upProblems } from './up-output.ts'
 import { showPreparation } from './up-preview.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
 import { hasServiceSettings } from '../../../core/credentials/service-settings.ts'
-import { fillOnFirstUse } from './first-use.ts'
+import { fillOnFirstUse } from './fill.ts'
 
 /**
- * Keeps the embedded server running until the caller calls `release`. Returns undefined if plenum.yaml has no `store`
- * key, the environment uses an external Vault, or `plenum up` is already running the server. The OpenBao service is
+ * Keeps the embedded server running until the caller calls `release`. Returns undefined if the environment
+ * uses an external Vault, or `plenum up` is already running the server. The OpenBao service is
  * prepared only if it is stopped or Airflow's files are missing.
  */
 export async function holdOnDemand(
@@ -49,7 +49,7 @@ async function hubToHold(options: HubOptions): Promise<OpenHub | undefined> {
     const isReady = hasServiceSettings(hub) && (await findRunningService(hub)) !== undefined
     return isReady ? undefined : reopenHub(hub, 'by-project')
   }
-  if (hub.hub.store === undefined || !usesEmbedded(hub)) return undefined
+  if (!usesEmbedded(hub)) return undefined
   if ((await findRunning(hub.run)) !== undefined && !isTemporary(hub)) return undefined
   return reopenHub(hub, 'by-project')
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the embedded server for the duration of a command, as `plenum run` does. Applies only if plenum.yaml has a
- * `store` key. Also starts a stopped OpenBao service, which then stays running.
+ * Runs the embedded server for the duration of a command, as `plenum run` does. Also starts a stopped OpenBao
+ * service, which then stays running.
  */
 import { findHub } from '../../../core/runtime/find-hub.ts'
 import type { HubOptions } from '../../../core/runtime/open-hub.ts'
@@ -8,8 +8,8 @@ import { readBytes, decodeLossy } from '../../../base/text/index.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 
-const STORE_KEY = /^["']?store["']?\s*:/m
-const SERVICE_VALUE = /\bvault["']?\s*:\s*["']?service\b/
+const ENVIRONMENTS_KEY = /^["']?environments["']?\s*:/m
+const LOCAL_VAULT = /\bembedded\b|\bvault["']?\s*:\s*["']?service\b|^["']?store["']?\s*:/m
 
 /**
  * Runs `work`, starting the embedded server on demand. `work` receives the server's address, or undefined if no
@@ -39,11 +39,8 @@ export async function previewServerOnDemand(options: HubOptions, screen: Screen)
   return interruptible((signal) => previewOnDemand(options, signal, screen))
 }
 
-/**
- * Checks whether plenum.yaml has a `store` key or `vault: service`. Uses regexes, so that `plenum exec` can start
- * without loading the YAML parser.
- */
+/** Uses regexes, so that `plenum exec` on an external Vault can start without loading the YAML parser. */
 function mayStartOnDemand({ hub }: HubOptions): boolean {
   const text = decodeLossy({ bytes: readBytes(findHub(hub).file) })
-  return STORE_KEY.test(text) || SERVICE_VALUE.test(text)
+  return LOCAL_VAULT.test(text) || !ENVIRONMENTS_KEY.test(text)
 }

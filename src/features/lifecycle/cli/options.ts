@@ -28,10 +28,11 @@ const PROJECT = {
 } as const
 
 export const UP_OPTIONS = {
-  '--from <source>': 'with `vault: service`, take missing values from this environment or env file',
+  '--from <source>': 'with a local Vault, take missing values from this environment or env file',
   '--switch': "make this folder's containers read the selected environment, and restart Airflow's",
   ...PORT,
-  '--detach': 'run in the background; `plenum down` stops it',
+  '--detach': 'run in the background; `plenum down` stops it (default in a terminal and with --from)',
+  '--foreground': 'run the embedded server until Ctrl-C (default in a script)',
   ...YES,
   ...DRY_RUN,
   ...OVERWRITE,

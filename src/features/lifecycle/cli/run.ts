@@ -13,7 +13,7 @@ import { type Ready, runWithAirflow } from '../run.ts'
 import type { RunFlags } from './options.ts'
 import { reportStartupApply } from './hold.ts'
 import { enterMissing } from './enter-missing.ts'
-import { fillOnFirstUse } from './first-use.ts'
+import { fillOnFirstUse } from './fill.ts'
 
 export function run(options: RunFlags, screen: Screen, command: readonly string[]): Promise<number> {
   return exitAsProgram('run', command, screen, async (given) => {

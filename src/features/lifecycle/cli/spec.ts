@@ -15,9 +15,9 @@ export const UP_COMMAND = defineCommand({
   name: 'up',
   summary: 'Start the local Vault and apply plenum.yaml',
   description:
-    "Starts the embedded server or the OpenBao service, if the environment uses one. Then applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. The embedded server runs until you press Ctrl-C. The service keeps running in Docker.",
+    "Starts the embedded server or the OpenBao service, if the environment uses one. Fills in the values that a clone or worktree lacks, applies plenum.yaml, checks that Airflow can look up every entry, and writes Airflow's settings. The Vault keeps running until `plenum down`. In a script, the embedded server stays in the foreground unless you pass --detach or --from.",
   options: UP_OPTIONS,
-  examples: ['plenum up', 'plenum up --detach --port 8201', 'plenum up -e prod'],
+  examples: ['plenum up', 'plenum up --from .env', 'plenum up --detach --port 8201', 'plenum up -e prod'],
   run: async (options, screen) => (await import('./up.ts')).up(options, screen),
 })
 

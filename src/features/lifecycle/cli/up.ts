@@ -3,7 +3,7 @@
  * lookups. If the environment uses the embedded server, the command starts that server first and keeps it running.
  */
 import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
-import { commandLineFor, findHub, type OpenHub, openHub, peekHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, findHub, type OpenHub, openHub, peekHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
@@ -27,9 +27,9 @@ import { confirmApply } from '../../../terminal/apply-report.ts'
 import type { UpFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { showPreparation } from './up-preview.ts'
-import { addressAt, atAnyPort, portFor } from '../../../core/runtime/ports.ts'
+import { addressAt, atAnyPort, canListen, portFor } from '../../../core/runtime/ports.ts'
 import { usageError } from '../../../base/findings/failure.ts'
-import { filledLines, missingLines, plannedFills, withClone } from './clone-output.ts'
+import { missingLines, plannedFills, withClone } from './clone-output.ts'
 import { enterMissing } from './enter-missing.ts'
 import { warnOfReplacedBackend } from '../replaced-backend.ts'
 import { bringUpService } from '../up-service.ts'
@@ -41,17 +41,24 @@ import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { chooseServed, warnOfKeptRows, withContainers } from '../choose-served.ts'
 import { findCheckoutContainers } from '../../../core/workloads/checkout-containers.ts'
-import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
-import { fillClone, warnOfUnwiredServices } from '../../adopt/index.ts'
+import { isOnDemand, isUnannounced, keepOnDemand } from '../../../core/runtime/on-demand.ts'
+import { isTemporary } from '../../../core/runtime/temporary-server.ts'
+import { shareStore } from '../../../core/runtime/missing-store.ts'
+import { isInPipeline } from '../../../terminal/consent-rule.ts'
+import { fill } from './fill.ts'
+import { type FilledClone, warnOfUnwiredServices } from '../../adopt/index.ts'
+
+type Filled = UpFlags & { readonly clone?: FilledClone | undefined }
 
 export async function up(options: UpFlags, screen: Screen): Promise<number> {
+  if (options.detach && options.foreground) throw usageError('--detach cannot be used with --foreground')
   // Before the references are checked: a production host has none of their values.
   if (peekHub(findHub(options.hub), options)?.airflow.compose === true) {
     const { served } = chooseServed(openHub(options, silent, 'unchecked'), options.switch === true)
     if (served?.host?.environment === options.environment) return upJoined(options, screen)
   }
   const opened = openHub(options, screen, 'by-project')
-  const hub = chooseServed(opened, options.switch === true)
+  let hub = chooseServed(opened, options.switch === true)
   // Resolve the value references in plenum.yaml (`env`, `file` and so on) first, so that a broken one fails before the
   // server starts.
   resolveIncluded(hub)
@@ -61,17 +68,42 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
     warnOfUnwiredServices(hub, screen)
     warnOfKeptRows(opened, hub, screen)
   }
-  if (hub.target.kind === 'service') return upService(hub, options, screen)
-  if (options.from !== undefined)
-    throw usageError('--from requires `vault: service`', 'use `plenum promote` or `plenum import env-file` instead')
-  const place = await placeToBringUp(hub, { port: options.port, observer: screen, dryRun: options.dryRun })
-  const { dryRun } = options
+  const { from, dryRun } = options
+  if (from !== undefined && hub.target.kind === 'remote')
+    throw usageError('--from fills only a local Vault', 'use `plenum promote` or `plenum import env-file` instead')
+  const approve = (problem: string) => mayShareStore(problem, commandLineFor('up', hub), options, screen)
+  const claim = hub.target.kind === 'service' ? claimServiceStore : shareStore
+  const claimed = hub.target.kind === 'remote' ? 'unchanged' : await claim(hub, { observer: screen, approve, dryRun })
+  if (claimed === 'declined') {
+    screen.say('nothing was changed')
+    return 1
+  }
+  if (dryRun === true && claimed !== 'unchanged')
+    return concludeDryRun(screen, ['let this folder use the store, start its Vault and apply plenum.yaml'], {})
+  if (claimed === 'shared') hub = chooseServed(reopenHub(hub, 'by-project'), options.switch === true)
   const clone =
-    options.reportToParent !== true && mayBeAdoptedClone(hub)
-      ? await interruptible((signal) => fillClone(hub, { port: 0, dryRun, observer: screen, signal }))
-      : undefined
-  if (dryRun === true) return upDryRun(hub, place, options, screen, clone && plannedFills(clone))
-  if (clone?.filled.length) screen.say(`${filledLines(clone).join('\n')}\n`)
+    options.reportToParent === true ? undefined : await interruptible((signal) => fill(hub, options, signal, screen))
+  return (hub.target.kind === 'service' ? upService : upServer)(hub, { ...options, clone }, screen)
+}
+
+/** Scripts, units and containers rely on a plain `up` staying in the foreground. */
+function detachesByDefault({ detach, foreground, from }: UpFlags, { interactive, io }: Screen): boolean {
+  if (detach === true || foreground === true) return false
+  return from !== undefined || (interactive && !isInPipeline(io.env) && process.ppid > 1)
+}
+
+async function upServer(hub: OpenHub, options: Filled, screen: Screen): Promise<number> {
+  const { dryRun, reportToParent: isChild = false } = options
+  const isCasual = hub.target.kind === 'embedded' && detachesByDefault(options, screen)
+  const detach = isCasual || options.detach === true
+  // Another clone may have the default port.
+  const mayMove = async () =>
+    isTemporary(hub) ? isOnDemand(hub) : isUnannounced(hub) && !(await canListen(await portFor(hub)))
+  const port = options.port ?? (isCasual && (await mayMove()) ? 0 : undefined)
+  const keepsOnDemand = isCasual && hub.target.containers !== true
+  const place = await placeToBringUp(hub, { port, observer: screen, dryRun, keepsOnDemand: keepsOnDemand || isChild })
+  if (dryRun === true) return upDryRun(hub, place, { ...options, detach }, screen)
+  if (keepsOnDemand) keepOnDemand(hub)
   if (place.kind === 'there') {
     const { endpoint, running } = place
     if (running !== undefined)
@@ -79,20 +111,15 @@ export async function up(options: UpFlags, screen: Screen): Promise<number> {
     return upOn(endpoint, hub, options, screen)
   }
   // With `--port 0`, the process that listens chooses the port, so that it can choose again if the port gets taken.
-  const here = { ...options, port: options.port === 0 ? 0 : place.port }
-  if (options.detach === true) return upDetached(hub, here, screen)
-  if (options.reportToParent !== true) return upHere(hub, here, screen, async () => undefined)
+  const here = { ...options, port: port === 0 && !isTemporary(hub) ? 0 : place.port }
+  if (detach === true) return upDetached(hub, here, screen)
+  if (!isChild) return upHere(hub, here, screen, async () => undefined)
   try {
     return await upHere(hub, here, screen, reportToParent)
   } catch (error) {
     await reportFailureToParent(error)
     throw error
   }
-}
-
-/** A folder's files have the development values, so no other embedded environment is filled from them. */
-function mayBeAdoptedClone(open: OpenHub): boolean {
-  return usesEmbedded(open) && open.environment === 'dev' && open.hub.entries.some(({ external }) => external)
 }
 
 /** The host must not get every role's credentials, so this needs no login. */
@@ -117,13 +144,7 @@ function linkChanges(hub: OpenHub): string[] {
 
 type DryRunPlace = UpPlace | { readonly kind: 'service' }
 
-async function upDryRun(
-  hub: OpenHub,
-  place: DryRunPlace,
-  options: UpFlags,
-  screen: Screen,
-  fills: readonly string[] = [],
-): Promise<number> {
+async function upDryRun(hub: OpenHub, place: DryRunPlace, options: Filled, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
   const preview = await interruptible((signal) =>
     previewUp(hub, place, { overwrite, atOnce, observer: screen, signal }),
@@ -133,7 +154,7 @@ async function upDryRun(
       ? staleContainers(hub, await interruptible((signal) => findCheckoutContainers(hub, signal)))
       : []
   const changes = [
-    ...fills,
+    ...(options.clone ? plannedFills(options.clone) : []),
     ...showPreparation(hub, preview, await describeStart(hub, place, options), screen),
     ...linkChanges(hub),
     ...stale.map(({ service, action }) => `${action} ${service}, whose mounted credential folder was deleted`),
@@ -150,34 +171,20 @@ async function describeStart(hub: OpenHub, place: DryRunPlace, { port, detach }:
 }
 
 /** Returns when the service is ready, so `--detach` changes nothing. */
-async function upService(hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
-  const { from, port, overwrite, atOnce, dryRun } = options
+async function upService(hub: OpenHub, options: Filled, screen: Screen): Promise<number> {
+  const { port, overwrite, atOnce, dryRun } = options
   warnOfVaultAddr(hub, screen)
-  const approve = (problem: string) => mayShareStore(problem, commandLineFor('up', hub), options, screen)
-  const claim = await claimServiceStore(hub, { observer: screen, approve, dryRun })
-  if (claim === 'declined') {
-    screen.say('nothing was changed')
-    return 1
-  }
-  if (dryRun === true && claim === 'moved')
-    return concludeDryRun(
-      screen,
-      ["give this folder the OpenBao service's store, start the service and apply plenum.yaml"],
-      {},
-    )
-  const clone = await interruptible((signal) => fillClone(hub, { from, port, dryRun, observer: screen, signal }))
-  if (dryRun === true) return upDryRun(hub, { kind: 'service' }, options, screen, plannedFills(clone))
-  if (clone.filled.length > 0) screen.say(`${filledLines(clone).join('\n')}\n`)
+  if (dryRun === true) return upDryRun(hub, { kind: 'service' }, options, screen)
   const first = await interruptible((signal) =>
     bringUpService(hub, { port, overwrite, atOnce, observer: screen, signal }),
   )
-  const report = withClone(await enterMissing(hub, first, options, screen), clone)
-  printUpReport(report, screen)
-  for (const line of missingLines(report, clone)) screen.say(line)
+  const entered = await enterMissing(hub, first, options, screen)
+  const report = { ...entered, leftAlone: [...entered.leftAlone, ...(options.clone?.unset ?? [])] }
+  printUpReport(report, options, screen)
   return isAllWell(report) ? 0 : 1
 }
 
-type UpHereOptions = UpFlags & { readonly port: number }
+type UpHereOptions = Filled & { readonly port: number }
 
 /** Runs the embedded server in this process until a signal arrives. */
 async function upHere(
@@ -198,7 +205,7 @@ async function upHere(
     const start = (at: number) => bringUpHere(hub, at, { overwrite, atOnce, observer, signal: interruption.signal })
     started = await (port === 0 ? atAnyPort(await portFor(hub, 0), start) : start(port))
     const report = await withContainers(hub, started.report, { observer, signal: interruption.signal })
-    printUpReport(await enterMissing(hub, report, options, screen), screen)
+    printUpReport(await enterMissing(hub, report, options, screen), options, screen)
     await ready(report)
     screen.say(`\n${DEV_WARNING}\nPress Ctrl-C to stop the server. Its data will not be deleted.`)
     await interruption.arrived
@@ -222,7 +229,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
   ])
   try {
     const report = await enterMissing(hub, first, options, screen)
-    printUpReport(report, screen)
+    printUpReport(report, options, screen)
     return isAllWell(report) ? 0 : 1
   } finally {
     // The server keeps running even if the user cancels a prompt.
@@ -233,7 +240,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
 }
 
 /** Runs `up` against a Vault that is already running in another process or on another machine. */
-async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: Screen): Promise<number> {
+async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
   const first = await interruptible((signal) =>
     bringUpThere(hub, endpoint, {
@@ -253,13 +260,15 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: UpFlags, screen: 
   }
   const filled = await enterMissing(hub, first, options, screen)
   const report = await interruptible((signal) => withContainers(hub, filled, { observer: screen, signal }))
-  printUpReport(report, screen)
+  printUpReport(report, options, screen)
   warnOfUntried(hub, untriedRoles(report.verify), screen)
   return isAllWell({ ...report, verify: withoutUntried(report.verify) }) ? 0 : 1
 }
 
-function printUpReport(report: UpReport, screen: Screen): void {
+function printUpReport(applied: UpReport, { clone }: Filled, screen: Screen): void {
+  const report = clone ? withClone(applied, clone) : applied
   screen.say(renderUp(report, screen.stderrPaint))
   if (screen.quiet) for (const line of upProblems(report, screen.stderrPaint)) screen.sayAlways(line)
   screen.document(upDocument(report))
+  if (clone) for (const line of missingLines(report, clone)) screen.say(line)
 }

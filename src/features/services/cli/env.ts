@@ -12,6 +12,7 @@ import { withServer } from './with-server.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { requireWritable } from '../../../base/system/atomic-write.ts'
 import { previewServerOnDemand } from '../../lifecycle/cli/index.ts'
+import { deliveryMark } from '../../../core/runtime/delivered.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { chooseProject } from '../../../core/credentials/service-file.ts'
@@ -31,14 +32,19 @@ export async function env(options: EnvFlags, screen: Screen): Promise<number> {
     )
   if (options.dryRun === true) return previewEnv(options, screen)
   const variables = await withServer(options, screen, (address) => readVariables({ ...options, address }, screen))
+  const values = Object.fromEntries(variables.map(({ name, value }) => [name, value.reveal()]))
+  // A file is loaded in other shells, where the user has not set these variables.
+  const shell = Object.entries(options.processEnv).filter(([name]) => out === undefined || !(name in values))
+  const text = () =>
+    envText(variables, format, format === 'shell' ? deliveryMark(values, Object.fromEntries(shell)) : {})
   if (out !== undefined) {
-    writeEnvFile(out, envText(variables, format))
+    writeEnvFile(out, text())
     if (!options.credentials) remember(resolve(out), options, screen)
     screen.say(`Wrote ${out} in ${format} format. The file contains secrets, so do not commit it.`)
   } else if (!reveal) {
     for (const { name } of variables) screen.print(name)
     screen.say('Showing names only. Pass --out FILE to write the values to a file, or --reveal to print them.')
-  } else if (!screen.json) screen.verbatim(envText(variables, format).reveal().trimEnd())
+  } else if (!screen.json) screen.verbatim(text().reveal().trimEnd())
   screen.document({
     file: out,
     variables: variables.map(({ name, secret, field, value }) => ({

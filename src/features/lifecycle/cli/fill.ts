@@ -1,0 +1,30 @@
+/** Fills a clone's local Vault: in `plenum up`, or when `run`, `exec` or `ui` is used first. */
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { usesEmbedded, usesService } from '../../../core/runtime/with-vault.ts'
+import type { Screen } from '../../../terminal/screen.ts'
+import { filledLines } from './clone-output.ts'
+import { hasServiceSettings } from '../../../core/credentials/service-settings.ts'
+import { findEmbeddedLoss } from '../../../core/runtime/missing-store.ts'
+import { hasStore } from '../../../core/runtime/store-location.ts'
+import { fillClone, type FilledClone } from '../../adopt/index.ts'
+import type { UpFlags } from './options.ts'
+
+export async function fill(
+  hub: OpenHub,
+  { from, port, dryRun }: Pick<UpFlags, 'from' | 'port' | 'dryRun'>,
+  signal: AbortSignal,
+  observer: Screen,
+): Promise<FilledClone | undefined> {
+  const isService = hub.target.kind === 'service'
+  const mayLack = hub.environment === 'dev' && hub.hub.entries.some(({ external }) => external)
+  if (!isService && from === undefined && !(mayLack && usesEmbedded(hub))) return undefined
+  const clone = await fillClone(hub, { from, port: isService ? port : 0, dryRun, observer, signal })
+  if (dryRun !== true && clone.filled.length > 0) observer.say(`${filledLines(clone).join('\n')}\n`)
+  return clone
+}
+
+/** Call it before applying, or newly generated values would take the place of those in the folder's old store. */
+export async function fillOnFirstUse(hub: OpenHub, signal: AbortSignal, screen: Screen): Promise<void> {
+  const isNew = usesEmbedded(hub) && !hasStore(hub.run.home) && findEmbeddedLoss(hub) === undefined
+  if (isNew || (usesService(hub) && !hasServiceSettings(hub))) await fill(hub, {}, signal, screen)
+}
