@@ -106,12 +106,18 @@ describe('a terminal', () => {
   })
 
   it('Ctrl-C stops `up` cleanly, with status 0 and no data loss', async () => {
-    const terminal = new Terminal('plenum up --port 0')
+    const terminal = new Terminal('plenum up --port 0 --foreground')
     await terminal.shows(/Press Ctrl-C to stop the server\. Its data will not be deleted\./)
     expect((await plenum('plan')).stdout).toMatch(/^no changes/)
     terminal.press('C-c')
     await terminal.shows(/stopping\nstatus 0/)
     expect((await plenum('verify')).stderr).toContain('is not running')
+  })
+
+  it('plain `up` returns, and leaves the server running', async () => {
+    await new Terminal('plenum up --port 0', 200).shows(/running in the background[^]*status 0/)
+    expect((await plenum('verify')).status).toBe(0)
+    await plenum('down')
   })
 
   it('`plan` asks once before it uses the address in plenum.yaml', async () => {
