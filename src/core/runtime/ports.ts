@@ -4,7 +4,7 @@
  * the others.
  *
  * Invariant: the port in Airflow's settings changes only if the user asks. If another program is using that port, the
- * server does not start.
+ * server does not start. The exception is a server that starts on demand, for `plenum up` in a terminal.
  */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'

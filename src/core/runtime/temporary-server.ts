@@ -1,4 +1,5 @@
 /** Marks an embedded server as running for one command only, and lets `plenum up` take it over. */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { acquireLock, isLocked } from '../../server/storage/lock.ts'
@@ -21,7 +22,7 @@ export function asTemporary(hub: OpenHub, embedded: Embedded): Embedded {
 }
 
 export function isTemporary(hub: OpenHub): boolean {
-  return isLocked(markOf(hub))
+  return existsSync(markOf(hub)) && isLocked(markOf(hub))
 }
 
 /** Makes the other command close its server, and waits for the store. Call it in this command's turn. */

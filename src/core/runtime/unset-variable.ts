@@ -7,7 +7,10 @@ type Listed = { readonly name: string; readonly path: string | undefined }
 
 export function setCommand(open: OpenHub, { name, path }: Listed): string {
   const found = findEnvVars(open.hub.entries, name).find(({ entry }) => entry.path === path)
-  return commandLineFor(`set ${found ? envVarName(open.hub.entries, found) : name}`, open)
+  return commandLineFor(
+    `set ${found ? envVarName(open.hub.entries, found) : name}${found?.isFile ? ' --from-file FILE' : ''}`,
+    open,
+  )
 }
 
 export function warnOfUnset(open: OpenHub, one: Listed, observer: Observer): void {

@@ -53,7 +53,9 @@ export function declareEntries(
   const { project, approve } = options
   if (project !== undefined) requireProject(hub.hub, project)
   return inSession(hub, options, 'change', async (session) => {
-    const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
+    const others = [...hub.hub.environments].flatMap(([name, { kind }]) =>
+      name !== hub.environment && (name !== 'dev' || kind === 'remote') ? name : [],
+    )
     const entries =
       names.length > 0
         ? []

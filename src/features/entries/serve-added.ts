@@ -14,6 +14,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { commandLineFor, reopenHub } from '../../core/runtime/open-hub.ts'
+import { keepOnDemand } from '../../core/runtime/on-demand.ts'
 import { accessOf, HubReferenceError } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
@@ -43,6 +44,7 @@ async function serveAdded(session: Session): Promise<string[]> {
 
 async function grantAccess(session: Session): Promise<string[]> {
   const { client, observer, signal, target } = session
+  keepOnDemand(session)
   const current = reopenHub(session, 'unchecked')
   const [before, after] = [accessOf(session.hub, target), accessOf(current.hub, target)]
   const hasFiles = after.roles

@@ -7,6 +7,7 @@ import { encodeLike, readBytes } from '../../base/text/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { type ApplyResult, NOTHING_DONE } from '../../core/apply/result.ts'
+import { keepOnDemand } from '../../core/runtime/on-demand.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Kubectl } from '../../core/kubernetes/kubectl.ts'
@@ -98,6 +99,7 @@ export async function importEntries(
         await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
+      keepOnDemand(hub)
       // Issue any missing credentials first. Verification logs in as each client, and a new hub has no client
       // credentials yet.
       await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })

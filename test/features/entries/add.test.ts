@@ -56,11 +56,8 @@ it('runs concurrent commands one at a time while the server is stopped', async (
   for (const id of ids) expect(await reveal(id, 'value')).toBe(id)
 })
 
-it('`why` does not claim that Airflow can read from a stopped server', async () => {
-  expect(await plenum('why warehouse')).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('embedded-not-running'),
-  })
+it('`why` needs no `up`, and does not claim to have asked Airflow', async () => {
+  expect((await succeeds('why warehouse')).stdout).toContain('not checked in Airflow')
 })
 
 it('`set` and `show --reveal` accept form labels as field names', async () => {

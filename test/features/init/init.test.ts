@@ -49,7 +49,10 @@ describe('plenum init', () => {
     await plenum(place, ['down'])
     expect(whileUp.stderr).not.toContain('not running')
     for (const check of [['verify'], ['why', 'db']])
-      expect(await plenum(place, check)).toMatchObject({ status: 0, stderr: expect.stringContaining('is not running') })
+      expect(await plenum(place, check)).toMatchObject({
+        status: 0,
+        stderr: expect.not.stringContaining('is not running'),
+      })
 
     expect(await init(place, '--yes', '--name', 'other')).toMatchObject({
       status: 0,
@@ -115,7 +118,7 @@ describe('declaring an environment', () => {
   const declare = (place: Place, environments: string): void =>
     writeFileSync(join(place.hub, 'plenum.yaml'), read(place).replace(/^environments:.*(?:\n .*)*/m, environments))
 
-  it('keeps a dev environment that was in use, and suggests promote for the new environment', async () => {
+  it('keeps a dev environment that was in use, and fills the new environment from it', async () => {
     const place = folderWith()
     await init(place)
     await plenum(place, ['add', 'variable', 'region', '--yes'], { input: 'eu' })
@@ -126,11 +129,10 @@ describe('declaring an environment', () => {
 
     declare(place, 'environments: { dev: { vault: embedded }, staging: { vault: embedded } }')
     const { stdout, stderr } = await plenum(place, ['up', '-e', 'staging', '--port', '0', '--detach'])
-    const [, advised = ''] = /`plenum (promote --[^`]+)`/.exec(stdout + stderr) ?? []
-    const promoted = await plenum(place, [...advised.split(' '), '--yes'])
+    const filled = await plenum(place, ['up', '-e', 'staging', '--from', 'dev'])
     const verified = await plenum(place, ['verify', '-e', 'staging'])
     await plenum(place, ['down', '-e', 'staging'])
-    expect([advised, promoted.status, verified.status]).toEqual(['promote --from dev --to staging', 0, 0])
+    expect([stdout + stderr, filled.status, verified.status]).toEqual([expect.stringContaining('up --from'), 0, 0])
   })
 
   it('does not add a dev environment to a hub that never had one', async () => {

@@ -135,9 +135,9 @@ describe('plenum run on the embedded server', () => {
     const runs = [start(place, PROBE), start(place, PROBE)]
     for (const one of runs) expect(await one.ask(KEY)).toBe(VALUE)
     const { pid } = JSON.parse(readFileSync(join(place.run, 'server.json'), 'utf8'))
-    expect(await plenum(place, ['up', '--detach'])).toMatchObject({
+    expect(await plenum(place, ['up', '--detach', '--port', '1'])).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining(`temporarily by another command (process ${pid})`),
+      stderr: expect.stringContaining(`another command (process ${pid}) runs the server on port`),
     })
     const [owner, other] = runs[0].child.pid === pid ? runs : runs.toReversed()
     expect((await owner.end()).status).toBe(0)

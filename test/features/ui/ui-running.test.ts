@@ -127,10 +127,7 @@ it('reuses the running instance, signed in to the -e environment, unless the opt
   const file = new URL(/file:\S+/.exec(quiet.stderr)?.[0] ?? '')
   expect([quiet.status, quiet.stdout, quiet.stderr.includes('wrap')]).toEqual([0, '', false])
   expect(readFileSync(file, 'utf8')).toContain(`${first.page}sign-in#wrap=`)
-  expect(await plenum('ui', '-e', 'fresh')).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('plenum up -e fresh'),
-  })
+  expect(await plenum('ui', '-e', 'fresh', '--no-open')).toMatchObject({ status: 0 })
   expect((await plenum('ui', '-e', 'staging', '--url', 'https://plenum.example.com')).stderr).toContain(
     'is not running',
   )

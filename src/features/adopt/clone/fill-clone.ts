@@ -43,7 +43,7 @@ import { readEntryOrNothing } from '../survey.ts'
 import { lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { unlessDenied } from '../../../core/apply/index.ts'
-import { envVarName } from '../../../hub/env-var-name.ts'
+import { setCommand } from '../../../core/runtime/unset-variable.ts'
 import { splitFieldPath } from '../../../hub/field-path.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -116,7 +116,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     warn(
       observer,
       `not taken from ${source.hub.environment}, because this clone has its own value: ${someOf(held.map(({ entry }) => entry.id))}`,
-      'to replace a value, use `plenum set`',
+      `to replace them, run \`plenum promote --from ${source.hub.environment} --to ${hub.environment} --overwrite\``,
     )
   const left = (): DeclaredEntry[] => {
     const done = new Set(filled.map(({ address }) => address))
@@ -173,7 +173,8 @@ function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Ob
 }
 
 function setHint(hub: OpenHub, entry: Held['entry'], names: readonly string[]): string {
-  const commands = names.map((name) => commandLineFor(`set ${envVarName(hub.hub.entries, { name, entry })}`, hub))
+  const path = hub.hub.entries.find((one) => addressOf(one) === addressOf(entry))?.path
+  const commands = names.map((name) => setCommand(hub, { name, path }))
   return `run \`${commands.join('`, `')}\``
 }
 

@@ -35,6 +35,7 @@ import { warnOfReplacedBackend } from '../replaced-backend.ts'
 import { bringUpService } from '../up-service.ts'
 import { claimServiceStore } from '../../../core/runtime/service/claim.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
+import { deployedLocation } from '../../../core/workloads/location.ts'
 import { staleContainers } from '../../../core/workloads/stale-mounts.ts'
 import { mayShareStore } from '../../../terminal/share-store.ts'
 import { isLinked, linkCompose } from '../../../core/runtime/compose-links.ts'
@@ -96,11 +97,10 @@ async function upServer(hub: OpenHub, options: Filled, screen: Screen): Promise<
   const { dryRun, reportToParent: isChild = false } = options
   const isCasual = hub.target.kind === 'embedded' && detachesByDefault(options, screen)
   const detach = isCasual || options.detach === true
-  // Another clone may have the default port.
-  const mayMove = async () =>
-    isTemporary(hub) ? isOnDemand(hub) : isUnannounced(hub) && !(await canListen(await portFor(hub)))
-  const port = options.port ?? (isCasual && (await mayMove()) ? 0 : undefined)
-  const keepsOnDemand = isCasual && hub.target.containers !== true
+  const keepsOnDemand = isCasual && deployedLocation(hub.target)?.compose === undefined
+  // Another clone may have the port.
+  const mayMove = keepsOnDemand && (isUnannounced(hub) || isOnDemand(hub))
+  const port = options.port ?? (mayMove && (isTemporary(hub) || !(await canListen(await portFor(hub)))) ? 0 : undefined)
   const place = await placeToBringUp(hub, { port, observer: screen, dryRun, keepsOnDemand: keepsOnDemand || isChild })
   if (dryRun === true) return upDryRun(hub, place, { ...options, detach }, screen)
   if (keepsOnDemand) keepOnDemand(hub)
