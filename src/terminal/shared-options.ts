@@ -4,7 +4,6 @@ import { parseDuration } from './arguments.ts'
 export const YES = { '-y, --yes': 'skip the confirmation prompt' } as const
 
 export const NO_AIRFLOW = { '--no-airflow': 'check only from this machine, without asking Airflow' } as const
-export const STRICT = { '--strict': 'also fail if a check could not run' } as const
 export const STRICT_LOOKUPS = { '--strict': 'also fail if Airflow could not be asked' } as const
 
 export const DRY_RUN = { '--dry-run': 'show what would change without changing anything' } as const

@@ -20,6 +20,8 @@ export interface EnvContent {
 /** The whole file on a host that was not invited for the project. */
 export const NOT_INVITED = '# This host was not invited for the project.\n'
 
+export const NO_VALUE = 'has no value for it'
+
 export function listedEnvs(hub: Hub): ListedEnv[] {
   return containerEnvsOf(hub).map((one) => ({ ...one, variables: one.variables.map(listedVariable) }))
 }
@@ -38,7 +40,7 @@ export async function readContainerEnv(
   for (const { name, path, keys } of variables) {
     const read = reads[paths.indexOf(path)]
     const value = read?.kind === 'found' ? textAtKeys(read.data, keys) : undefined
-    const why = value === undefined ? `${path} has no value for it` : 'it is over 64 KiB or contains NUL'
+    const why = value === undefined ? `${path} ${NO_VALUE}` : 'it is over 64 KiB or contains NUL'
     if (value !== undefined && fitsFormat(value, 'compose')) values.set(name, value)
     else problems.push(`service ${service} does not get ${name}: ${why}`)
   }

@@ -6,8 +6,9 @@ import { type Deployment, deploymentOf } from '../schedule/deployment-place.ts'
 import type { CheckContext } from './context.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
-import { type Finding, note, type Outcome, problem } from './outcome.ts'
+import { type Finding, type Outcome, problem, routine } from './outcome.ts'
 
+const NONE = 'none recorded since Vault was created or restored'
 const BACK_UP = '`plenum backup --to DIR --recipient KEY --prove`'
 const DRILL = `a drill is due, because the maintenance service ran no test. Run ${BACK_UP} with the unseal shares`
 
@@ -15,7 +16,7 @@ const DRILL = `a drill is due, because the maintenance service ran no test. Run 
  * Backups are required only for a cluster that Plenum set up, or if plenum.yaml asks for them. A hub on a laptop may not need backups, and a company that
  * runs its own Vault takes its own.
  */
-export async function checkBackup({ session, backup }: CheckContext): Promise<Outcome> {
+export async function checkBackup({ session, backup, isStopped }: CheckContext): Promise<Outcome> {
   const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await backup()
   const planned = session.target.maintenance?.backup
   const isRequired =
@@ -33,10 +34,10 @@ export async function checkBackup({ session, backup }: CheckContext): Promise<Ou
   const isOptional = isService || (deployment !== undefined && !isRequired)
   const isTestOff = pod !== undefined && planned?.test_every === 0
   const isTestOld = testAge.value > LIMITS.restoreTestAge
+  const gap = isService || isStopped ? undefined : 'backups (none recorded)'
   const findings: Finding[] = []
   if (failure !== undefined) findings.push(problem(`the restore test failed: ${failure}`, fix))
-  if (last === undefined)
-    findings.push((isRequired ? problem : note)('none recorded since Vault was created or restored', fix))
+  if (last === undefined) findings.push(isRequired ? problem(`no backup: ${NONE}`, fix) : routine(NONE, fix, { gap }))
   else if (age.value > LIMITS.backupAge) findings.push(problem(`no recent backup: ${notesOf(age).join()}`, fix))
   if (!isTestOff && (isUntested ? isRequired && last !== undefined : isTestOld))
     findings.push(

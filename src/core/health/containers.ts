@@ -13,7 +13,7 @@ import { dockerOf } from '../runtime/service/docker.ts'
 import { roleFoldersOf } from '../workloads/containers.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
-import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
+import { type Finding, notChecked, note, type Outcome, problem, routine } from './outcome.ts'
 import { deployedLocation } from '../workloads/location.ts'
 import { outdatedValues } from '../workloads/outdated-values.ts'
 import { describeLeftBehind } from '../workloads/checkout-containers.ts'
@@ -63,9 +63,10 @@ function ofOtherMachine({ session, readsValues }: CheckContext, envs: readonly L
     )
   if (envs.length > 0)
     findings.push(
-      note(
+      routine(
         `not checked from here: the containers of ${namesOf(envs)}`,
         `run \`${commandLineFor('verify', session)}\` on their host`,
+        { gap: `the containers of ${namesOf(envs)}` },
       ),
     )
   return { summary, findings }
@@ -96,7 +97,9 @@ async function checkValues(
   // Without Vault's values, the env file still shows whether the container is behind.
   const inVault = (comparesValues ?? readsValues) ? await envContent(env).catch(ifDenied) : undefined
   const evidence = `container ${env.service}`
-  const found = outdatedValues(session, env, running, inVault?.text)
+  // A variable without a value is reported by another check, and no restart supplies it.
+  const variables = env.variables.filter(({ name }) => inVault?.values.has(name) !== false)
+  const found = outdatedValues(session, { ...env, variables }, running, inVault?.text)
   if (found.length === 0 && inVault === undefined)
     return [notChecked(`${evidence} was not compared with Vault`, 'use a login that may read its values')]
   return found.map(({ message, hint }) => problem(message, hint, { evidence }))

@@ -25,7 +25,9 @@ export interface CheckOptions extends EntryScope {
   readonly readsValues?: boolean | undefined
   /** The login is a person's, without the `operator` role. */
   readonly isTeammate?: boolean | undefined
-  /** The session is with a copy of a stopped embedded server. */
+  /** Ignores stored results from workloads that have ended. The monitor does not, so that a crash clears no alert. */
+  readonly forgetsEnded?: boolean | undefined
+  /** The local Vault is stopped, and the session is with a temporary one. */
   readonly isStopped?: boolean | undefined
   readonly findDagIds?: ((hub: OpenHub) => Promise<readonly DagId[]>) | undefined
   /** The addresses that have answered a monitor. If set, losing Airflow's address is a problem. */

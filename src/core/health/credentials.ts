@@ -10,12 +10,13 @@ import { managedChanges } from '../credentials/managed-files.ts'
 import type { CheckContext } from './context.ts'
 import { accessDeniedGap, LIMITS, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
-import { type Finding, findingsOf, note, notChecked, type Outcome, problem } from './outcome.ts'
-import { checkRoleFiles } from './role-files.ts'
+import { type Finding, findingsOf, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
+import { checkRoleFiles, UNREADABLE } from './role-files.ts'
 import { checkSecretIds } from './secret-ids.ts'
 import { staleContainers } from '../workloads/stale-mounts.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
+import { isOnDemand } from '../runtime/on-demand.ts'
 
 const RENEW = 'run `plenum credentials renew`'
 
@@ -88,9 +89,16 @@ export async function checkFiles({ session, roles, containers }: CheckContext): 
       { subject: service },
     ),
   )
+  // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
+  const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
+  const findings = findingsOf(results).map((one) =>
+    isUnused && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
+      ? { ...one, state: 'note' as const, isRoutine: true }
+      : one,
+  )
   return {
     summary: results.length === 0 ? 'no credential files on this machine' : undefined,
-    findings: [...findingsOf(results), ...stale],
+    findings: [...findings, ...stale],
   }
 }
 
@@ -127,7 +135,7 @@ function secretIdFindings(left: Sample, isStopped: boolean): Finding[] {
   const text = `the secret ID of role ${subject} ${hasEnded ? 'no longer works' : `expires soon (${notesOf(left).join()})`}`
   // The next start of the embedded server renews the operator's secret ID.
   if (isStopped && subject === 'operator')
-    return [note(text, 'run `plenum run` or `plenum up` to renew it', { subject })]
+    return [routine(text, 'run `plenum run` or `plenum up` to renew it', { subject })]
   const retire = `; once all clients have the new ID, run \`plenum credentials retire ${subject}\``
   return [problem(text, hasEnded ? RENEW : RENEW + retire, { subject })]
 }

@@ -19,7 +19,7 @@ import { addressOfEntry, type EntryStates } from './entry-states.ts'
 import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
 import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
 
-const OVERWRITE = 'run `plenum plan` to see the change, or `plenum apply --overwrite` to undo it'
+const OVERWRITE = 'run `plenum apply --overwrite`, which shows the change and asks before undoing it'
 
 /**
  * Checks drift for a user who is not allowed to run `plenum apply`. Compares version numbers only.
@@ -69,12 +69,15 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const missing = new Set(states.missing.map(addressOfEntry))
   const present = (all: readonly { readonly address: Address }[]) =>
     all.map(({ address }) => address).filter((address) => !missing.has(address))
-  const atStart = isStopped ? plan.changes.filter(needsAdministrator) : []
+  const atStart = isStopped && session.endpoint.kind === 'embedded' ? plan.changes.filter(needsAdministrator) : []
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const findings = [
     ...warnings,
-    ...listed(present(plan.drifted.filter(({ held }) => !held)), 'changed in Vault', OVERWRITE),
-    ...listed(present(plan.drifted.filter(({ held }) => held)), 'newer than this checkout', 'run `plenum plan`'),
+    ...[...groupBy(plan.drifted, ({ held }) => held?.hint)].flatMap(([hint, all]) =>
+      hint === undefined
+        ? listed(present(all), 'changed in Vault', OVERWRITE)
+        : listed(present(all), 'newer than this checkout', hint),
+    ),
     ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
@@ -121,7 +124,7 @@ async function planAll(
 }
 
 /** Plans the changes to mounts, policies and roles only. No entry values are needed for this plan. */
-function planSettings(session: Session): Promise<Plan> {
+export function planSettings(session: Session): Promise<Plan> {
   const access = accessOf(session.hub, session.target)
   return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true })
 }

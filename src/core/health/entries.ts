@@ -2,34 +2,36 @@
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged, plural } from '../../base/text/plural.ts'
 import { DECLARE_HINT, NOT_DECLARED } from '../../hub/external.ts'
-import { otherEnvironment } from '../../hub/index.ts'
+import type { DeclaredEntry } from '../../hub/index.ts'
 import { isFromUi } from '../../hub/marks.ts'
 import { entryMissingError } from '../entries/find.ts'
 import { inOwnProjects, NOT_COVERED_HINT } from '../entries/refusals.ts'
 import { expiryDate } from '../reconcile/expiry.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import type { CheckContext } from './context.ts'
+import type { CheckContext, DagId } from './context.ts'
 import { addressOfEntry } from './entry-states.ts'
-import { listed, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { unsetVariable } from './values.ts'
+import { FILL_HINT } from '../verify/hints.ts'
+import { shellQuote } from '../../airflow/index.ts'
 
 const NONE_DECLARED = note('none declared')
 
-/** For an embedded server without data on this machine. `plenum up` cannot recreate `external` entries. */
-export function entriesWithoutStore({ hub, environment }: OpenHub): Outcome {
+/** For a local Vault without data on this machine. */
+export function entriesWithoutStore({ hub }: OpenHub): Outcome {
   if (hub.entries.length === 0) return { findings: [NONE_DECLARED] }
-  const from = otherEnvironment(hub, environment)
-  const sources = [
-    ...(from === undefined ? [] : [`to copy values: \`plenum promote --from ${from} --to ${environment}\``]),
-    'to enter values: `plenum add`; to restore a backup: `plenum backup restore`',
-  ]
-  const hint = [
-    ...(hub.entries.some(({ external }) => !external) ? ['run `plenum up`'] : []),
-    ...(hub.entries.some(({ external }) => external) ? sources : []),
-    "to use a teammate's server, set VAULT_ADDR",
-  ]
-  const addresses = hub.entries.map(addressOfEntry)
-  return { findings: listed(addresses, 'missing', hint.join('\n')) }
+  return { findings: unfilled(hub.entries) }
 }
+
+/** Lists the entries, or the environment variables that a secret holds. */
+function unfilled(entries: readonly DeclaredEntry[]): Finding[] {
+  const names = entries.flatMap(namesOf)
+  const hint = entries.some(({ external }) => external) ? FILL_HINT : 'run `plenum up`'
+  return [problem(`${names.length} missing: ${abridged(names, 3)}`, hint)]
+}
+
+const namesOf = ({ kind, id, envVars = [] }: DeclaredEntry): string[] =>
+  kind === 'secret' && envVars.length > 0 ? envVars.map(({ name }) => name) : [id]
 
 export async function checkEntries({ session, states }: CheckContext): Promise<Outcome> {
   const { live, missing, expiring, hidden } = await states()
@@ -44,13 +46,18 @@ export async function checkEntries({ session, states }: CheckContext): Promise<O
   const undeclared =
     awaiting.length === 0 ? [] : [note(`${awaiting.length} ${NOT_DECLARED}: ${abridged(awaiting, 3)}`, DECLARE_HINT)]
   if (all === 0) return { findings: [NONE_DECLARED, ...undeclared] }
-  const unwritten = missing.filter(({ declared, stored }) => declared?.external === false && stored === undefined)
-  const others = missing.filter((one) => !unwritten.includes(one))
+  const absent = missing.flatMap(({ declared, stored }) => (stored === undefined ? (declared ?? []) : []))
+  const isClone = session.endpoint.kind !== 'remote' && absent.filter((one) => one.external).flatMap(namesOf).length > 1
+  const unwritten = absent.filter(({ external }) => !external)
+  const others = missing.filter(({ declared, stored }) => stored !== undefined || (declared?.external && !isClone))
   const findings = [
-    ...listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`'),
-    ...others.map((entry) => {
+    ...(isClone ? unfilled(absent) : listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`')),
+    ...others.flatMap((entry) => {
+      const { kind, stored, declared } = entry
+      if (kind === 'secret' && stored === undefined && declared?.envVars?.length)
+        return declared.envVars.map(({ name }) => unsetVariable(session.hub, declared, name))
       const { message, hint } = entryMissingError(session, entry)
-      return problem(message, hint, { subject: addressOfEntry(entry) })
+      return problem(message, hint?.split('\n')[0], { subject: addressOfEntry(entry) })
     }),
     ...expiring.map(({ kind, id, expiresAt }) =>
       problem(
@@ -71,9 +78,16 @@ export async function checkEntries({ session, states }: CheckContext): Promise<O
 export async function checkDagIds({ session, states, findDagIds }: CheckContext): Promise<Outcome> {
   if (findDagIds === undefined) throw new RangeError('the check dag-ids needs findDagIds')
   const used = await findDagIds(session)
-  if (used.length === 0) return { findings: [] }
-  const defined = new Set([...session.hub.entries, ...(await states()).live].map(addressOfEntry))
-  const ids = used.filter((one) => !defined.has(addressOfEntry(one))).map(({ id }) => visible(id))
+  return undefinedIds(used, used.length === 0 ? [] : [...session.hub.entries, ...(await states()).live])
+}
+
+export function undefinedIds(used: readonly DagId[], entries: readonly DagId[]): Outcome {
+  const defined = new Set(entries.map(addressOfEntry))
+  const lacking = used.filter((one) => !defined.has(addressOfEntry(one)))
+  const [first] = lacking
+  if (first === undefined) return { findings: [] }
+  const ids = lacking.map(({ id }) => visible(id))
   const text = `${ids.length} used by DAGs but not defined: ${abridged(ids, 3)}`
-  return { findings: ids.length === 0 ? [] : [note(text, 'run `plenum uses` to see where')] }
+  const add = `run \`plenum add ${first.kind} ${visible(shellQuote(first.id))}\`, unless Airflow's database has it`
+  return { findings: [note(text, ids.length > 3 ? `${add}; \`plenum uses\` lists all` : add)] }
 }

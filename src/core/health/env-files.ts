@@ -1,7 +1,7 @@
 /** Checks what a container would get from this folder at its next start, and the files of `plenum env --out`. */
 import { join } from 'node:path'
 import { readClientFile } from '../credentials/compare-files.ts'
-import { type ListedEnv, listedEnvs, NOT_INVITED } from '../env-files/container-env.ts'
+import { type ListedEnv, listedEnvs, NO_VALUE, NOT_INVITED } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf } from '../runtime/exported-env.ts'
 import { envFolderOf, isLinked } from '../runtime/compose-links.ts'
 import { commandLineFor, shown } from '../runtime/open-hub.ts'
@@ -9,6 +9,7 @@ import { hostUnitName } from '../systemd/unit-name.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
+import { setHint } from '../verify/hints.ts'
 
 export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   const { session, project: only, comparesValues, readsValues } = context
@@ -36,14 +37,19 @@ export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   return { findings }
 }
 
-async function checkContainerEnv({ session, envContent }: CheckContext, env: ListedEnv): Promise<Finding[]> {
+async function checkContainerEnv(context: CheckContext, env: ListedEnv): Promise<Finding[]> {
+  const { session, envContent, comparesValues, isTeammate } = context
   const { hub, environment, served } = session
   const what = `the env file of service ${env.service}`
   const found = readClientFile(join(envFolderOf(session), env.file))
   if (found === 'unreadable') return [notChecked(`${what} (this user cannot read it)`)]
   if (found !== 'missing' && found.reveal() === NOT_INVITED) return []
-  const { text, problems } = await envContent(env)
-  if (problems.length > 0) return problems.map((one) => problem(one, 'set the value with `plenum set`'))
+  const { text, problems, values } = await envContent(env)
+  const hints = env.variables.flatMap(({ name }) => (values.has(name) ? [] : setHint(hub, env.project, name)))
+  const unset = problems.map((one, index) => problem(one, hints[index]))
+  // In `status`, the checks of entries and values have already named a variable without a value.
+  const own = unset.filter(({ message }) => !(comparesValues && !isTeammate && message.endsWith(NO_VALUE)))
+  if (own.length > 0) return own
   if (found !== 'missing' && found.reveal() === text.reveal()) return []
   const hint =
     served?.host === undefined

@@ -1,4 +1,5 @@
 /** Keeps the result of asking Airflow, on this machine and in Vault, for the views that start no probe. */
+import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import { describeFailure } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
@@ -14,8 +15,10 @@ import { type Finding, findingsOf, note, notChecked, type Outcome } from './outc
 import { readProbeBasis, whyOutdated } from './probe-basis.ts'
 import { isObstacle, isProblem, PROBE_RUNS, type ProbeRun, probeRunOf, settle } from './probe-runs.ts'
 import { changePublished, readPublished } from './published.ts'
+import { withoutEnded } from './ended.ts'
 
 const LOCAL = z.object({ runs: PROBE_RUNS })
+const NO_BASIS = { declarations: '', files: '' }
 
 /**
  * Records the checks of one probe, or of an attempt that could not ask. `startedAt` is the time before the first lookup.
@@ -35,12 +38,14 @@ export async function saveLastProbe(
   }
   const shared = await readPublished(session).catch(ifDenied).catch(orWarn)
   const earlier = [...readLocalRuns(session), ...(shared?.probes ?? [])]
-  if (earlier.length === 0 && checks.every(({ state }) => state === 'not-checked')) return
-  const basis = (scope === null && (await readProbeBasis(session).catch(orWarn))) || { declarations: '' }
+  // Until Airflow has answered once, only this folder remembers why it could not be asked.
+  const isUnasked = checks.every(({ state }) => state === 'not-checked') && !earlier.some(hasEvidence)
+  if (isUnasked && (scope !== null || !existsSync(session.run.path))) return
+  const basis = (scope === null && !isUnasked && (await readProbeBasis(session).catch(orWarn))) || NO_BASIS
   const runs = settled(session, [probeRunOf(checks, { at, scope, basis }), ...earlier])
   writeLocalRecord(session, 'probes', { runs })
   // A stopped embedded server is checked in a copy that is thrown away.
-  if (shared === undefined || session.endpoint.connection.local !== undefined) return
+  if (isUnasked || shared === undefined || session.endpoint.connection.local !== undefined) return
   await changePublished(session, async ({ sections, probes: stored }) => {
     const probes = settled(session, [...runs, ...stored])
     const [before] = sections.filter(({ name }) => name === 'airflow')
@@ -55,7 +60,8 @@ export async function saveLastProbe(
 export async function checkLastProbe(context: CheckContext): Promise<Outcome> {
   const { session } = context
   const shared = await readPublished(session).catch(ifDenied)
-  const runs = settled(session, [...readLocalRuns(session), ...(shared?.probes ?? [])])
+  const stored = settled(session, [...readLocalRuns(session), ...(shared?.probes ?? [])])
+  const runs = context.forgetsEnded ? await Promise.all(stored.map((run) => withoutEnded(context, run))) : stored
   if (runs.length === 0 && shared === undefined)
     return { findings: [notAsked('no probe has run here, and this login cannot read the shared result')] }
   return { findings: findingsOfRuns(runs, await doubtOf(context, runs)) }
@@ -64,15 +70,20 @@ export async function checkLastProbe(context: CheckContext): Promise<Outcome> {
 /** Returns the `airflow` section to publish, or none if no probe has run. */
 export async function publishedSection(context: CheckContext, probes: readonly ProbeRun[]): Promise<DatedSection[]> {
   const runs = settled(context.session, [...readLocalRuns(context.session), ...probes])
+  if (probes.length === 0 && !runs.some(hasEvidence)) return []
   return sectionOf(context.session, runs, await doubtOf(context, runs))
 }
 
 export const isPassedProbe = ({ code, state, hint }: Finding): boolean =>
   code === VERDICT && state === 'note' && hint === null
 
+export const ASK_AGAIN = 'after the fix, run `plenum verify`'
 const PARTIAL = 'the last probe covered only part of the hub'
 
 const readLocalRuns = (session: Session): ProbeRun[] => readLocalRecord(session, 'probes', LOCAL)?.runs ?? []
+
+const hasEvidence = ({ answered, results }: ProbeRun): boolean =>
+  answered.length > 0 || results.some(({ state }) => state !== 'not-checked')
 
 const lastWhole = (runs: readonly ProbeRun[]): ProbeRun | undefined => runs.findLast(({ scope }) => scope === null)
 
@@ -103,10 +114,10 @@ function findingsOfRuns(runs: readonly ProbeRun[], doubt: string | undefined): F
     return failures.map((one) => ({
       ...one,
       message: one.evidence && !one.message.includes(one.evidence) ? `${one.evidence}: ${one.message}` : one.message,
-      hint: [one.hint ?? [], 'after the fix, run `plenum verify`'].flat().join('\n'),
+      hint: [one.hint ?? [], ASK_AGAIN].flat().join('\n'),
     }))
   const [whole, last] = [lastWhole(runs), runs.at(-1)]
-  if (last === undefined) return [notAsked('no probe has run')]
+  if (last === undefined) return [notAsked('no result from `plenum verify` yet')]
   if (!whole?.passed) {
     const obstacles = findingsOf(last.results.filter(isObstacle))
     const why = last === whole ? 'the last probe is inconclusive' : PARTIAL

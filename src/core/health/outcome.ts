@@ -12,6 +12,10 @@ export interface Finding extends StatusFinding, Partial<Omit<CheckResult, keyof 
   readonly project?: string | undefined
   /** Where `status` shows the finding, if not in the section of its check. */
   readonly section?: SectionName | undefined
+  /** Marks a note that is normal in a healthy hub. Only `status --verbose` shows it. */
+  readonly isRoutine?: boolean | undefined
+  /** What a routine note adds to the list of what `status` has not checked. */
+  readonly gap?: string | undefined
 }
 
 export interface Outcome extends Checked {
@@ -30,6 +34,7 @@ const withState =
 
 export const problem: FindingFactory = withState('problem')
 export const note: FindingFactory = withState('note')
+export const routine: FindingFactory = (message, hint, more) => note(message, hint, { ...more, isRoutine: true })
 export const notChecked: FindingFactory = withState('not-checked')
 
 export const DENIED = 'requires the `operator` role'
@@ -52,7 +57,7 @@ export function findingsOf(results: readonly CheckResult[]): Finding[] {
 
 /** A note with advice becomes a warning. */
 export function resultOf(code: string, finding: Finding): CheckResult {
-  const { state, project: _project, section: _section, ...rest } = finding
+  const { state, project: _project, section: _section, isRoutine: _isRoutine, gap: _gap, ...rest } = finding
   return {
     code,
     state: state !== 'note' ? state : rest.hint === null ? 'ok' : 'warning',

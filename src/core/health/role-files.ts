@@ -49,6 +49,8 @@ interface Checking extends RoleFilesSession {
 
 type Finding = Pick<CheckResult, 'state' | 'message' | 'hint'>
 
+export const UNREADABLE = 'cannot be read'
+
 const roleIdPath = (name: string): string => `auth/${AUTH_MOUNT}/role/${name}/role-id`
 const lookupPath = (name: string): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id/lookup`
 
@@ -224,7 +226,7 @@ function broken(hub: OpenHub, path: string, text: string): Finding {
 function unavailable(hub: OpenHub, path: string, kind: FileDifference['kind']): Finding {
   if (kind === 'missing') return broken(hub, path, 'is missing')
   return {
-    ...broken(hub, path, 'cannot be read'),
+    ...broken(hub, path, UNREADABLE),
     hint: `fix its permissions or delete it, then run ${upCommand(hub)}`,
   }
 }

@@ -10,9 +10,13 @@ import { isOnDemand } from '../runtime/on-demand.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
-import { type Finding, note, type Outcome, problem } from './outcome.ts'
+import { type Finding, note, type Outcome, problem, routine } from './outcome.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { refusalOfLocalVault } from '../runtime/served.ts'
+import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
+import { componentOf } from '../workloads/containers.ts'
+import type { InspectedContainer } from '../docker/inspect.ts'
+import { MOUNTED } from '../runtime/credential-files.ts'
 
 interface ServerOutcome extends Outcome {
   /** 0 if the embedded server or the OpenBao service is stopped. */
@@ -55,7 +59,7 @@ export async function checkServer(hub: OpenHub, signal: AbortSignal): Promise<Se
       ? [`${LOCAL_VAULT[local.kind]} is not running`]
       : problems.map(({ message }) => message)
   return {
-    ...describeNodes(hub, nodes, problems),
+    ...(describeNodes(hub, nodes, problems) ?? { findings: [await stoppedFinding(hub, signal)] }),
     nodeCount: nodes.length,
     isServing,
     service: found?.endpoint.kind === 'service' ? found.endpoint : undefined,
@@ -67,9 +71,9 @@ export async function checkServer(hub: OpenHub, signal: AbortSignal): Promise<Se
   }
 }
 
-function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): Outcome {
+function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: readonly Problem[]): Outcome | undefined {
   const [first] = nodes
-  if (first === undefined) return { findings: [stoppedFinding(hub)] }
+  if (first === undefined) return undefined
   const local = localVaultOf(hub)
   if (problems.length > 0) {
     const found = problems.map(({ code, message, hint }) => {
@@ -85,14 +89,27 @@ function describeNodes(hub: OpenHub, nodes: readonly NodeState[], problems: read
   return { summary: local ? `${LABELS[local.kind]}, running at ${address}` : `${address}, unsealed`, findings: [] }
 }
 
-function stoppedFinding(hub: OpenHub): Finding {
+function needsVault(one: InspectedContainer): boolean {
+  const isClient = componentOf(one) !== undefined || one.mounts.some(({ target }) => target === MOUNTED.target)
+  return isClient && !['exited', 'created'].includes(one.status)
+}
+
+async function stoppedFinding(hub: OpenHub, signal: AbortSignal): Promise<Finding> {
   const refusal = refusalOfLocalVault(hub)
-  if (refusal !== undefined) return note("stopped, because this folder's containers do not read it", refusal.hint)
-  if (hub.target.kind === 'service')
-    return problem('OpenBao service, stopped; Airflow cannot read from it', `run \`${commandLineFor('up', hub)}\``)
+  if (refusal !== undefined) return routine("stopped, because this folder's containers do not read it", refusal.hint)
+  if (hub.target.kind === 'service') {
+    const all = await findCheckoutContainers(hub, signal)
+    if ('cause' in all) return problem(all.message, all.hint)
+    return all.some(needsVault)
+      ? problem(
+          'the OpenBao service is stopped, so Airflow cannot read from it',
+          `run \`${commandLineFor('up', hub)}\``,
+        )
+      : note('OpenBao service, stopped; it starts with Airflow')
+  }
   if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
-    'embedded, stopped; unless you start Airflow with `plenum run`, its lookups fail or get old values',
+    'the embedded server is stopped; unless you start Airflow with `plenum run`, its lookups fail or get old values',
     `run \`${commandLineFor('up --detach', hub)}\``,
   )
 }

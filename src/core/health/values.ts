@@ -2,7 +2,7 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
-import { fieldsOf } from '../../hub/index.ts'
+import { type DeclaredEntry, fieldsOf, type Hub, splitFieldPath } from '../../hub/index.ts'
 import { lossOf, readContent } from '../entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
@@ -12,10 +12,31 @@ import { valueFindings } from '../verify/values.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, type Outcome, problem } from './outcome.ts'
+import { setHint } from '../verify/hints.ts'
+import { textAtKeys } from '../../vault/listed-variables.ts'
 
 const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
 
-export async function checkValues({ session, states, values }: CheckContext): Promise<Outcome> {
+export function unsetVariable(hub: Hub, { kind, id, project }: DeclaredEntry, name: string): Finding {
+  return problem(`${name} has no value`, setHint(hub, project, name), { subject: `${kind}:${id}`, project })
+}
+
+async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Finding[]> {
+  const { session, values, comparesValues, isTeammate } = context
+  const { declared, path } = entry
+  // A field that plenum.yaml declares is the plan's concern.
+  const listed = declared?.envVars?.filter(({ field }) => !declared.fields.has(field)) ?? []
+  if (declared === undefined || listed.length === 0) return []
+  const mayRead = comparesValues && !isTeammate
+  const data = values.get(path) ?? (mayRead ? (await readContent(session, entry).catch(ifDenied))?.data : undefined)
+  if (data === undefined) return [notChecked('whether environment variables have values')]
+  return listed
+    .filter(({ field }) => textAtKeys(data, splitFieldPath(field)) === undefined)
+    .map(({ name }) => unsetVariable(session.hub, declared, name))
+}
+
+export async function checkValues(context: CheckContext): Promise<Outcome> {
+  const { session, states, values } = context
   const { live } = await states()
   const findings = live.flatMap((entry) => {
     const data = values.get(entry.path)
@@ -29,6 +50,7 @@ export async function checkValues({ session, states, values }: CheckContext): Pr
       .filter(({ severity }) => severity === 'error')
       .map(({ text, hint }) => problem(`${titleOf(entry)}: ${text}`, hint, about(entry)))
   })
+  findings.push(...(await mapBounded(live, session.client.pace, (entry) => checkEnvVars(context, entry))).flat())
   // `plenum apply` writes only what Airflow can parse.
   const { length: unread } = live.filter(
     ({ kind, path, declared, stored }) =>

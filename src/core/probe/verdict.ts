@@ -13,6 +13,7 @@ import { mergeObservations, type Observation } from './observations.ts'
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'message' | 'hint'>
 
+export const NO_USABLE_ENTRY = 'Vault has no usable entry'
 const SETTINGS = 'the settings that `plenum airflow config` prints'
 const COMPARE = `compare Airflow's settings with ${SETTINGS} for this environment`
 
@@ -240,7 +241,7 @@ function causeOfMiss(
       hint: "run `plenum up`, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow",
     }
   if (outcome.kind === 'missing' || outcome.kind === 'lost')
-    return { text: 'Vault has no usable entry', hint: 'restore or correct the entry in Vault' }
+    return { text: NO_USABLE_ENTRY, hint: 'restore or correct the entry in Vault' }
   if (kind === 'option')
     return { text: "the option's `_secret` setting is missing, overridden or wrong", hint: COMPARE }
   return {

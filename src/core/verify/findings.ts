@@ -56,7 +56,7 @@ export interface LookupFinding extends Lookup {
   readonly isSimulated?: true
   /** Set if the entry is missing and `plenum restore` can restore it. */
   readonly restoreHint?: string
-  /** How to supply a missing entry whose shape is recorded. */
+  /** How to supply the missing value. */
   readonly addHint?: string | undefined
 }
 

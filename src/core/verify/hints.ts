@@ -1,5 +1,14 @@
 /** Hints for when Airflow or a service cannot read an entry from Vault. */
-import { EXTERNAL_HINT } from '../../hub/index.ts'
+import { envVarName } from '../../hub/env-var-name.ts'
+import { EXTERNAL_HINT, type Hub } from '../../hub/index.ts'
+
+/** For a local Vault that lacks several values. */
+export const FILL_HINT = 'run `plenum up`, adding --from FILE if an env file has the values'
+
+/** For a name under `env_vars` that has no value. */
+export function setHint({ entries }: Hub, project: string, name: string): string {
+  return `run \`plenum set ${envVarName(entries, { name, entry: { project } })}\``
+}
 
 /**
  * Returns the hint for a 404. The hint does not list causes such as a broken reference or an unanswered prompt, because

@@ -179,8 +179,7 @@ function lookupLine(
     case 'denied':
       return line('x', `403 on ${request} as role ${role}`, deniedHint(role))
     case 'lost':
-      if (kind === 'env')
-        return line('x', `${request} exists, but ${outcome.reason}`, 'add the field with `plenum set`')
+      if (kind === 'env') return line('x', 'has no value', addHint)
       return line(
         'x',
         `exists in Vault, but Airflow cannot read it: ${outcome.reason}`,
@@ -206,9 +205,12 @@ function valueLine({ kind, id, severity, text, hint }: ValueFinding): Line {
   return { mark: severity === 'error' ? 'x' : '!', kind, name: id, text, hint, code: 'value-malformed' }
 }
 
-function isolationLines({ isolation }: VerifyReport): Line[] {
+function isolationLines({ isolation, lookups }: VerifyReport): Line[] {
+  const said = new Set(
+    lookups.flatMap(({ outcome, request }) => (outcome.kind === 'missing' ? `404 on ${request}` : [])),
+  )
   return isolation.flatMap(({ role, problem, isUntried = false, isExcused = false }): Line[] =>
-    problem === undefined || (isUntried && isExcused)
+    problem === undefined || (isUntried && isExcused) || said.has(problem.text)
       ? []
       : [{ mark: isUntried || isExcused ? '!' : 'x', kind: 'role', name: role, ...problem, isUntried }],
   )

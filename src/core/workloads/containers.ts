@@ -92,7 +92,7 @@ function fit(
   return project === undefined ? 1 + files.length : Number.POSITIVE_INFINITY
 }
 
-function componentOf(container: InspectedContainer): Component | undefined {
+export function componentOf(container: InspectedContainer): Component | undefined {
   const { service, entrypoint, command, isAirflowImage, variables, status } = container
   const hasAirflowVariables = [...variables.keys()].some((name) => /^AIRFLOW_(?:_|HOME$)/.test(name))
   const roleFolders = roleFoldersOf(container)

@@ -2,6 +2,7 @@
  * Verifies a hub: runs the health checks that concern lookups, reads every declared entry from this machine, checks that
  * no role can read more than it should, and asks Airflow what it gets.
  */
+import { randomBytes } from 'node:crypto'
 import { CommandError, ProblemsError, usageError } from '../../base/findings/failure.ts'
 import { fingerprintKey } from '../../base/sensitive/index.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
@@ -20,7 +21,7 @@ import { compareWithReal } from '../../core/reconcile/verify-interpreter.ts'
 import { verifyRelease } from '../../core/reconcile/verify-release.ts'
 import { missingCredentials, requireVaultReachable, verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
 import { openClient } from '../../core/runtime/endpoint.ts'
-import type { OperationOptions } from '../../core/runtime/observer.ts'
+import { type OperationOptions, silent } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { requireCredentials } from '../../core/runtime/role-files.ts'
 import { checkServing } from '../../core/workloads/serving.ts'
@@ -46,6 +47,11 @@ import { noToken, type VaultClient } from '../../vault/index.ts'
 import { findDagCode, findDagIds } from '../uses/index.ts'
 import { type UserLogin, withUserLogin } from './verify-login.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { refusalOfLocalVault } from '../../core/runtime/served.ts'
+import { FILL_HINT } from '../../core/verify/hints.ts'
+import { needsAdministrator } from '../../core/admin/state.ts'
+import { applyPlan } from '../../core/apply/index.ts'
+import { planSettings } from '../../core/health/drift.ts'
 
 /** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions, AirflowOptions {
@@ -68,7 +74,11 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       'use -e to select an environment that has a Vault address',
     )
   if (hasUnfinishedRestore(hub)) throw new ProblemsError([UNFINISHED_RESTORE])
-  await checkServing(hub, options)
+  await checkServing(hub, options).catch((error: unknown) => {
+    // This error advises `plenum up`, which a folder that reads an external Vault refuses.
+    const isStopped = error instanceof CommandError && error.code.endsWith('-not-running')
+    throw (isStopped && refusalOfLocalVault(hub)) || error
+  })
   const recorded = kubectl && locationOf(hub)?.kubernetes
   const { release = recorded?.release, namespace = recorded?.namespace } = options
   const asksAirflow = options.asksAirflow !== false && (python === undefined || kubectl !== undefined)
@@ -84,6 +94,7 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
     async work(endpoint, client) {
       await requireVaultReachable(endpoint, signal)
       const session = { ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount }
+      if (endpoint.connection.local !== undefined) await updateRolesInCopy(session)
       const verify = (user: UserLogin): Promise<Verified> =>
         verifyIn(user instanceof Error ? session : { ...session, client: user }, user, {
           ...options,
@@ -94,6 +105,14 @@ export async function verifyOpenHub(hub: OpenHub, options: VerifyHubOptions): Pr
       return client === anonymous ? withUserLogin(session, verify) : verify(client)
     },
   })
+}
+
+/** A stopped server is checked in a copy in memory, which gets the policies and roles that its next start writes. */
+async function updateRolesInCopy(session: Session): Promise<void> {
+  const { hub, target, client, signal } = session
+  const plan = await planSettings({ ...session, observer: silent })
+  const how = { client, hub, access: accessOf(hub, target), concurrency: client.pace, random: randomBytes, signal }
+  await applyPlan({ ...plan, changes: plan.changes.filter(needsAdministrator) }, { ...how, resolved: [] })
 }
 
 async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOptions): Promise<Verified> {
@@ -136,7 +155,7 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
   })
 
   const unused = access.roles.filter((role) => !isRoleInUse(hub, role)).map(({ name }) => name)
-  const { report, checks: here } = judgeReport(found, new Set([...unused, ...airflow.confirmed]))
+  const { report, checks: here } = judgeReport(withFillHint(session, found), new Set([...unused, ...airflow.confirmed]))
   // A login shows that a role has a live secret ID, unless the secret ID was borrowed for this run.
   const loggedIn = roles
     .filter(
@@ -153,6 +172,12 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
     ...airflow.checks.filter((one) => !isProven(one)),
   ]
   return { report, real, ...(release && { release }), checks }
+}
+
+function withFillHint({ endpoint }: Session, report: VerifyReport): VerifyReport {
+  const empty = new Set(report.lookups.filter(({ external, outcome }) => external && outcome.kind === 'missing'))
+  if (endpoint.kind === 'remote' || empty.size < 2) return report
+  return { ...report, lookups: report.lookups.map((one) => (empty.has(one) ? { ...one, addHint: FILL_HINT } : one)) }
 }
 
 /** Returns undefined if the pods cannot be read, which the release's checks report. */

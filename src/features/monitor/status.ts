@@ -4,10 +4,10 @@ import type { Session } from '../../core/entries/find.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { applies, type CheckName, measure, type Outcomes, resultsOf } from '../../core/health/checks.ts'
-import { entriesWithoutStore } from '../../core/health/entries.ts'
+import { entriesWithoutStore, undefinedIds } from '../../core/health/entries.ts'
 import { secondsUntil } from '../../core/health/metrics.ts'
 import { spanText } from '../../base/text/span.ts'
-import { note, notChecked, type Outcome, problem, problemsOf } from '../../core/health/outcome.ts'
+import { note, notChecked, type Outcome, problem, problemsOf, routine } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import { describeHolder, identify, type Identity } from '../../core/runtime/identity.ts'
 import { localVaultOf } from '../../core/runtime/local-vault.ts'
@@ -23,6 +23,8 @@ import { findDagIds } from '../uses/index.ts'
 import { findBrokenUnits } from './broken-units.ts'
 import { CHECKS_OF, sectionsOf } from './model/sections.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { findServiceStore } from '../../core/runtime/service/store.ts'
+import { type Brief, briefOf } from './model/brief.ts'
 
 /** Why the remaining checks are skipped after each step that can fail. */
 const AFTER_FAILURE = {
@@ -42,6 +44,7 @@ interface StatusReport {
   /** Every section that applies, in the order of `SECTIONS`. */
   readonly sections: StatusSection[]
   readonly checks: CheckResult[]
+  readonly brief: Brief
 }
 
 export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: StatusOptions): Promise<StatusReport> {
@@ -58,15 +61,20 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
       done.set('server', { findings: [problem(missing.message, missing.hint)] })
       return reportOf(hub, done, `${LOCAL_VAULT[isService ? 'service' : 'embedded']}'s data is missing`)
     }
-    if (isStopped && !isService && !hasStore(hub.run.home) && !hub.stores.copies.includes(hub.environment)) {
+    if (isStopped && !hasData(hub)) {
       const hint = 'start the server with `plenum run -- COMMAND` or `plenum up`'
-      done.set('server', { findings: [note('embedded, never started on this machine', hint)] })
+      done.set('server', {
+        findings: [routine(`${isService ? 'OpenBao service' : 'embedded'}, never started on this machine`, hint)],
+      })
       done.set('login', { findings: [note('none')] })
       done.set('entries', entriesWithoutStore(hub))
+      done.set('dag-ids', undefinedIds(await findDagIds(hub), hub.hub.entries))
       return reportOf(hub, done, 'nothing is stored yet')
     }
     done.set('server', server)
-    if ((!isStopped || isService) && !server.isServing) return reportOf(hub, done, AFTER_FAILURE.server)
+    // A stopped service is read in a temporary container, unless there is advice to follow first.
+    const isDown = isStopped ? isService && nodes.findings.some(({ hint }) => hint !== null) : !server.isServing
+    if (isDown) return reportOf(hub, done, AFTER_FAILURE.server)
     // Choose the section that will show a connection error: `login` if Plenum has to log in, and `server` otherwise.
     // The CLI reads a stopped embedded server without logging in. The web UI, which sets `onlyToken`, always logs in.
     const hasLogin = !isStopped || hub.onlyToken !== undefined
@@ -90,7 +98,14 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
         else if (isTeammate) await requireCurrentCheckout(session)
         const checks = notSetUp === undefined ? [...IN_SESSION] : []
         if (server.nodeCount > 1 && nodes.findings.length === 0) checks.push('members')
-        const selection = { checks, isStopped, isTeammate, comparesValues: !skipsValues, findDagIds }
+        const selection = {
+          checks,
+          isStopped,
+          isTeammate,
+          comparesValues: !skipsValues,
+          findDagIds,
+          forgetsEnded: true,
+        }
         for (const [name, outcome] of await measure(session, selection)) done.set(name, outcome)
       },
     })
@@ -99,6 +114,11 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
     done.set(step, { findings: problemsOf(error) })
   }
   return reportOf(hub, done, AFTER_FAILURE[step])
+}
+
+function hasData(hub: OpenHub): boolean {
+  if (hub.target.kind === 'service') return findServiceStore(hub) !== undefined
+  return hasStore(hub.run.home) || hub.stores.copies.includes(hub.environment)
 }
 
 /** Returns the sections that require the `operator` role, without what concerns only this machine. */
@@ -117,7 +137,11 @@ function reportOf(hub: OpenHub, done: Outcomes, reason: string): StatusReport {
       ...names.filter((name) => applies(name, hub)).map((name) => [name, { findings: [notChecked(reason)] }] as const),
       ...done,
     ])
-  return { sections: sectionsOf(filled(SECTIONS), Date.now()), checks: resultsOf(filled([...SECTIONS, ...IN_SESSION])) }
+  return {
+    sections: sectionsOf(filled(SECTIONS), Date.now()),
+    checks: resultsOf(filled([...SECTIONS, ...IN_SESSION])),
+    brief: briefOf(done, done.has('drift') ? undefined : reason, Date.now()),
+  }
 }
 
 async function findNotSetUp({ client, mount, target, signal }: Session): Promise<Outcome | undefined> {

@@ -5,6 +5,11 @@ import { SERVICE_DRY_RUN, SERVICE_OPTION } from '../../../terminal/schedule.ts'
 import { AUDIT_LOG, DRY_RUN, YES } from '../../../terminal/shared-options.ts'
 import { MONITOR_CHECKS } from '../../../hub/monitor-checks.ts'
 
+export const STATUS_OPTIONS = {
+  '--verbose': 'show every check, including those that passed',
+  '--strict': 'also fail if a check could not run',
+} as const
+
 export const MONITOR_OPTIONS = {
   '--once': 'check once and print the alerts; exit with status 1 if any fire',
   '--jobs': {

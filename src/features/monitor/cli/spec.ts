@@ -1,7 +1,14 @@
 /** Defines `plenum status` and `plenum monitor`. */
 import { defineCommand } from '../../../terminal/command.ts'
-import { DRY_RUN, STRICT } from '../../../terminal/shared-options.ts'
-import { CONFIG_OPTIONS, INVITE_OPTIONS, JOIN_OPTIONS, MANIFESTS_OPTIONS, MONITOR_OPTIONS } from './options.ts'
+import { DRY_RUN } from '../../../terminal/shared-options.ts'
+import {
+  CONFIG_OPTIONS,
+  INVITE_OPTIONS,
+  JOIN_OPTIONS,
+  MANIFESTS_OPTIONS,
+  MONITOR_OPTIONS,
+  STATUS_OPTIONS,
+} from './options.ts'
 
 const commands = () => import('./monitor.ts')
 
@@ -9,8 +16,8 @@ export const STATUS_COMMAND = defineCommand({
   name: 'status',
   summary: "Show the hub's status and what needs fixing",
   description:
-    'Shows the server, your login, entries, drift, credentials, rotations, the last backup and the last result from Airflow on one screen, with a command to fix each problem. Changes nothing. Exits with status 1 if there is a problem. `plenum verify` asks Airflow again, and `plenum monitor` also checks the audit logs.',
-  options: STRICT,
+    'Checks the server, your login, entries, drift, credentials, rotations, the last backup and the last result from Airflow. Prints each problem with a command that fixes it, and what was not checked. Changes nothing. Exits with status 1 if there is a problem. `plenum verify` asks Airflow again, and `plenum monitor` also checks the audit logs.',
+  options: STATUS_OPTIONS,
   examples: ['plenum status', 'plenum status -e prod --json'],
   run: async (options, screen) => (await import('./status.ts')).status(options, screen),
 })

@@ -1,40 +1,39 @@
-/** Formats the output of `plenum status` to fit an 80x24 terminal. Pure. */
+/** Formats the output of `plenum status`. Pure. */
 import { visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { SECTIONS, type StatusFinding, type StatusSection } from '../../../hub/status-format.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
+import type { Brief } from '../model/brief.ts'
 
 const WIDTH = 80
-/**
- * The maximum number of lines for all sections combined. Leaves room on screen for the heading, the overall result and
- * the shell prompt.
- */
-const MAX_LINES = 19
-const MAX_FINDINGS = 3
+const MAX_SHOWN = 10
 const INDENT = ' '.repeat('ok  Credentials  '.length)
 
 const MARKS = { ok: 'ok', problem: '!!', 'not-checked': '??', note: '--' } as const
 
 type Style = Pick<Screen, 'calls' | 'paint'>
 
-/** Returns the lines of all sections, shortening the longest section until they fit on the screen. */
-export function statusLines(sections: readonly StatusSection[], style: Style): string[] {
-  const laidOut = withRestMerged(sections).map((one) => {
-    const shown = Math.min(one.findings.length, MAX_FINDINGS)
-    return { one, shown, lines: sectionLines(one, shown, style) }
+export function verdictOf({ problems, warnings }: Brief): string {
+  const count = ({ length }: readonly unknown[], noun: string) => (length === 0 ? [] : [plural(length, noun)])
+  return [...count(problems, 'problem'), ...count(warnings, 'warning')].join(', ') || 'no problems'
+}
+
+/** Returns the problems and warnings, grouped by their fix, and one line for what was not checked. */
+export function briefLines({ problems, warnings, unchecked }: Brief, { calls, paint }: Style): string[] {
+  const all = [problems, warnings].flatMap((some) => [...groupBy(some, ({ hint }) => hint).values()].flat())
+  const lines = all.slice(0, MAX_SHOWN).flatMap((one, index, shown) => {
+    const [message, ...hints] = textsOf(one, index, shown).map((text) => calls(text))
+    const mark = one.state === 'problem' ? paint.bad('x') : paint.warn('!')
+    return [`${mark} ${message}`, ...hints.map((hint) => `  ${hint}`)]
   })
-  while (laidOut.reduce((sum, { lines }) => sum + lines.length, 0) > MAX_LINES) {
-    // A section's first problem is the last thing to go.
-    const spare = laidOut.filter(({ one, shown }) => shown > (one.state === 'problem' ? 1 : 0))
-    const candidates = spare.some(({ lines }) => lines.length > 1) ? spare : laidOut.filter(({ shown }) => shown > 0)
-    // A note beside other findings never takes the place of a problem.
-    const notes = spare.filter(({ one, shown }) => shown > 1 && one.findings[shown - 1]?.state === 'note')
-    const [longest] = (notes.length > 0 ? notes : candidates).sort((a, b) => b.lines.length - a.lines.length)
-    if (longest === undefined) break
-    longest.shown -= 1
-    longest.lines = sectionLines(longest.one, longest.shown, style)
-  }
-  return laidOut.flatMap(({ lines }) => lines)
+  if (all.length > MAX_SHOWN) lines.push(`and ${all.length - MAX_SHOWN} more: pass --verbose`)
+  return [...lines, paint.dim(calls(`not checked: ${visible(unchecked)}`))]
+}
+
+/** Returns the table of --verbose. */
+export function statusLines(sections: readonly StatusSection[], style: Style): string[] {
+  return withRestMerged(sections).flatMap((one) => sectionLines(one, style))
 }
 
 type Titled = StatusSection & { readonly title?: string }
@@ -50,15 +49,8 @@ function withRestMerged(sections: readonly StatusSection[]): readonly Titled[] {
   return [...sections.slice(0, start), { ...last, title: 'the rest' }]
 }
 
-function sectionLines({ name, title = name, state, summary, findings }: Titled, shown: number, style: Style): string[] {
-  const rest = findings.slice(shown)
-  const texts = [
-    ...(summary === null || state === 'problem' ? [] : [summary]),
-    ...findings.slice(0, shown).flatMap(textsOf),
-    ...(rest.length === 0
-      ? []
-      : [`${shown === 0 ? '' : 'and '}${countOf(rest, shown > 0)}: see \`plenum status --json\``]),
-  ]
+function sectionLines({ name, title = name, state, summary, findings }: Titled, style: Style): string[] {
+  const texts = [...(summary === null || state === 'problem' ? [] : [summary]), ...findings.flatMap(textsOf)]
   const { good, bad, warn, dim } = style.paint
   const mark = { ok: good, problem: bad, 'not-checked': warn, note: dim }[state](MARKS[state])
   const head = `${mark}  ${`${title.charAt(0).toUpperCase()}${title.slice(1)}`.padEnd(INDENT.length - 4)}`
@@ -77,12 +69,6 @@ function textsOf({ state, message, hint }: StatusFinding, index: number, all: re
     `${state === 'not-checked' && !message.startsWith('not checked') ? 'not checked: ' : ''}${visible(message)}`,
     ...hints,
   ]
-}
-
-function countOf(rest: readonly StatusFinding[], isMore: boolean): string {
-  if (isMore) return `${rest.length} more`
-  const problems = rest.filter(({ state }) => state === 'problem').length
-  return problems === 0 ? plural(rest.length, 'note') : plural(problems, 'problem')
 }
 
 /** Wraps text to the terminal width. Never splits a command, even a long one, so that it can be copied. */

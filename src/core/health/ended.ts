@@ -1,0 +1,42 @@
+/** Drops what this machine's probes found in processes and containers that have since ended or restarted. */
+import { uptime } from 'node:os'
+import { isAlive } from '../../base/system/proc.ts'
+import { type CheckResult, workloadsOf } from '../../hub/check-result.ts'
+import { NO_USABLE_ENTRY, notChecked } from '../probe/verdict.ts'
+import { locationOf } from '../workloads/location.ts'
+import type { CheckContext } from './context.ts'
+import type { ProbeRun } from './probe-runs.ts'
+
+/** An obstacle names its process only in the message. */
+const namesIn = (one: CheckResult): string[] => one.message.match(/process \d+/g) ?? workloadsOf(one)
+
+export async function withoutEnded(context: CheckContext, run: ProbeRun): Promise<ProbeRun> {
+  const isLocal = context.session.endpoint.kind !== 'remote'
+  // Only this machine's runs have `files`.
+  if (!isLocal && run.basis.files === undefined) return run
+  const ended = new Set<string>()
+  for (const name of [...run.answered, ...run.results.flatMap(namesIn)])
+    if (await hasEnded(context, name, run.at)) ended.add(name)
+  const results = run.results
+    .filter((one) => namesIn(one).length === 0 || namesIn(one).some((name) => !ended.has(name)))
+    // The checks of entries and values know whether this is still so.
+    .filter(({ message }) => !(isLocal && context.comparesValues && message.includes(NO_USABLE_ENTRY)))
+  if (ended.size === 0) return { ...run, results }
+  const gone = notChecked('it has stopped or restarted since the last probe', 'run `plenum verify` while it runs')
+  return { ...run, passed: false, results: [gone, ...results] }
+}
+
+/** False if that cannot be told, as for a pod. */
+async function hasEnded({ session, isStopped, containers }: CheckContext, name: string, at: number): Promise<boolean> {
+  const [kind, id = ''] = name.split(' ')
+  if (kind === 'process') return !isAlive(Number(id)) || at < Date.now() - uptime() * 1000
+  if (kind === 'interpreter') return isStopped === true
+  if (kind !== 'container' || locationOf(session)?.compose === undefined) return false
+  const all = await containers()
+  if ('cause' in all) return false
+  return all
+    .filter(({ project, service, number }) =>
+      [service, `${project.name}-${service}`].some((one) => id === one || id === `${one}-${number}`),
+    )
+    .every(({ status, startedAt }) => status !== 'restarting' && (status === 'exited' || startedAt > at))
+}
