@@ -50,7 +50,7 @@ const isInPod = (digest: string | undefined): boolean => digest?.startsWith(KUBE
 const update = (host: string, wanted: string | undefined): string => (isInPod(wanted) ? REDEPLOY : invite(host))
 
 const FIRST_POD = `${REDEPLOY}; if you have, see whether its pod has started with \`kubectl get pods -A -l app.kubernetes.io/name=plenum\``
-const UNSEEN: StatusFinding = {
+export const UNSEEN: StatusFinding = {
   state: 'note',
   message: "Airflow's logins and lookups are not monitored: the pod has neither Airflow's token nor an audit log",
   hint: 'run `plenum verify` to check them',

@@ -96,3 +96,11 @@ it('stops despite a broken plenum.yaml; then the monitor fails, and commands sta
   expect(await output('plenum exec --project crane -- printenv API_KEY')).toBe('made-up')
   expect(await served('region')).toBe('north')
 })
+
+it('has no problems after `docker compose down`, and `status` still reads the store', async () => {
+  await user.run('plenum up --yes; docker compose down -t 0')
+  expect(await output('plenum status 2>&1')).toMatch(/^.*: no problems(\n.+){1,2}$/)
+  await user.run("echo '  barge: { variables: { draft: deep } }' >>plenum.yaml")
+  expect(await plenum('status')).toMatchObject({ status: 1, text: expect.stringContaining('missing: draft') })
+  expect(await output('docker compose ps -aq')).toBe('')
+})

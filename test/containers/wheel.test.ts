@@ -53,7 +53,7 @@ it('takes an ordinary user through the quickstart', async () => {
   }
   const setUp = 'cd shop; export PATH=~/.local/bin:$PATH AIRFLOW__CORE__PARALLELISM=1; command -v node || echo no Node'
   const shown = await database.type(`${setUp}\n${textOf('sh')}`, answer, user)
-  expect(shown).toMatch(/no Node[^]*ok +warehouse[^]*connected as postgres[^]*Airflow is ready[^]*no problems found/)
+  expect(shown).toMatch(/no Node[^]*ok +warehouse[^]*connected as postgres[^]*Airflow is ready[^]*no problems/)
   expect(shown).not.toContain(POSTGRES_PASSWORD)
 })
 

@@ -49,7 +49,7 @@ export async function expectViews(deployment: Deployment, { verdict, cause, isVi
     printed.set(args[0], stdout + stderr)
     expect([0, 1], stdout + stderr).toContain(status)
     if (status !== 0) return 'problem'
-    return /not checked in Airflow/.test(stdout + stderr) ? 'not-checked' : 'ok'
+    return /not checked(?: in|:) Airflow/.test(stdout + stderr) ? 'not-checked' : 'ok'
   }
 
   const before = await ask('status')

@@ -245,7 +245,7 @@ describe('a change to policies or roles', () => {
     expect(await hub.run('status')).toMatchObject({ status: 1, stdout: expect.stringContaining('`plenum admin`') })
     hub.execute(await hub.ok('admin --with-people'))
     await hub.ok('up --yes')
-    expect(await hub.ok('status')).toContain('quay (dev): no problems found here')
+    expect(await hub.ok('status')).toContain('quay (dev): no problems')
 
     hub.declare({ trading: TRADING })
     await expectBlocked(/policy +plenum-quay-edit-risk +is no longer declared/)

@@ -80,7 +80,9 @@ it('suggests commands that fix drift, a deletion and a destroyed secret ID', asy
 it('shows a teammate which sections their role cannot check, and reports no problem', async () => {
   const reader = await tokenWith('read-analytics')
   expect(await status(reader)).toEqual({ exit: 0, ...unchecked(...INSIDE) })
-  expect((await run('status', reader)).stdout).toMatch(/\(read in analytics\), expires in [^]*7 of 10 in Vault/)
+  expect((await run('status --verbose', reader)).stdout).toMatch(
+    /\(read in analytics\), expires in [^]*7 of 10 in Vault/,
+  )
 })
 
 it('shows a pipeline that there is no drift, and which other sections its login cannot see', async () => {

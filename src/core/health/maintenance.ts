@@ -5,6 +5,7 @@ import {
   maintenanceSection,
   parseHeartbeat,
   REDEPLOY,
+  UNSEEN,
 } from '../../hub/heartbeat-format.ts'
 import { readRecord, type VaultRecord } from '../records/vault-record.ts'
 import { declarationsDigest, outdatedFolder } from '../schedule/declarations.ts'
@@ -12,6 +13,8 @@ import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
 import { type Outcome, problem } from './outcome.ts'
 import { readPublished } from './published.ts'
+
+const UNMONITORED = "Airflow's logins (not monitored)"
 
 /** A damaged record counts as absent, because the next heartbeat replaces it. */
 export const HEARTBEAT: VaultRecord<Heartbeat | undefined> = {
@@ -30,7 +33,7 @@ export async function checkMaintenance({ session }: CheckContext): Promise<Outco
   const problems = findings.flatMap(({ state, message }) => (state === 'problem' ? message : []))
   return {
     summary: summary ?? undefined,
-    findings,
+    findings: findings.map((one) => (one === UNSEEN ? { ...one, isRoutine: true, gap: UNMONITORED } : one)),
     samples: [sample('plenum_maintenance_problems', problems.length, {}, problems)],
   }
 }

@@ -52,6 +52,8 @@ import { FILL_HINT } from '../../core/verify/hints.ts'
 import { needsAdministrator } from '../../core/admin/state.ts'
 import { applyPlan } from '../../core/apply/index.ts'
 import { planSettings } from '../../core/health/drift.ts'
+import type { LookupFinding } from '../../core/verify/findings.ts'
+import { shellQuote } from '../../airflow/index.ts'
 
 /** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions, AirflowOptions {
@@ -174,10 +176,15 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
   return { report, real, ...(release && { release }), checks }
 }
 
+/** On a local Vault, a missing value gets the same command as in `plenum status`. */
 function withFillHint({ endpoint }: Session, report: VerifyReport): VerifyReport {
   const empty = new Set(report.lookups.filter(({ external, outcome }) => external && outcome.kind === 'missing'))
-  if (endpoint.kind === 'remote' || empty.size < 2) return report
-  return { ...report, lookups: report.lookups.map((one) => (empty.has(one) ? { ...one, addHint: FILL_HINT } : one)) }
+  if (endpoint.kind === 'remote') return report
+  const hintOf = ({ kind, id, addHint }: LookupFinding): string | undefined => {
+    if (empty.size > 1) return FILL_HINT
+    return kind === 'env' || kind === 'option' ? addHint : `run \`plenum add ${kind} ${shellQuote(id)}\``
+  }
+  return { ...report, lookups: report.lookups.map((one) => (empty.has(one) ? { ...one, addHint: hintOf(one) } : one)) }
 }
 
 /** Returns undefined if the pods cannot be read, which the release's checks report. */

@@ -1,4 +1,4 @@
-/** Tests `plenum status` on a laptop: each problem that an embedded hub can have, and the command that it suggests. */
+/** Tests `plenum status --verbose` on a laptop: each problem that an embedded hub can have, and the command that it suggests. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
@@ -14,7 +14,7 @@ const edit = (old: string, now: string) =>
   writeFileSync(at('plenum.yaml'), readFileSync(at('plenum.yaml'), 'utf8').replace(old, now))
 
 async function status(expected: number): Promise<string> {
-  const { stdout, stderr, status: exit } = await run('status')
+  const { stdout, stderr, status: exit } = await run('status --verbose')
   expect({ exit, stderr }, stdout).toEqual({ exit: expected, stderr: '' })
   expect(stdout).not.toContain('planted')
   return stdout
@@ -23,21 +23,19 @@ async function status(expected: number): Promise<string> {
 afterAll(() => run('down'))
 
 it('reports the entries of a hub that was never started as missing, and creates nothing', async () => {
-  expect(await status(1)).toMatch(
-    /never started[^]*!! +Entries +2 missing[^]*`plenum up`[^]*VAULT_ADDR[^]*\?\? +The rest/,
-  )
+  expect(await status(1)).toMatch(/never started[^]*!! +Entries +2 missing[^]*`plenum up`[^]*\?\? +The rest/)
   expect([existsSync(place.run), existsSync(place.unseal)]).toEqual([false, false])
 })
 
 it('does not report ok for anything that a new hub does not have yet', async () => {
   rmSync(join(other.hub, 'plenum.yaml'))
   const shown = []
-  for (const line of ['init', 'status', 'add variable token --yes', 'status']) {
+  for (const line of ['init', 'status --verbose', 'add variable token --yes', 'status --verbose']) {
     const ran = await plenum(other, line.split(' '), { input: 'planted' })
     expect(ran, line).toMatchObject({ status: 0 })
     shown.push(ran.stdout)
   }
-  expect(shown[1]).toMatch(/nothing to check yet[^]*-- +Entries +none declared/)
+  expect(shown[1]).toMatch(/no problems[^]*-- +Entries +none declared/)
   expect(shown[3]).toMatch(/-- +Credentials [^]*this folder has no credential files/)
 })
 
@@ -59,7 +57,7 @@ it('finds nothing wrong with a hub that is up', async () => {
   await plenum(place, [...UP, '--detach'])
   // A secret ID is valid for 30 days and its expiry is precise to the second, so the output may show 29 or 30 days.
   expect((await status(0)).replace(/:\d+/, ':PORT').replace('in 30 days', 'in 29 days')).toMatchInlineSnapshot(`
-    "demo (dev): no problems found here; not checked in Airflow
+    "demo (dev): no problems
 
     ok  Server       embedded, running at http://127.0.0.1:PORT
     ok  Login        the operator role
@@ -69,7 +67,7 @@ it('finds nothing wrong with a hub that is up', async () => {
     --  Rotations    none declared
     --  Backup       none recorded since Vault was created or restored
                      > \`plenum backup --to DIR --recipient KEY --prove\`
-    ??  Airflow      not checked in Airflow: no probe has run
+    ??  Airflow      not checked in Airflow: no result from \`plenum verify\` yet
                      > run \`plenum verify\`
                      tasks get old values or defaults during a Vault outage, unless
                        you set airflow.backend (docs/reference/secrets-backend.md)
@@ -118,7 +116,7 @@ it('reads the store of a stopped server without changing it', async () => {
   await run('down')
   const before = readFileSync(join(place.vault, 'data.mdb'))
   expect(await status(1)).toMatch(
-    /!! +Server +embedded, stopped[^]*`plenum up --detach`[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +next expiry in (29|30) days/,
+    /!! +Server +the embedded server is stopped[^]*`plenum up --detach`[^]*ok +Entries +3 of 3 in Vault[^]*ok +Credentials +next expiry in (29|30) days/,
   )
   expect(readFileSync(join(place.vault, 'data.mdb')).equals(before)).toBe(true)
 })

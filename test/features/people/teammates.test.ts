@@ -57,7 +57,7 @@ it.each(['apart', 'together'])('reads what is shared with the project, with team
   const list = await rita('list')
   expect(list.stdout.match(/ledger|logs|bank|warehouse/g)).toEqual(['ledger', 'logs', 'warehouse'])
   expect(list.stderr).not.toContain('warning')
-  expect(await rita('status')).toMatchObject({ status: 0, text: expect.stringContaining('4 of 5 in Vault') })
+  expect(await rita('status --verbose')).toMatchObject({ status: 0, text: expect.stringContaining('4 of 5 in Vault') })
   for (const run of [rita, await cloneFor(hub, 'operator')]) {
     const { status, stdout } = await run('export connections --project sales')
     expect([status, Object.keys(JSON.parse(stdout))]).toEqual([0, ['ledger', 'logs', 'warehouse']])

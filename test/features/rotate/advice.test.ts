@@ -43,5 +43,5 @@ it('has `status` name a rotation whose old value still works', async () => {
   )
   expect(await plenum(place, ['run', '--', 'true'])).toMatchObject({ status: 0 })
   await plenum(place, ['rotate', 'gate', '--yes'])
-  expect((await plenum(place, ['status'])).stdout).toMatch(/^-- +Rotations .*gate is not retired/m)
+  expect((await plenum(place, ['status'])).stdout).toMatch(/^! .*gate is not retired/m)
 })

@@ -1,31 +1,40 @@
 import { expect, it } from 'vitest'
 import { createHubFlagInserter } from '../../../base/text/hub-flags.ts'
-import { notChecked, problem } from '../../../core/health/outcome.ts'
-import { section, SECTIONS } from '../../../hub/status-format.ts'
+import { note, notChecked, problem, routine } from '../../../core/health/outcome.ts'
+import { section } from '../../../hub/status-format.ts'
 import { PLAIN } from '../../../terminal/screen.ts'
-import { statusLines } from './status-lines.ts'
+import { briefLines, statusLines, verdictOf } from './status-lines.ts'
+import type { Outcomes } from '../../../core/health/checks.ts'
+import { briefOf } from '../model/brief.ts'
 
 const style = { paint: PLAIN, calls: createHubFlagInserter({ environment: 'prod' }) }
 
-it('fits in 80 by 24 with any number of problems, and suggests a command in each section', () => {
-  const due = Array.from({ length: 20 }, (_, n) =>
-    problem(`db${n} is due for rotation`, `run \`plenum rotate db${n}\``),
-  )
-  const many = [problem('a long message '.repeat(40)), ...due]
-  for (const findings of [many, many.toReversed(), many.slice(1)]) {
-    const lines = statusLines(
-      SECTIONS.map((name) => section(name, null, findings)),
-      style,
-    )
-    expect(lines.length).toBeLessThanOrEqual(21)
-    expect(lines.filter(({ length }) => length > 80)).toEqual([])
-    expect(
-      lines
-        .join('\n')
-        .split(/^(?=!!)/m)
-        .map((text) => /`plenum .* -e prod`/.test(text)),
-    ).toEqual(SECTIONS.map(() => true))
-  }
+it('shows a dead secret ID once, keeps warnings, and leaves out routine notes', () => {
+  const ofRole = (message: string) => ({ findings: [problem(message, 'run `plenum up`', { subject: 'airflow' })] })
+  const outcomes: Outcomes = new Map([
+    ['credentials', ofRole('expired')],
+    ['role-files', ofRole('wrong file')],
+    ['role-secret-id', ofRole('no live secret ID')],
+    ['rotations', { findings: [note('due', 'run `plenum rotate --due`')] }],
+    ['backup', { findings: [routine('none', 'back up', { gap: 'backups' })] }],
+  ])
+  const brief = briefOf(outcomes, undefined, 0)
+  expect([verdictOf(brief), ...briefLines(brief, style)]).toEqual([
+    '1 problem, 1 warning',
+    'x no live secret ID',
+    '  > run `plenum up -e prod`',
+    '! due',
+    '  > run `plenum rotate --due -e prod`',
+    'not checked: backups, whether connections work',
+  ])
+})
+
+it('fits on one screen with any number of problems', () => {
+  const problems = Array.from({ length: 30 }, (_, n) => problem(`db${n} is due`, `run \`plenum rotate db${n}\``))
+  expect(briefLines({ problems, warnings: [], unchecked: 'Airflow' }, style).slice(20)).toEqual([
+    'and 20 more: pass --verbose',
+    'not checked: Airflow',
+  ])
 })
 
 it('marks a section as ok only if all of it was checked, and escapes names', () => {

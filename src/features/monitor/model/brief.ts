@@ -30,7 +30,7 @@ export function briefOf(outcomes: Outcomes, skipped: string | undefined, now: nu
     hint: one.hint?.replace(`\n${ASK_AGAIN}`, '') ?? null,
   }))
   const gaps = new Set([...(outcomes.get('airflow')?.findings ?? []), ...all].flatMap(gapOf))
-  gaps.add(skipped === undefined ? 'whether the credentials work' : `the rest (${skipped})`)
+  gaps.add(skipped === undefined ? 'whether connections work' : `the rest (${skipped})`)
   return {
     problems: shown.filter(isProblem),
     warnings: shown.filter(({ state, hint, isRoutine }) => state === 'note' && hint !== null && !isRoutine),

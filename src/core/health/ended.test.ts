@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import type { CheckContext } from './context.ts'
+import { withoutEnded } from './ended.ts'
+import { isProblem, probeRunOf } from './probe-runs.ts'
+
+const worker = (status: string, startedAt = 1) => [
+  { project: { name: 'shop' }, service: 'worker', number: 2, status, startedAt },
+]
+
+it.each([
+  ['still runs', worker('running'), 'own', true],
+  ['keeps crashing', worker('restarting', 9), 'own', true],
+  ['cannot be listed', { cause: 'failed' }, 'own', true],
+  ['was asked from another machine', [], undefined, true],
+  ['was removed', [], 'own', false],
+  ['has exited', worker('exited'), 'own', false],
+  ['was restarted', worker('running', 9), 'own', false],
+])('judges the result from a container that %s', async (_, found, files, isKept) => {
+  const session = { endpoint: { kind: 'remote' }, target: { containers: true } }
+  const context = { session, containers: async () => found } as unknown as CheckContext
+  const result = { code: 'airflow-lookup', subject: null, evidence: 'container worker-2', message: '', hint: null }
+  const after = (state: 'ok' | 'problem') =>
+    withoutEnded(
+      context,
+      probeRunOf([{ ...result, state }], { at: 5, scope: null, basis: { declarations: '', files } }),
+    )
+  expect([(await after('ok')).passed, (await after('problem')).results.some(isProblem)]).toEqual([isKept, isKept])
+})
