@@ -89,7 +89,7 @@ describe('an external entry that is missing from Vault', () => {
     await withEmbedded(place, async () => {
       for (const command of ['plan', 'verify', 'up']) {
         const { stdout, stderr } = await plenum(place, [command])
-        expect(stdout + stderr).toContain('plenum.yaml has no value for it')
+        expect(stdout + stderr).toContain('`plenum add')
         expect(stdout + stderr).not.toMatch(/`plenum apply/)
       }
     })

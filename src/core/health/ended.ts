@@ -1,11 +1,10 @@
 /** Drops what this machine's probes found in processes and containers that have since ended or restarted. */
-import { uptime } from 'node:os'
-import { isAlive } from '../../base/system/proc.ts'
 import { type CheckResult, workloadsOf } from '../../hub/check-result.ts'
 import { NO_USABLE_ENTRY, notChecked } from '../probe/verdict.ts'
 import { locationOf } from '../workloads/location.ts'
 import type { CheckContext } from './context.ts'
 import type { ProbeRun } from './probe-runs.ts'
+import { hasRunSince } from '../workloads/local-processes.ts'
 
 /** An obstacle names its process only in the message. */
 const namesIn = (one: CheckResult): string[] => one.message.match(/process \d+/g) ?? workloadsOf(one)
@@ -29,7 +28,7 @@ export async function withoutEnded(context: CheckContext, run: ProbeRun): Promis
 /** False if that cannot be told, as for a pod. */
 async function hasEnded({ session, isStopped, containers }: CheckContext, name: string, at: number): Promise<boolean> {
   const [kind, id = ''] = name.split(' ')
-  if (kind === 'process') return !isAlive(Number(id)) || at < Date.now() - uptime() * 1000
+  if (kind === 'process') return !hasRunSince(Number(id), at)
   if (kind === 'interpreter') return isStopped === true
   if (kind !== 'container' || locationOf(session)?.compose === undefined) return false
   const all = await containers()

@@ -9,7 +9,7 @@ import { hostUnitName } from '../systemd/unit-name.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
-import { setHint } from '../verify/hints.ts'
+import { unsetHint } from '../verify/hints.ts'
 
 export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   const { session, project: only, comparesValues, readsValues } = context
@@ -45,7 +45,7 @@ async function checkContainerEnv(context: CheckContext, env: ListedEnv): Promise
   if (found === 'unreadable') return [notChecked(`${what} (this user cannot read it)`)]
   if (found !== 'missing' && found.reveal() === NOT_INVITED) return []
   const { text, problems, values } = await envContent(env)
-  const hints = env.variables.flatMap(({ name }) => (values.has(name) ? [] : setHint(hub, env.project, name)))
+  const hints = env.variables.flatMap(({ name }) => (values.has(name) ? [] : unsetHint(hub, env.project, name)))
   const unset = problems.map((one, index) => problem(one, hints[index]))
   // In `status`, the checks of entries and values have already named a variable without a value.
   const own = unset.filter(({ message }) => !(comparesValues && !isTeammate && message.endsWith(NO_VALUE)))

@@ -6,7 +6,7 @@ import { findCluster, type FoundCluster, type NodeState, problemsOfNodes, readNo
 import { type Endpoint, endpointOf } from '../runtime/endpoint.ts'
 import { localVaultOf } from '../runtime/local-vault.ts'
 import { silent } from '../runtime/observer.ts'
-import { isOnDemand } from '../runtime/on-demand.ts'
+import { mustServe } from '../workloads/serving.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
@@ -107,7 +107,7 @@ async function stoppedFinding(hub: OpenHub, signal: AbortSignal): Promise<Findin
         )
       : note('OpenBao service, stopped; it starts with Airflow')
   }
-  if (isOnDemand(hub)) return note('embedded, stopped; `plenum run` starts it when needed')
+  if (!(await mustServe(hub))) return note('embedded, stopped; `plenum run` starts it when needed')
   return problem(
     'the embedded server is stopped; unless you start Airflow with `plenum run`, its lookups fail or get old values',
     `run \`${commandLineFor('up --detach', hub)}\``,

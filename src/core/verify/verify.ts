@@ -31,7 +31,7 @@ import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole } from '
 import { readThrough, type StandIn, standInFor } from './stand-in.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
 import { addHint } from '../../hub/external.ts'
-import { setHint } from './hints.ts'
+import { unsetHint } from './hints.ts'
 
 export interface VerifyOptions {
   readonly hub: Hub
@@ -169,7 +169,7 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     if (hint !== undefined) return { ...one, restoreHint: hint }
     // `plenum apply` writes a missing entry that is not external.
     if (one.kind === 'env' && (entry?.external ?? one.outcome.kind === 'lost'))
-      return { ...one, addHint: setHint(hub, one.project, one.id) }
+      return { ...one, addHint: unsetHint(hub, one.project, one.id) }
     return entry?.shape === undefined ? one : { ...one, addHint: addHint(entry) }
   })
   const rest = await mapBounded(checks, concurrency, async ({ inside, outside, check }) => {

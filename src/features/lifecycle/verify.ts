@@ -182,7 +182,7 @@ function withFillHint({ endpoint }: Session, report: VerifyReport): VerifyReport
   if (endpoint.kind === 'remote') return report
   const hintOf = ({ kind, id, addHint }: LookupFinding): string | undefined => {
     if (empty.size > 1) return FILL_HINT
-    return kind === 'env' || kind === 'option' ? addHint : `run \`plenum add ${kind} ${shellQuote(id)}\``
+    return addHint?.split('\n')[0] ?? (kind === 'option' ? undefined : `run \`plenum add ${kind} ${shellQuote(id)}\``)
   }
   return { ...report, lookups: report.lookups.map((one) => (empty.has(one) ? { ...one, addHint: hintOf(one) } : one)) }
 }

@@ -211,7 +211,7 @@ it('says why `verify` could not ask Airflow', async () => {
   expect(await run('status')).toContain(`not checked: Airflow (${why})`)
 })
 
-it("forgets a process's failure once it has ended, but not a pod's", async () => {
+it.runIf(process.platform === 'linux')("forgets a process's failure once it has ended, but not a pod's", async () => {
   const child = spawn('sleep', ['600'])
   onTestFinished(() => void child.kill())
   const failIn = (evidence: string) => {

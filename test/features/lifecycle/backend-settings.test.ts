@@ -88,7 +88,7 @@ it("reports a missing package once, unless the folder is an earlier release's", 
   writeFileSync(path, text.reveal())
   edit(hub.settings, /^export .*/m)
   edit(join(hub.role, 'backend_kwargs.json'), /"proxies": \{[^}]*\},/)
-  const released = await hub.plenum(['status'])
+  const released = await hub.plenum(['status', '--verbose'])
   expect(released.status, released.out).toBe(0)
   expect(released.out).toContain('airflow.backend')
 })

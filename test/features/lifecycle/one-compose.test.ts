@@ -96,6 +96,12 @@ it("only --switch points a developer's containers at production, and switching b
   expect(await run('status')).toContain('containers read dev')
 })
 
+it('verify does not advise an `up` that a switched folder refuses', async () => {
+  const { run } = await newHub()
+  for (const line of [DEV, `${PROD} --switch`, 'down']) await run(line)
+  expect(await run('verify', 1)).toMatch(/pass -e prod[^]*--switch/)
+})
+
 it("sync copies the containers' database only to the environment that they read", async () => {
   const { run } = await newHub()
   await run(DEV)
