@@ -36,7 +36,7 @@ it('does not report ok for anything that a new hub does not have yet', async () 
     shown.push(ran.stdout)
   }
   expect(shown[1]).toMatch(/no problems[^]*-- +Entries +none declared/)
-  expect(shown[3]).toMatch(/-- +Credentials [^]*this folder has no credential files/)
+  expect(shown[3]).toMatch(/-- +Backup [^]*\?\? +Airflow/)
 })
 
 it('gives the same advice as the other commands for declared entries that were removed', async () => {
