@@ -101,14 +101,13 @@ describe('an external entry that is missing from Vault', () => {
     await root.request('POST', `sys/mounts/${theirs}`, { body: { type: 'kv', options: { version: '2' } } })
     await root.request('POST', `${theirs}/data/airflow/variables/team_key`, { body: { data: { value: 'of-theirs' } } })
     await withEmbedded(place, async () => {
-      const { stdout } = await plenum(place, ['verify'])
-      const [fromVault = [], fromFile = []] = commandsIn(stdout).filter(([command]) => command === 'import')
       writeFileSync(join(place.hub, 'token'), 'root', { mode: 0o600 })
       writeFileSync(join(place.hub, 'team.env'), 'AIRFLOW_VAR_TEAM_KEY=mine\n')
-      const given: Readonly<Record<string, string>> = { URL: address, FILE: 'token' }
-      await follow(place, [[...fromVault.map((word) => given[word] ?? word), '--mount', theirs]])
+      await follow(place, [
+        ['import', 'vault', '--from-address', address, '--from-token-file', 'token', '--mount', theirs],
+      ])
       expect((await plenum(place, ['verify'])).status).toBe(0)
-      await follow(place, [fromFile.map((word) => (word === 'FILE' ? 'team.env' : word))])
+      await follow(place, [['import', 'env-file', 'team.env']])
       expect((await plenum(place, ['verify'])).status).toBe(0)
     })
     rmSync(place.run, { recursive: true })

@@ -98,14 +98,14 @@ describe('a named store', () => {
     fs.renameSync(place.hub, moved.hub)
     await expectValue(moved)
     const verify = () => plenum(moved, ['verify'])
-    const failed = (text: RegExp) => ({ status: 1, stdout: expect.stringMatching(text) })
-    expect(await verify()).toMatchObject(failed(/airflow\.env does not point to [^]*`plenum up`/))
+    const warned = (text: RegExp) => ({ status: 0, stdout: expect.stringMatching(text) })
+    expect(await verify()).toMatchObject(warned(/airflow\.env does not point to [^]*`plenum up`/))
     await plenum(moved, start)
-    expect((await verify()).status).toBe(0)
+    expect(await verify()).toMatchObject({ status: 0, stdout: expect.not.stringContaining('does not point') })
     fs.renameSync(cloneOf(moved).hub, place.hub)
     expectRefusal(await show(place), { message: /store-untrusted/ })
     fs.writeFileSync(join(storeOf(place), 'port'), '1\n')
-    expect(await verify()).toMatchObject(failed(/does not point to http:\/\/127\.0\.0\.1:1\b/))
+    expect(await verify()).toMatchObject(warned(/does not point to http:\/\/127\.0\.0\.1:1\b/))
     const teammate = await plenum({ ...moved, home: newPlace().home }, ['plan'])
     expect([teammate.stdout, teammate.stderr]).toEqual([
       expect.stringContaining('not found in Vault'),

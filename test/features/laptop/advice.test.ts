@@ -193,6 +193,7 @@ it('has no problems after `set`, after `run`, after `git clean`, or a month late
   await expectHealthy({ NODE_OPTIONS: `--require ${at('later.cjs')}` })
   remove(place.run)
   await expectHealthy()
+  expect(await run('status --verbose')).toContain('no credential files')
 })
 
 it("names a DAG's missing variable in a new hub, and verifies that hub before its first start", async () => {
