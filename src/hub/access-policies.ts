@@ -49,10 +49,13 @@ export function airflowRules(hub: Hub, teams: readonly (string | undefined)[]): 
       ),
     ),
     ...[...airflow.options].map(([option, secret]) =>
-      mayRead(`${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}`, `Airflow's own option ${option}`),
+      mayRead(`${vault.mount}/data/${vault.projects}/${optionKey(hub, secret)}`, `${OPTION_RULE} ${option}`),
     ),
   ]
 }
+
+export const OPTION_RULE = "Airflow's own option"
+export const ENV_VARS_RULE = 'listed under env_vars'
 
 /** Lets a role read the entries behind its `env_vars` that are outside its own folders. */
 export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
@@ -60,7 +63,7 @@ export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
     ({ entry }) => (entry.kind === 'secret') !== (purpose.kind === 'project'),
   )
   return [...new Set(outside.map(({ path }) => path))].map((path) =>
-    mayRead(`${hub.vault.mount}/data/${path}`, 'listed under env_vars'),
+    mayRead(`${hub.vault.mount}/data/${path}`, ENV_VARS_RULE),
   )
 }
 

@@ -44,6 +44,7 @@ import { pipelineRecordRules, readerRecordRules } from './record-rules.ts'
 import { revokedRules, revokedRulesOfProject } from './revoked-rules.ts'
 import { teamCiRules } from './team-ci-policy.ts'
 import {
+  anyIdRules,
   catalogRules,
   ciRulesForPeople,
   type Grant,
@@ -176,9 +177,10 @@ export function grantPolicies(
   )
 }
 
-export function grantPolicyText(hub: Hub, grant: Grant, confinedTo?: HubAccess['confinedTo']): string {
+export function grantPolicyText(hub: Hub, grant: Grant, confinedTo?: HubAccess['confinedTo'], anyId = false): string {
   const purpose = `people who may ${grant.right} ${grant.project ?? 'all projects'}`
-  return markedPolicy(hub, purpose, confine(hub, confinedTo, grantRules(hub, grant)))
+  const rules = [...grantRules(hub, grant), ...(anyId ? anyIdRules(hub, grant) : [])]
+  return markedPolicy(hub, purpose, confine(hub, confinedTo, rules))
 }
 
 export function purposesOf(hub: Hub, target?: VaultTarget): RolePurpose[] {

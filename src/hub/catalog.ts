@@ -10,7 +10,7 @@ import { entriesOfProject } from './entry-groups.ts'
  * Builds the project's catalog: the copy of its declarations to store in Vault. A large catalog is split into several
  * parts, and there is always at least one part.
  */
-export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project): Catalog[] {
+export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project, anyId = false): Catalog[] {
   const parts = splitIntoParts(entriesOfProject(hub.entries, name).map((one) => entryOf(hub, one)))
   const {
     airflow: { version, provider, snowflakeProvider },
@@ -24,7 +24,7 @@ export function catalogOf(hub: Hub, { name, vaultName = name, owner }: Project):
     airflow: { version, provider, ...(snowflakeProvider === undefined ? {} : { snowflakeProvider }) },
     vault,
     teams,
-    newIds: newIdsOf(hub, name),
+    newIds: anyId ? '' : newIdsOf(hub, name),
   } as const
   return parts.map((entries) => ({ format: 1, ...head, parts: parts.length, entries }))
 }

@@ -187,6 +187,18 @@ export function grantRules(hub: Hub, { right, project }: Grant): PolicyRule[] {
   ]
 }
 
+export const ANY_ID = 'any ID, while the hub has one project'
+
+/** Returns the rules that extend a project's role to all connections and variables. */
+export function anyIdRules({ vault }: Hub, { right, project }: Grant): PolicyRule[] {
+  const folders = project === undefined ? [] : [vault.connections, vault.variables]
+  return entryRules(vault.mount, folders, entryPermissionsOf(right)).map((rule) => ({ ...rule, why: ANY_ID }))
+}
+
+export function withoutAnyIdRules(text: string): string {
+  return text.replaceAll(new RegExp(`\\n\\n# ${ANY_ID}\\n.*?\\n}`, 'gs'), '')
+}
+
 const SHARED_ENTRIES = 'shared with other projects'
 
 /** Returns the shared entries that policies must list individually, or undefined if there are too many to include. */

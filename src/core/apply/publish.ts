@@ -50,6 +50,10 @@ interface CatalogOptions {
    * new owner yet. For these teams, the trusted copy of the entry list is left unchanged (see applied-catalog.ts).
    */
   readonly handingOver?: readonly string[] | undefined
+  /** The result of `allowsAnyId`. Default false. */
+  readonly anyId?: boolean
+  /** Keeps the user policies of undeclared projects. Default false. */
+  readonly keepsUndeclared?: boolean | undefined
   readonly signal: AbortSignal
 }
 
@@ -57,7 +61,7 @@ interface CatalogOptions {
 export async function publishCatalogs(
   client: VaultClient,
   hub: Hub,
-  { project, isApplied = false, handingOver = [], signal }: CatalogOptions,
+  { project, isApplied = false, handingOver = [], anyId, signal }: CatalogOptions,
 ): Promise<void> {
   const { mount } = hub.vault
   const hasCopies = isApplied && project === undefined && hub.teams !== undefined
@@ -68,7 +72,7 @@ export async function publishCatalogs(
       .flatMap((one) => {
         const own = vaultNameOf(hub, one.name)
         const names = hasCopies && !handingOver.includes(own) ? [own, appliedCatalogName(own)] : [own]
-        return catalogOf(hub, one).flatMap((part, index) =>
+        return catalogOf(hub, one, anyId).flatMap((part, index) =>
           names.map((name) => [catalogPath(hub.name, name, index + 1), JSON.stringify(part)] as const),
         )
       }),
@@ -110,15 +114,14 @@ export async function publishCatalogs(
 export async function publishPolicies(
   client: VaultClient,
   hub: Hub,
-  project: string | undefined,
-  signal: AbortSignal,
+  { project, anyId, keepsUndeclared, signal }: CatalogOptions,
   onProgress?: (done: number, total: number) => void,
 ): Promise<string[] | 'hidden'> {
   const granting = withoutCopies(hub, await readOccupied(client, hub, hub.entries, signal))
   const grants = grantsOf(hub).filter((grant) => project === undefined || grant.project === project)
   const wanted = new Map(grants.map((grant) => [grantPolicy(hub, grant), grant]))
   const listed = (await listPolicies(client, signal)).filter((name) =>
-    project === undefined ? isGrantPolicy(hub, name) : wanted.has(name),
+    project === undefined && !keepsUndeclared ? isGrantPolicy(hub, name) : wanted.has(name),
   )
   const names = [...new Set([...wanted.keys(), ...listed])]
   const taken = await changePolicies({ client, hub, signal }, (edit) =>
@@ -126,7 +129,7 @@ export async function publishPolicies(
       onProgress?.(index, names.length)
       const grant = wanted.get(name)
       // Build each text only when it is needed. Together, they can take hundreds of megabytes.
-      const text = grant && grantPolicyText(granting, grant)
+      const text = grant && grantPolicyText(granting, grant, undefined, anyId)
       const now = await unlessDenied(() =>
         edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? text : there)),
       )

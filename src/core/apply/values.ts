@@ -31,10 +31,11 @@ export async function entryData(
   { entry, fields }: ResolvedEntry,
   given: AvailableValues,
   sources: ValueSources,
+  undeclared: readonly string[] = [],
 ): Promise<SecretData> {
   const values = new Map<string, Sensitive<Json>>()
   for (const [name, field] of fields) values.set(name, await fieldValue(entry, name, field, given, sources))
-  for (const name of fieldsKeptByRule(entry)) {
+  for (const name of [...fieldsKeptByRule(entry), ...undeclared]) {
     const kept = given.present.get(name) ?? given.answers.get(name)
     if (kept !== undefined) values.set(name, kept)
   }

@@ -44,7 +44,7 @@ export async function writeEntry(
     if (answers.kind === 'failed') return failed(answers.error)
     const before = await readBefore(change, resolved, writer)
     if (before === 'drifted') return DRIFTED_MEANWHILE
-    const data = await entryData(resolved, { present: before.present, answers: answers.byField }, writer)
+    const data = await entryData(resolved, { present: before.present, answers: answers.byField }, writer, change.kept)
     const seen = { path: resolved.entry.path, version: change.cas, marks: before.metadata }
     const written = await writeVersion(writer.kv, seen, { kind: 'put', data, fields: changedFields(before.data, data) })
     const { version } = written

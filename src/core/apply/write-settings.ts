@@ -21,6 +21,7 @@ import {
   VaultError,
   writeRole,
 } from '../../vault/index.ts'
+import { withRules } from '../plan/other-branches.ts'
 import { ApplyError } from './errors.ts'
 import { DRIFTED_MEANWHILE, failed, type Outcome } from './report.ts'
 import { roleAt } from './find-role.ts'
@@ -166,10 +167,12 @@ async function isPlenumServer(client: VaultClient): Promise<boolean> {
   }
 }
 
-async function applyPolicy({ client, hub, access }: SettingsWriter, { action, address }: Change): Promise<Outcome> {
+async function applyPolicy({ client, hub, access }: SettingsWriter, change: Change): Promise<Outcome> {
+  const { action, address, kept } = change
   const name = idOf(address)
-  const rules = access.policies.get(name)
-  if (rules === undefined) throw notDeclared(address)
+  const declared = access.policies.get(name)
+  if (declared === undefined) throw notDeclared(address)
+  const rules = withRules(declared, kept)
   // Keep a policy that was created or revoked after the plan was made.
   const text = await changePolicies({ client, hub }, (edit) =>
     edit(name, (there) => (action === 'create' || hasDenial(there) ? (there ?? rules) : rules)),

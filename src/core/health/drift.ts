@@ -111,13 +111,14 @@ function withValues(hub: OpenHub): OpenHub | string {
 
 async function planAll(
   open: OpenHub,
-  { client, observer, signal }: Session,
+  { endpoint, client, observer, signal }: Session,
   values: CheckContext['values'],
 ): Promise<Plan> {
   const { hub, ...wanted } = await wantedOf(open, { resolved: resolveIncluded(open), client, observer, signal })
   return compareWithVault(hub, {
     ...wanted,
     overwrite: false,
+    endpoint,
     atOnce: true,
     onValue: (path, data) => values.set(path, data),
   })

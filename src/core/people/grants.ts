@@ -15,6 +15,7 @@ import {
   sharedEntriesOf,
   singlePathsOf,
 } from '../../hub/index.ts'
+import { ANY_ID } from '../../hub/people-policies.ts'
 import { readPolicy } from '../../vault/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { warn } from '../runtime/observer.ts'
@@ -121,7 +122,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
       hint: "ask the hub's operator to run `plenum apply`, which creates the policy",
     })
   if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
-  if (grant.project === undefined) return
+  if (grant.project === undefined || text.includes(ANY_ID)) return
   const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
   const uncovered = [
     ...(singlePathsOf(hub, grant.project) === undefined

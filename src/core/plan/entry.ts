@@ -68,7 +68,8 @@ function compareEntry(
   }
   if (!overwrite && dropsRotatedKey(actual, fields))
     return { kind: 'blocked', blocked: { kind, address, ...KEY_DROPPED } }
-  if (fields.length > 0) return { kind: 'change', change: { action: 'update', kind, address, cas, fields } }
+  const kept = desired.kept && { kept: desired.kept }
+  if (fields.length > 0) return { kind: 'change', change: { action: 'update', kind, address, cas, fields, ...kept } }
   const marks = changedMarks(desired, actual)
   if (marks.length === 0) return { kind: 'unchanged' }
   return { kind: 'change', change: { action: 'mark', kind, address, cas, fields: marks } }

@@ -42,6 +42,8 @@ export interface DesiredSettings {
    * configure it for the platform.
    */
   readonly isForeign?: true
+  /** A policy's undeclared rules that stay. */
+  readonly kept?: readonly string[]
 }
 
 export interface DesiredEntry {
@@ -274,6 +276,8 @@ interface ChangeOf<Action extends string, Kind extends ResourceKind> {
   /** The fields that the change reverts. Set only if the caller asked to overwrite. */
   readonly returns?: readonly RevertedField[]
   readonly recovery?: Recovery
+  /** The undeclared fields or policy rules that an update keeps. Not displayed. */
+  readonly kept?: readonly string[]
   /** A warning to show before the change is approved. Not included in JSON output. */
   readonly caution?: string
   readonly fields: readonly FieldChange[]
@@ -379,6 +383,8 @@ export interface Plan {
   readonly occupied?: readonly string[]
   /** The revocations whose deny rules are missing from a policy. An apply restores them. */
   readonly lostRevocations?: readonly string[]
+  /** Set if the plan keeps what other branches may need. Not displayed. */
+  readonly keepsUndeclared?: true | undefined
   /** The commits to record after the apply. Not displayed. */
   readonly commits?: readonly CommitUpdate[]
   /** Set if the checkout lacks applied declarations. `teams` has the names in Vault of their projects. Not displayed. */

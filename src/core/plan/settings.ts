@@ -17,14 +17,14 @@ export function settingsVerdict(
   actual: ActualSettings | undefined,
   overwrite: boolean,
 ): Verdict {
-  const { kind, address } = desired
+  const { kind, address, kept } = desired
   if (desired.isForeign === true) return foreignMethodVerdict(desired, actual)
   if (actual === undefined) return { kind: 'change', change: { action: 'create', kind, address, cas: 0, fields: [] } }
   const fields = changedSettings(desired.settings, actual.settings)
   if (fields.length === 0) return { kind: 'unchanged' }
   if (kind === 'mount' || kind === 'auth') return { kind: 'blocked', blocked: wrongMount(kind, desired, actual) }
   if (actual.managed || overwrite)
-    return { kind: 'change', change: { action: 'update', kind, address, cas: 0, fields } }
+    return { kind: 'change', change: { action: 'update', kind, address, cas: 0, fields, ...(kept && { kept }) } }
   return { kind: 'drift', drift: { kind, address, reason: 'foreign', version: 0, changedAt: 0, fields } }
 }
 

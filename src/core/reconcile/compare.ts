@@ -45,14 +45,19 @@ import type { ExecuteOptions } from './execute-plan.ts'
 import { warnOfPending } from '../credentials/pending-revocations.ts'
 import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/lost-revocations.ts'
 import type { ReadActualOptions } from '../apply/read-options.ts'
+import { withoutDeletions, withUndeclaredParts } from '../plan/other-branches.ts'
+import { isPrivateStore, type StorePlace } from './private-store.ts'
 
 export interface ComparisonOptions
   extends ExecuteOptions,
+    Pick<StorePlace, 'endpoint'>,
     Pick<ReadActualOptions, 'onValue'>,
     Pick<ConfinedOptions, 'adding'>,
     Pick<CheckoutOptions, 'isNewestCommit'> {
   /** Skips every entry that would lose a field. Default false. */
   readonly keepsFields?: boolean | undefined
+  /** Removes what is not declared even from a private store, where other branches may need it. Default false. */
+  readonly prunes?: boolean
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
   readonly handOver?: readonly string[] | undefined
@@ -131,17 +136,25 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       shadowing: partial ? [] : shadowsOf(part, hub.env, hub.files),
       usedByOthers: usedByOthers(hub.hub, (one) => (project ?? one) === one && !leftOut.has(one)),
     }
-    const first = makePlan(included.desired, compared, how)
-    const removals = partial ? [] : removalsIn(hub.hub, included.report(first), desired, actual)
+    const isPrivate = await isPrivateStore({ ...hub, endpoint: options.endpoint, client, signal })
+    const keeps = isPrivate && options.prunes !== true
+    // An import decides by itself which fields stay.
+    const parts = partial ? compared.filter((one) => !isEntry(one)) : compared
+    const goal = keeps ? withUndeclaredParts(hub.hub, included.desired, parts) : included.desired
+    const first = makePlan(goal, compared, how)
+    const removals = partial || isPrivate ? [] : removalsIn(hub.hub, included.report(first), desired, actual)
+    // A private store follows the checkout. It still records the commit, in case it gets users later.
     const { held, ...checkout }: CheckoutVerdict = partial
       ? { held: new Map() }
-      : await checkCheckout(hub, first, removals, options)
-    const holds = withKeptFields(await readHolds(hub, first, related, options), removals, held, options.keepsFields)
-    let plan = holds.size === 0 ? first : makePlan(included.desired, compared, { ...how, holds })
+      : await checkCheckout(hub, first, removals, isPrivate ? { ...options, isNewestCommit: true } : options)
+    const guarded = await readHolds(hub, first, related, { ...options, isPrivate })
+    const holds = withKeptFields(guarded, removals, held, options.keepsFields)
+    let plan = holds.size === 0 ? first : makePlan(goal, compared, { ...how, holds })
     plan = included.report(occupied.length === 0 ? plan : { ...plan, occupied })
     warnOfExpiry(observer, hub.hub, await expiriesOf(hub, plan, actual, options))
     warnOfSameIds(plan, actual, observer)
-    if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
+    if (keeps) plan = withoutDeletions(hub.hub, plan, desired)
+    else if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
     plan = { ...withRemovalsHeld(plan, held), ...checkout }
     if (!partial) plan = withArrivals(plan, related, resolved)
     plan = withoutRevoked(plan, actual, observer)

@@ -13,6 +13,7 @@ import type { NotDone, ApplyResult } from '../apply/result.ts'
 import { recoverValues } from './recover.ts'
 import { warnOfValue } from './value-warnings.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
+import { withdrawAnyId } from '../apply/any-id.ts'
 import { deletedPath } from '../apply/delete.ts'
 
 export interface ExecuteOptions extends OperationOptions {
@@ -29,6 +30,7 @@ export async function executePlan(
   const { access, resolved, endpoint, client, observer, signal } = options
   const started = performance.now()
   return withStep(observer, 'apply', async (onProgress) => {
+    await withdrawAnyId(hub.hub, { ...options, target: hub.target })
     await recordLostHistories(hub, plan, options)
     const revoked = new RevokedValues({ hub: hub.hub, client })
     const { results } = await applyPlan(plan, {

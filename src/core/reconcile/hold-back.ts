@@ -9,7 +9,7 @@ import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { assembleData, fieldsOf, type Hub, isCopy, type ResolvedEntry, valueSource } from '../../hub/index.ts'
-import type { SecretData, VaultClient } from '../../vault/index.ts'
+import { readSecretVersions, type SecretData, type VaultClient } from '../../vault/index.ts'
 import { hasExpired } from '../../vault/kv2-expiry.ts'
 import { exceededLimit } from '../../vault/size-limits.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
@@ -35,6 +35,7 @@ import {
   RevokedValues,
   secretsFromSamples,
 } from '../replaced/index.ts'
+import { followsBranch } from '../replaced/follows-branch.ts'
 import { type Observer, type OperationOptions, warn } from '../runtime/observer.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { expiryDate } from './expiry.ts'
@@ -44,6 +45,7 @@ interface HoldOptions extends OperationOptions {
   readonly client: VaultClient
   readonly resolved: readonly ResolvedEntry[]
   readonly overwrite: boolean
+  readonly isPrivate: boolean
 }
 
 const KEPT_BY_RUN: HeldRemoval = { text: '`plenum run` never drops a field', hint: 'run `plenum apply` to drop it' }
@@ -97,7 +99,7 @@ export async function readHolds(
     if (!written.has(address) && !drifted.has(address)) return
     const there = found.get(address) ?? []
     const stored = originalOf(there, path) ?? there.find(({ metadata }) => !isCopy(metadata))
-    const { written: fromSample, ...hold } = await check(open, resolved, stored, known)
+    const { written: fromSample, ...hold } = await check(open, resolved, stored, known, options)
     if (written.has(address) && hold.samples.length === 0)
       fromSamples.push(...fromSample.map(({ field, source }) => `${field} of ${id} (${source})`))
     const refusal = written.has(address) ? await refusalOf(open.hub, resolved, stored, options) : undefined
@@ -171,6 +173,7 @@ async function check(
   resolved: ResolvedEntry,
   stored: ActualEntry | undefined,
   { kv, revoked, inPredecessors }: HoldCheckContext,
+  { isPrivate, client, signal }: HoldOptions,
 ): Promise<Hold & { readonly written: Hold['samples'] }> {
   const { entry } = resolved
   const { path = entry.path, version = 0, metadata: marks = {} } = stored ?? {}
@@ -179,7 +182,7 @@ async function check(
   const after = fieldsAfter(resolved, present)
   const sourceOf = (field: string) => resolved.source ?? valueSource(entry, field, open)
   const isOwnHistory = resolved.followsHistory !== version && open.hasMixedHistory !== true
-  const returns = await readReturns(kv, {
+  let returns = await readReturns(kv, {
     entry,
     path,
     version: isOwnHistory ? version : 0,
@@ -189,6 +192,10 @@ async function check(
     revoked: [revoked],
     hasPassword: entry.kind === 'connection' && resolved.fields.has('password'),
   })
+  if (isPrivate && present !== undefined && returns.length > 0) {
+    const history = await readSecretVersions(client, open.hub.vault.mount, path, signal)
+    returns = returns.filter((one) => history === undefined || !followsBranch(entry, one, history))
+  }
   return {
     returns: (returns.length > 0 ? returns : inPredecessors(entry, after, present)).map((one) => ({
       ...one,

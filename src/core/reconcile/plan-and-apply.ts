@@ -65,10 +65,11 @@ export async function planHub(
     readOnly: true,
     intent: options.claims === true ? 'claim' : 'read',
     enter: options.enter,
-    async work({ storeId }, client) {
+    async work(endpoint, client) {
       const { hub, ...wanted } = await wantedOf(open, { resolved, project, client, observer, signal })
-      await warnOfExpiringCredentials(hub, wanted.access, storeId, observer)
-      return compareWithVault(hub, { ...wanted, overwrite, atOnce, handOver, isNewestCommit, adding: options.adding })
+      await warnOfExpiringCredentials(hub, wanted.access, endpoint.storeId, observer)
+      const how = { overwrite, atOnce, handOver, isNewestCommit, adding: options.adding }
+      return compareWithVault(hub, { ...wanted, ...how, endpoint, prunes: true })
     },
   })
 }

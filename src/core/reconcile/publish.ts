@@ -28,8 +28,10 @@ import { rotateRole } from '../credentials/timer-roles.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
 import { readUnappliedAccess } from './unapplied-access.ts'
+import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
+import { isPrivateStore, type StorePlace } from './private-store.ts'
 
-export interface PublishOptions extends OperationOptions {
+export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
   readonly client: VaultClient
   readonly target: VaultTarget
   /** The project to publish. Default: the whole hub. */
@@ -44,6 +46,7 @@ export interface PublishOptions extends OperationOptions {
  * @throws {VaultError}
  */
 export async function publishHub(hub: Hub, options: PublishOptions, before: Hub = hub): Promise<void> {
+  if (await isPrivateStore({ ...options, hub })) return publish(hub, { ...options, keepsUndeclared: true })
   const ids = (await readUnappliedAccess(before, options)).map(({ id }) => id)
   if (ids.length === 0) return publish(hub, options)
   warn(
@@ -56,7 +59,8 @@ export async function publishHub(hub: Hub, options: PublishOptions, before: Hub 
 
 async function publish(hub: Hub, options: PublishOptions): Promise<void> {
   const { client, project, observer, signal } = options
-  const catalogs = await unlessDenied(() => publishCatalogs(client, hub, options))
+  const how = { ...options, anyId: await allowsAnyId(hub, options) }
+  const catalogs = await unlessDenied(() => publishCatalogs(client, hub, how))
   // With `confined: true`, the user policies are part of the plan and a Vault administrator writes them.
   const writesPolicies = !isConfined(options.target)
   // With `teams: apart`, only a whole-hub apply writes them, because they name copies in other teams' folders.
@@ -64,7 +68,7 @@ async function publish(hub: Hub, options: PublishOptions): Promise<void> {
     !writesPolicies || (project !== undefined && hub.teams === 'apart')
       ? []
       : await withStep(observer, 'user policies', (onProgress) =>
-          unlessDenied(() => publishPolicies(client, hub, project, signal, onProgress)),
+          unlessDenied(() => withdrawAnyId(hub, options).then(() => publishPolicies(client, hub, how, onProgress))),
         )
   const isTimerLeft =
     writesPolicies && project === undefined && !(await refreshTimerPolicy(hub, rotateRole(hub), { client, signal }))
@@ -106,7 +110,8 @@ export async function publishAfter(hub: Hub, plan: Plan, applied: ApplyResult, o
   // entry move to another team. If any entry failed to move, keep the old declarations so that the next run can retry.
   const done = new Set(applied.done.map(({ address }) => address))
   const isMoved = plan.changes.every(({ address, place }) => place?.kind !== 'move' || done.has(address))
-  await publish(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver: plan.handingOver })
+  const { handingOver, keepsUndeclared } = plan
+  await publish(hub, { ...options, isApplied: isMoved && options.isApplied, handingOver, keepsUndeclared })
 }
 
 /** Publishes only the catalogs that lose nothing. A user policy also covers other projects' shared entries. */

@@ -32,7 +32,7 @@ export function mayHaveHad({ versions, customMetadata, currentVersion }: SecretV
   return versions[0]?.version !== 1 || versions.some((one) => mayHaveWritten(customMetadata, one, field))
 }
 
-function mayHaveWritten(marks: CustomMetadata, { version, createdAt }: SecretVersion, field: string): boolean {
+export function mayHaveWritten(marks: CustomMetadata, { version, createdAt }: SecretVersion, field: string): boolean {
   const record = readChangeRecord(marks, { action: 'write', version, at: createdAt })
   if (record?.fields === undefined || record.moreFields !== undefined) return true
   const keys = splitFieldPath(field)

@@ -150,7 +150,8 @@ export async function requireFreePath(session: Session, entry: Entry): Promise<E
       ? 'use an id with that prefix, or ask someone with the `operator` role to add this entry'
       : cause.hint
     throw new CommandError(cause.code, cause.message, {
-      hint: `project members can add ids that start with ${prefix}\n${next}`,
+      hint:
+        hasRole || hub.projects.length > 1 ? `project members can add ids that start with ${prefix}\n${next}` : next,
       cause,
     })
   }

@@ -96,7 +96,7 @@ export async function importEntries(
       // The catalog is built from the declarations in `hub`, so publish it only if all of them were saved to
       // plenum.yaml.
       if (arrived.length === entries.length && options.out === undefined)
-        await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target })
+        await publishAfter(hub.hub, plan, applied, { ...planning, target: hub.target, environment: hub.environment })
       await warnOfNewExpiry(hub, applied, planning)
       requireRoles(hub, plan)
       keepOnDemand(hub)

@@ -48,7 +48,7 @@ export interface ImportPlan {
 export async function planImport(
   hub: OpenHub,
   entries: readonly ImportedEntry[],
-  { client, history, overwrite, observer, signal }: PlanImportOptions,
+  { endpoint, client, history, overwrite, observer, signal }: PlanImportOptions,
 ): Promise<ImportPlan> {
   const access = accessOf(hub.hub, hub.target)
   const declared = declaredEntries(hub.hub)
@@ -61,6 +61,7 @@ export async function planImport(
   const plan = await compareWithVault(hub, {
     access,
     resolved,
+    endpoint,
     client,
     overwrite,
     observer,
@@ -114,6 +115,7 @@ function withUpdates(plan: Plan, ours: readonly Drift[]): Plan {
 }
 
 export interface PlanImportOptions extends HistoryOptions {
+  readonly endpoint?: Endpoint
   readonly overwrite: boolean
 }
 

@@ -18,6 +18,7 @@ import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { claimEnvironment } from '../../core/runtime/check-environment.ts'
+import { outdateApplied } from './last-applied.ts'
 import { usageError } from '../../base/findings/failure.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
@@ -58,6 +59,8 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
           const reads = planReads()
           const plan = await compareWithVault(hub, {
             ...wanted,
+            endpoint,
+            prunes: true,
             overwrite,
             atOnce,
             handOver,
@@ -73,6 +76,7 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
       })
       const { hub, plan, reads, applied } = result
       if (applied === undefined) return { plan, applied }
+      outdateApplied(open)
       warnOfOutdatedJobs(open, endpoint, observer)
       await warnOfNewExpiry(hub, applied, session)
       if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)

@@ -14,7 +14,7 @@ import type { ApplyResult } from '../../core/apply/result.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { writeReaderCredentials } from '../../core/credentials/issue-reader-files.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { withOneExpiryWarning } from '../../core/reconcile/expiry.ts'
@@ -24,10 +24,12 @@ import { warnOfExpiringCredentials } from '../../core/credentials/expiry-warning
 import { leftAloneOf, type UpReport } from '../../core/reconcile/up-report.ts'
 import { withValuesAsWarnings } from '../../core/verify/index.ts'
 import { verifyWithCredentials } from '../../core/reconcile/verify-roles.ts'
-import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
+import { type OperationOptions, silent, warn } from '../../core/runtime/observer.ts'
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
+import { rememberApplied } from './last-applied.ts'
+import { isMember } from './up-member.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'
 import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
@@ -38,7 +40,7 @@ export interface ReadyOptions extends OperationOptions {
   readonly client: VaultClient
   readonly overwrite: boolean
   readonly atOnce?: boolean | undefined
-  /** If true, entries and fields that plenum.yaml no longer declares are reported instead of deleted. Default false. */
+  /** On a shared store, reports undeclared entries and fields instead of deleting them. Default false. */
   readonly keepsEntries?: boolean | undefined
   /** Omits the version warnings, which are the same on every start. Default false. */
   readonly skipsAdvice?: boolean | undefined
@@ -61,6 +63,11 @@ export interface PreparationPreview {
 /** Returns what `prepareHub` would change in Vault, without changing anything. */
 export async function previewPreparation(open: OpenHub, options: PlanningOptions): Promise<PreparationPreview> {
   const { endpoint, client, signal } = options
+  const session = { ...open, endpoint, client, signal, observer: options.observer, mount: open.hub.vault.mount }
+  if (await isMember(session))
+    throw new CommandError('entry-denied', 'a dry run of `plenum up` requires the `operator` role', {
+      hint: `run \`${commandLineFor('plan', open)} --project NAME\` to see which entries would change`,
+    })
   const { hub, access, plan } = await planPreparation(open, options)
   requireRoles(hub, plan)
   return { plan, issued: await previewCredentials({ client, hub, access, endpoint, now: Date.now(), signal }, plan) }
@@ -79,6 +86,7 @@ async function planPreparation(open: OpenHub, options: PlanningOptions) {
     atOnce,
     observer,
     signal,
+    endpoint: options.endpoint,
     keepsFields: options.keepsEntries,
     onRead: reads.keep,
   })
@@ -118,7 +126,8 @@ export async function prepareHub(open: OpenHub, options: ReadyOptions): Promise<
   requireRoles(hub, plan)
 
   const { credentials, settings } = await writeReaderCredentials(hub, access, { endpoint, client, signal })
-  withdrawVariables(hub, observer)
+  if (isComplete(plan, apply, signal)) rememberApplied(open, plan.keepsUndeclared === true)
+  withdrawVariables(hub, plan.keepsUndeclared ? silent : observer)
   const undelivered = await writeContainerEnvs(hub, client, signal)
   const skipped = options.skipsAdvice === true ? versionWarnings(hub.hub.airflow.version, hub.hub.airflow.provider) : []
   for (const warning of settings.warnings) if (!skipped.includes(warning)) warn(observer, warning)

@@ -21,6 +21,7 @@ import { isTemporary, requestHandover } from '../../core/runtime/temporary-serve
 import { inTurn, waitForOthersTurn } from '../../core/runtime/turn.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { withVault } from '../../core/runtime/with-vault.ts'
+import { bringUpAsMember, isMember, type MemberReport } from './up-member.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 
 /** The Vault that `plenum up` will use. */
@@ -118,6 +119,21 @@ export async function bringUpThere(
     signal,
     work: (_, client) => prepareHub(hub, { resolved, endpoint, client, overwrite, atOnce, observer, signal, approve }),
   })
+}
+
+/** Like `bringUpThere`, but a user without the `operator` role gets as much done as their own role allows. */
+export async function bringUpWithLogin(
+  hub: OpenHub,
+  endpoint: Endpoint,
+  options: UpOptions & { readonly approve: Approve },
+): Promise<UpReport | MemberReport | undefined> {
+  const { observer, signal, overwrite = false } = options
+  const how = { ...options, overwrite, endpoint, resolved: resolveIncluded(hub) }
+  const work = async (_: Endpoint, client: VaultClient) => {
+    const session = { ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }
+    return (await isMember(session)) ? bringUpAsMember(session, how) : prepareHub(hub, { ...how, client })
+  }
+  return withVault({ hub, endpoint, observer, signal, work })
 }
 
 /**

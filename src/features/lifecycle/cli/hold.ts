@@ -4,10 +4,11 @@ import { silent } from '../../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/running.ts'
 import { isTemporary } from '../../../core/runtime/temporary-server.ts'
-import { usesEmbedded, usesService } from '../../../core/runtime/with-vault.ts'
+import { usesEmbedded, usesLocalVault, usesService } from '../../../core/runtime/with-vault.ts'
 import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
+import { hasOtherDeclarations } from '../last-applied.ts'
 import { upProblems } from './up-output.ts'
 import { showPreparation } from './up-preview.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
@@ -45,6 +46,7 @@ export async function previewOnDemand(options: HubOptions, signal: AbortSignal, 
 
 async function hubToHold(options: HubOptions): Promise<OpenHub | undefined> {
   const hub = openHub(options, silent, 'unchecked')
+  if (usesLocalVault(hub) && hasOtherDeclarations(hub)) return reopenHub(hub, 'by-project')
   if (usesService(hub)) {
     const isReady = hasServiceSettings(hub) && (await findRunningService(hub)) !== undefined
     return isReady ? undefined : reopenHub(hub, 'by-project')

@@ -38,7 +38,7 @@ export const DEV_WARNING =
 const MARGIN = '  '
 const LABEL_WIDTH = 7
 
-function block(label: string, [first = '', ...rest]: readonly string[]): string[] {
+export function block(label: string, [first = '', ...rest]: readonly string[]): string[] {
   const rows = [[label, first], ...rest.map((line) => ['', line])]
   return table(rows, { minWidths: [LABEL_WIDTH], colored: true }).map((line) => `${MARGIN}${line}`)
 }

@@ -10,7 +10,7 @@ import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
 import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
 import {
   bringUpHere,
-  bringUpThere,
+  bringUpWithLogin,
   placeToBringUp,
   previewUp,
   type StartedHub,
@@ -23,6 +23,7 @@ import { keepHeapModest } from '../../../terminal/heap.ts'
 import { interruptible, watchInterruption } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { DEV_WARNING, renderUp, upDocument, upProblems } from './up-output.ts'
+import { reportMember } from './up-member.ts'
 import { confirmApply } from '../../../terminal/apply-report.ts'
 import type { UpFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
@@ -243,7 +244,7 @@ async function upDetached(hub: OpenHub, options: UpHereOptions, screen: Screen):
 async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: Screen): Promise<number> {
   const { overwrite, atOnce } = options
   const first = await interruptible((signal) =>
-    bringUpThere(hub, endpoint, {
+    bringUpWithLogin(hub, endpoint, {
       overwrite,
       atOnce,
       observer: screen,
@@ -258,6 +259,7 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: S
     screen.say('nothing was changed')
     return 1
   }
+  if ('grants' in first) return reportMember(hub, endpoint, first, screen)
   const filled = await enterMissing(hub, first, options, screen)
   const report = await interruptible((signal) => withContainers(hub, filled, { observer: screen, signal }))
   printUpReport(report, options, screen)
