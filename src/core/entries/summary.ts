@@ -49,6 +49,7 @@ export function summaryOf(
   hub: Hub,
   entry: Entry,
   loss: string | undefined,
+  isPrivate: boolean,
   identify: (trace: Trace) => Writer = writerOf,
 ): EntrySummary {
   const { kind, id, project = null, path, declared, stored } = entry
@@ -66,7 +67,7 @@ export function summaryOf(
     sources: [...new Set(fields.map((field) => sourceOf(hub, entry, field)))],
     version: newest?.version ?? null,
     ...(stored && newest ? authorshipOf(stored, newest, identify) : { writtenAt: null, ...identify({}) }),
-    problem: loss === undefined ? problemOf(hub, entry) : `Airflow cannot read this entry: ${loss}`,
+    problem: loss === undefined ? problemOf(hub, entry, isPrivate) : `Airflow cannot read this entry: ${loss}`,
   }
 }
 
@@ -96,12 +97,13 @@ export function undeclaredWarning(hub: Hub, entry: Entry, name: string): [text: 
   ]
 }
 
-function problemOf(hub: Hub, entry: Entry): string | null {
+/** In a private store, an undeclared entry may be another branch's. */
+function problemOf(hub: Hub, entry: Entry, isPrivate: boolean): string | null {
   const { declared, stored } = entry
   if (!isLive(stored)) return stored === undefined ? 'missing in Vault' : 'deleted in Vault'
   const expiry = expiresAt(stored)
   const problems = [
-    declared === undefined && needsDeclaration(hub, entry) && 'not declared: the next apply will delete it',
+    !declared && !isPrivate && needsDeclaration(hub, entry) && 'not declared: the next apply will delete it',
     declared?.external === false &&
       !isInSync(stored) &&
       (wasApplied(stored?.customMetadata ?? {}) ? 'changed in Vault since the last apply' : 'not applied yet'),

@@ -122,7 +122,7 @@ async function checkGrant({ hub, client, observer, signal }: PeopleVault, grant:
       hint: "ask the hub's operator to run `plenum apply`, which creates the policy",
     })
   if (!isMarkedPolicy(hub, text)) throw foreignResourceError(`policy ${name}`)
-  if (grant.project === undefined || text.includes(ANY_ID)) return
+  if (grant.project === undefined || (hub.projects.length === 1 && text.includes(ANY_ID))) return
   const lacksShared = ['read', 'edit'].includes(grant.right) && sharedEntriesOf(hub) === undefined
   const uncovered = [
     ...(singlePathsOf(hub, grant.project) === undefined

@@ -1,4 +1,5 @@
 /** Lists a hub's entries, based on plenum.yaml and Vault's metadata. No values are read. */
+import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { lossOf, readNames } from '../../core/entries/content.ts'
@@ -61,12 +62,13 @@ export async function listEntries(hub: OpenHub, options: EntryOptions & ListFilt
         return [entry, typeof read === 'object' ? read : undefined] as const
       }),
     )
+    const isPrivate = entries.some(({ declared }) => !declared) && (await isPrivateStore(session))
     return entries
       .map((entry) => ({ entry, order: `${entry.project ?? '~'} ${entry.kind} ${entry.id}` }))
       .sort((a, b) => (a.order < b.order ? -1 : 1))
       .map(({ entry }) => {
         const content = names.get(entry)
-        const summary = summaryOf(hub.hub, entry, content && lossOf(hub.hub, entry, content))
+        const summary = summaryOf(hub.hub, entry, content && lossOf(hub.hub, entry, content), isPrivate)
         return withWantedEnvVars(withEnvVarSummaries(hub.hub, entry, summary, content?.fields), options)
       })
       .filter(({ problem, envVars = [] }) => options.problems !== true || problem !== null || envVars.length > 0)

@@ -67,7 +67,12 @@ async function grantAccess(session: Session): Promise<string[]> {
           observer,
           signal,
         })
-        const whole = await compareWithVault(wanted.hub, { ...wanted, endpoint: session.endpoint, overwrite: false, partial: !isWaiting })
+        const whole = await compareWithVault(wanted.hub, {
+          ...wanted,
+          endpoint: session.endpoint,
+          overwrite: false,
+          partial: !isWaiting,
+        })
         const changes = whole.changes.filter((one) => one.action !== 'delete' && !isOfEntry(one))
         return {
           ...wanted,

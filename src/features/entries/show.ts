@@ -1,4 +1,5 @@
 /** Shows one entry's fields with secrets masked, or reveals a single value on request. */
+import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { CONNECTION_FIELDS, fieldLabelled, nearestWord } from '../../airflow/index.ts'
 import { findNamed, noValueError, type ResolvedName } from '../../core/entries/env-vars.ts'
 import { joinFieldPath, splitFieldPath, textOf } from '../../hub/index.ts'
@@ -45,7 +46,8 @@ export function showEntry(hub: OpenHub, name: string, options: EntryOptions): Pr
         'run `plenum plan` to see what an apply would change',
       )
     const writerOf = await readWriters(session, [traceOfNewest(entry.stored)])
-    const own = summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), writerOf)
+    const isPrivate = !entry.declared && (await isPrivateStore(session))
+    const own = summaryOf(hub.hub, entry, lossOf(hub.hub, entry, content), isPrivate, writerOf)
     const summary = withEnvVarSummaries(hub.hub, entry, own, content.fields)
     if (variable === undefined) return { ...summary, fields }
     const envVars = summary.envVars?.filter((one) => one.name === variable.name) ?? []

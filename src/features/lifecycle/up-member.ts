@@ -77,5 +77,5 @@ export async function bringUpAsMember(
     )
   }
   const checks = resultsOf(await measure(session, { checks: ['entries'], isTeammate: true }))
-  return { grants, applied, leftAlone, checks }
+  return { grants, applied, leftAlone, checks: checks.filter(({ omitted }) => !omitted) }
 }

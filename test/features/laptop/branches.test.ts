@@ -61,7 +61,7 @@ environments: { ${environment}: { vault: embedded } }\nprojects:${projects}\n`,
   const quietly = async (command: string, options = {}) => {
     const { status, stdout, all } = await plenum(command, options)
     expect(status, `${command}: ${all}`).toBe(0)
-    expect(all, command).not.toMatch(/warning|no longer|plenum apply|--overwrite/)
+    expect(all, command).not.toMatch(/warning|no longer|not declared|plenum apply|--overwrite/)
     return stdout
   }
   onTestFinished(async () => {
@@ -111,7 +111,7 @@ it('applies another branch for `exec` while the server is running', async () => 
   git('checkout main')
   await quietly(UP)
   git('checkout feature')
-  await quietly(PRINT)
+  expect(await quietly(PRINT)).toMatch(/^.+\n.+\n$/)
 })
 
 it('deletes what is not declared only with `apply`, which asks', async () => {
@@ -155,5 +155,6 @@ it.each([
     expect(status, all).toBe(0)
   }
   git('checkout main')
+  expect((await plenum('list')).all).toContain('not declared')
   expect(await plenum(UP)).toMatchObject({ status: 1, all: expect.stringContaining('this checkout lacks commit') })
 })

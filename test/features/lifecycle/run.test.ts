@@ -169,7 +169,7 @@ describe('plenum run on the embedded server', () => {
     edit(place, /^ +project_trading_key.*\n/m, '')
     const ran = await plenum(place, ['run', '-q', '--', ...PROBE, KEY])
     expect(ran.stdout).toBe(`${VALUE}\n`)
-    expect(ran.stderr).toMatch(/project_trading_key +is no longer declared/)
+    expect(ran.stderr).toBe('')
     await upDetached(place)
     expect((await plenum(place, ['apply', '--yes'])).status).toBe(0)
     expect((await plenum(place, ['run', '--', ...PROBE, KEY])).stdout).toBe('404\n')
@@ -183,7 +183,7 @@ describe('plenum run on the embedded server', () => {
     const run = () => plenum(place, ['run', '--project', 'trading', '--', ...PROBE, 'quota'])
     await run()
     for (const removed of [', login: ada', quota]) edit(place, removed, '')
-    expect(await run()).toMatchObject({ stdout: '5\n', stderr: expect.stringMatching(/db .*login/) })
+    expect(await run()).toMatchObject({ stdout: '5\n', stderr: expect.not.stringMatching(/db .*login/) })
     expect((await plenum(place, ['show', 'db', '--reveal', 'login'])).stdout).toContain('ada')
   })
 

@@ -73,7 +73,8 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
     expect(stderr).not.toMatch(/403 |warning/)
     return stderr
   }
-  for (const role of ['edit', 'edit-shop', 'read', 'read-shop']) expect(await up(role, 0)).toContain('plenum run')
+  for (const role of ['edit', 'edit-shop', 'read', 'read-shop'])
+    expect(await up(role, 0)).toMatch(/entries +(2 of 2 in Vault|not checked: 1 entry).*plenum run/s)
   expect((await plenum('read-shop', 'run -- true')).status).toBe(0)
   await up('review', 1)
   hub.edit('night', 'night, project_shop_new: x')

@@ -200,6 +200,7 @@ it("rejects invalid arguments, and policies that are missing or not Plenum's, be
 
 it("warns when a project's policy cannot list all its entries", async () => {
   const large = await new TeamsHub().declare({ teams: 'together', projects: 'trading: { variables: { a: x } }' }).up()
+  large.edit('trading:', 'other: { variables: { b: x } }\ntrading:')
   large.edit('a: x', Array.from({ length: 501 }, (_, index) => `v${index}: x`).join(', '))
   const warnings: unknown[] = []
   await changePerson(large.open(), 'analyst', EDIT, agreeing(warnings))

@@ -1,4 +1,5 @@
 /** Prints the result of `plenum up` for a user without the `operator` role. */
+import { describeCheck } from '../../../core/reconcile/report-findings.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { applySummary, notDoneLines, problemLines } from '../../../terminal/apply-output.ts'
@@ -11,7 +12,7 @@ export function reportMember(hub: OpenHub, { kind, address }: Endpoint, report: 
   const { grants, applied, leftAlone, checks } = report
   const paint = screen.stderrPaint
   const failed = checks.filter(({ state }) => state === 'problem')
-  const found = checks.flatMap((one) => (failed.includes(one) ? [] : one.message))
+  const found = checks.flatMap((one) => (failed.includes(one) ? [] : describeCheck({ ...one, evidence: null })))
   const reads = grants.some(({ right }) => right === 'read' || right === 'edit')
   const lines = [
     ...block('vault', [address]),
