@@ -4,8 +4,9 @@
  */
 import { shellQuote } from '../airflow/index.ts'
 import { isEnvSecret } from './env-secret.ts'
-import { envVarName, type ListedEnvVar, listEnvVars } from './env-var-name.ts'
+import { envVarName, findEnvVars, type ListedEnvVar, listEnvVars } from './env-var-name.ts'
 import type { DeclaredEntry, Hub, Shape } from './hub.ts'
+import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './shape-comment.ts'
 
 const FILL = 'to fill a clone from a file of NAME=value lines, run `plenum up --from FILE`'
@@ -32,6 +33,15 @@ export function setHint({ entries }: Pick<Hub, 'entries'>, variable: ListedEnvVa
   return `run \`plenum set ${envVarName(entries, variable)}${variable.isFile ? ' --from-file FILE' : ''}\``
 }
 
+/** Like `setHint`, for a caller that knows only the name, and the project or path of its entry. */
+export function unsetHint(
+  hub: Hub,
+  { name, project, path }: { readonly name: string; readonly project?: string; readonly path?: string },
+): string {
+  const variable = findEnvVars(hub.entries, name).find(({ entry }) => entry.project === project || entry.path === path)
+  return variable === undefined ? `run \`plenum set ${name}\`` : setHint(hub, variable)
+}
+
 /** The hint for a missing entry whose shape is recorded. */
 export function addHint(entry: DeclaredEntry): string | undefined {
   const { kind, id, shape } = entry
@@ -49,12 +59,12 @@ export function addHint(entry: DeclaredEntry): string | undefined {
 
 /**
  * Returns the environment that a hint should suggest copying from, preferring `dev`. No other is ever suggested
- * for `dev` or for a local Vault, because it may be production.
+ * for development or for a local Vault, because it may be production.
  */
 export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, environment: string): string | undefined {
   const others = [...environments.keys()].filter((name) => name !== environment)
   if (others.includes('dev')) return 'dev'
-  return environment !== 'dev' && environments.get(environment)?.kind === 'remote' ? others[0] : undefined
+  return !isDevelopment(environment) && environments.get(environment)?.kind === 'remote' ? others[0] : undefined
 }
 
 export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {

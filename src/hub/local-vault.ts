@@ -15,3 +15,5 @@ export const MACHINE_LOGIN_RULES: readonly PolicyRule[] = [
   { path: { exact: `${ROLES}/${MACHINE_LOGIN}` }, capabilities: ['read'], why: 'its settings' },
   { path: { exact: `sys/policies/acl/${MACHINE_LOGIN}` }, capabilities: ['read'], why: 'its policy' },
 ]
+
+export const isDevelopment = (environment: string): boolean => /^(?:dev|develop|development|local)$/.test(environment)

@@ -18,6 +18,7 @@ import type { CheckContext } from './context.ts'
 import { addressOfEntry, type EntryStates } from './entry-states.ts'
 import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
 import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { pendingFindings } from './pending.ts'
 
 const OVERWRITE = 'run `plenum apply --overwrite`, which shows the change and asks before undoing it'
 
@@ -80,7 +81,7 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
     ),
     ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
-    ...listed(present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied', 'run `plenum apply`'),
+    ...(await pendingFindings(context, present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied')),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(
         all.map(({ address }) => address),

@@ -11,6 +11,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import type { CheckContext, DagId } from './context.ts'
 import { addressOfEntry } from './entry-states.ts'
 import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { pendingFindings } from './pending.ts'
 import { unsetVariable } from './values.ts'
 import { FILL_HINT } from '../verify/hints.ts'
 import { shellQuote } from '../../airflow/index.ts'
@@ -33,7 +34,8 @@ function unfilled(entries: readonly DeclaredEntry[]): Finding[] {
 const namesOf = ({ kind, id, envVars = [] }: DeclaredEntry): string[] =>
   kind === 'secret' && envVars.length > 0 ? envVars.map(({ name }) => name) : [id]
 
-export async function checkEntries({ session, states }: CheckContext): Promise<Outcome> {
+export async function checkEntries(context: CheckContext): Promise<Outcome> {
+  const { session, states } = context
   const { live, missing, expiring, hidden } = await states()
   const own = await inOwnProjects(session, hidden)
   const foreign = hidden.filter((one) => !own.includes(one))
@@ -51,7 +53,7 @@ export async function checkEntries({ session, states }: CheckContext): Promise<O
   const unwritten = absent.filter(({ external }) => !external)
   const others = missing.filter(({ declared, stored }) => stored !== undefined || (declared?.external && !isClone))
   const findings = [
-    ...(isClone ? unfilled(absent) : listed(unwritten.map(addressOfEntry), 'missing', 'run `plenum apply`')),
+    ...(isClone ? unfilled(absent) : await pendingFindings(context, unwritten.map(addressOfEntry), 'missing')),
     ...others.flatMap((entry) => {
       const { kind, stored, declared } = entry
       if (kind === 'secret' && stored === undefined && declared?.envVars?.length)

@@ -1,5 +1,6 @@
 /** Checks what a container would get from this folder at its next start, and the files of `plenum env --out`. */
 import { join } from 'node:path'
+import { unsetHint } from '../../hub/external.ts'
 import { readClientFile } from '../credentials/compare-files.ts'
 import { type ListedEnv, listedEnvs, NO_VALUE, NOT_INVITED } from '../env-files/container-env.ts'
 import { describeOutdated, exportsOf } from '../runtime/exported-env.ts'
@@ -9,7 +10,6 @@ import { hostUnitName } from '../systemd/unit-name.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
-import { unsetHint } from '../verify/hints.ts'
 
 export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   const { session, project: only, comparesValues, readsValues } = context
@@ -45,7 +45,9 @@ async function checkContainerEnv(context: CheckContext, env: ListedEnv): Promise
   if (found === 'unreadable') return [notChecked(`${what} (this user cannot read it)`)]
   if (found !== 'missing' && found.reveal() === NOT_INVITED) return []
   const { text, problems, values } = await envContent(env)
-  const hints = env.variables.flatMap(({ name }) => (values.has(name) ? [] : unsetHint(hub, env.project, name)))
+  const hints = env.variables.flatMap(({ name }) =>
+    values.has(name) ? [] : unsetHint(hub, { project: env.project, name }),
+  )
   const unset = problems.map((one, index) => problem(one, hints[index]))
   // In `status`, the checks of entries and values have already named a variable without a value.
   const own = unset.filter(({ message }) => !(comparesValues && !isTeammate && message.endsWith(NO_VALUE)))

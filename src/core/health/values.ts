@@ -2,6 +2,7 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
+import { unsetHint } from '../../hub/external.ts'
 import { type DeclaredEntry, fieldsOf, type Hub, splitFieldPath } from '../../hub/index.ts'
 import { lossOf, readContent } from '../entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
@@ -12,13 +13,12 @@ import { valueFindings } from '../verify/values.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, type Outcome, problem } from './outcome.ts'
-import { unsetHint } from '../verify/hints.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 
 const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
 
 export function unsetVariable(hub: Hub, { kind, id, project }: DeclaredEntry, name: string): Finding {
-  return problem(`${name} has no value`, unsetHint(hub, project, name), { subject: `${kind}:${id}`, project })
+  return problem(`${name} has no value`, unsetHint(hub, { project, name }), { subject: `${kind}:${id}`, project })
 }
 
 async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Finding[]> {

@@ -1,5 +1,6 @@
 /** Decides whether a Vault is one developer's own, so that all of their git branches share it. */
 import { peopleMount } from '../../hub/index.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
 import { VaultError } from '../../vault/index.ts'
 import { listUsers } from '../../vault/userpass.ts'
 import { unlessDenied } from '../apply/index.ts'
@@ -13,12 +14,10 @@ export interface StorePlace {
   readonly endpoint?: Pick<Endpoint, 'kind'> | undefined
 }
 
-const DEVELOPMENT = /^(?:dev|develop|development|local)$/
-
 /** True for a development environment on this machine that has no users and no maintenance jobs. @throws {VaultError} */
 export async function isPrivateStore(at: StorePlace & RecordTarget & Pick<OpenHub, 'target'>): Promise<boolean> {
   const { hub, target, environment = '', endpoint, client, signal } = at
-  if ((endpoint?.kind ?? 'remote') === 'remote' || target.maintenance || !DEVELOPMENT.test(environment)) return false
+  if ((endpoint?.kind ?? 'remote') === 'remote' || target.maintenance || !isDevelopment(environment)) return false
   const users = await unlessDenied(() => listUsers(client, peopleMount(hub), signal)).catch((error: unknown) => {
     // The auth method is enabled with the first user.
     if (error instanceof VaultError && error.code === 'vault-not-found') return []

@@ -1,16 +1,8 @@
 /** Hints for when Airflow or a service cannot read an entry from Vault. */
-import { findEnvVars } from '../../hub/env-var-name.ts'
-import { EXTERNAL_HINT, type Hub } from '../../hub/index.ts'
-import { setHint } from '../../hub/external.ts'
+import { EXTERNAL_HINT } from '../../hub/index.ts'
 
 /** For a local Vault that lacks several values. */
 export const FILL_HINT = 'run `plenum up`, adding --from FILE if an env file has the values'
-
-/** For a name under `env_vars` that has no value. */
-export function unsetHint(hub: Hub, project: string, name: string): string | undefined {
-  const [variable] = findEnvVars(hub.entries, `${project}/${name}`)
-  return variable && setHint(hub, variable)
-}
 
 /**
  * Returns the hint for a 404. The hint does not list causes such as a broken reference or an unanswered prompt, because

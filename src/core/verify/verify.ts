@@ -30,8 +30,7 @@ import { explainRefusedLogin, type LoginFacts, refusedTokenHint } from './refuse
 import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole } from './lookup.ts'
 import { readThrough, type StandIn, standInFor } from './stand-in.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
-import { addHint } from '../../hub/external.ts'
-import { unsetHint } from './hints.ts'
+import { addHint, unsetHint } from '../../hub/external.ts'
 
 export interface VerifyOptions {
   readonly hub: Hub
@@ -169,7 +168,7 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
     if (hint !== undefined) return { ...one, restoreHint: hint }
     // `plenum apply` writes a missing entry that is not external.
     if (one.kind === 'env' && (entry?.external ?? one.outcome.kind === 'lost'))
-      return { ...one, addHint: unsetHint(hub, one.project, one.id) }
+      return { ...one, addHint: unsetHint(hub, { project: one.project, name: one.id }) }
     return entry?.shape === undefined ? one : { ...one, addHint: addHint(entry) }
   })
   const rest = await mapBounded(checks, concurrency, async ({ inside, outside, check }) => {

@@ -8,12 +8,12 @@ import type { AirflowLogin } from '../../core/credentials/airflow-login.ts'
 import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { deliveredMark, envVarsFiles } from '../../core/credentials/env-vars-files.ts'
 import { listedVariables } from '../../core/env-files/declared.ts'
-import { setCommand, warnOfUnset } from '../../core/runtime/unset-variable.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readAsRole } from '../../core/verify/lookup.ts'
+import { unsetHint } from '../../hub/external.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findMemoryDisk, type PreparedProgramEnv, prepareProgramEnv } from '../services/index.ts'
@@ -40,7 +40,8 @@ export async function withEnvVars(
     if (value !== undefined)
       return { secret: path, field: keys.join('.'), value, isBinary: false, listed: { name, isFile } }
     const reader = own === undefined ? `role ${role.name}` : 'your login'
-    if (read !== 'denied') warnOfUnset(hub, { name, path }, observer)
+    if (read !== 'denied')
+      warn(observer, `${name} is not set, because Vault has no value for it`, unsetHint(hub.hub, { name, path }))
     else warn(observer, `${name} is not set, because ${reader} may not read ${path}`, 'run `plenum verify`')
     return []
   })
@@ -57,7 +58,7 @@ export async function withEnvVars(
       warn(
         observer,
         `${name} from your shell is ${unset.has(name) ? 'not passed on' : "replaced with Vault's value"}`,
-        `to store your value, run \`${setCommand(hub, { name, path })}\``,
+        `to store your value, ${unsetHint(hub.hub, { name, path })}`,
       )
   return prepared
 }

@@ -4,11 +4,12 @@
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { unsetHint } from '../../hub/external.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
 import { readServiceFile, SERVICE_FILE } from '../../vault/service-folder.ts'
 import { findHub } from '../../core/runtime/find-hub.ts'
-import { type Observer, silent } from '../../core/runtime/observer.ts'
+import { type Observer, silent, warn } from '../../core/runtime/observer.ts'
 import { type HubOptions, openHub } from '../../core/runtime/open-hub.ts'
-import { warnOfUnset } from '../../core/runtime/unset-variable.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
 import { runFolder } from '../../core/runtime/run-folder.ts'
 import { stampOf } from '../../core/credentials/stamp.ts'
@@ -47,11 +48,11 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
   return (await import('./own-login.ts')).withOwnLogin(hub, project, observer)
 }
 
-/** On a local Vault, a variable without a value is only a warning, as in `run`. A deployed service must not start. */
+/** In local development, a variable without a value is only a warning, as in `run`. A deployed service must not start. */
 export function allowUnset(choice: ServiceChoice, variable: ListedVariable, observer: Observer): boolean {
   const hub = choice.credentials ? undefined : openHub(choice, silent, 'unchecked')
-  if (hub === undefined || hub.target.kind === 'remote') return false
-  warnOfUnset(hub, variable, observer)
+  if (hub === undefined || hub.target.kind === 'remote' || !isDevelopment(hub.environment)) return false
+  warn(observer, `${variable.name} is not set, because Vault has no value for it`, unsetHint(hub.hub, variable))
   return true
 }
 

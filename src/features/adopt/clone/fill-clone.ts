@@ -16,6 +16,7 @@ import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { versionOf } from '../../../core/entries/entry.ts'
 import { readInventory } from '../../../core/entries/inventory.ts'
+import { unsetHint } from '../../../hub/external.ts'
 import type { DeclaredEntry } from '../../../hub/index.ts'
 import { diskFilesWith } from '../../import/index.ts'
 import { promote } from '../../promote/index.ts'
@@ -43,7 +44,6 @@ import { readEntryOrNothing } from '../survey.ts'
 import { lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import { unlessDenied } from '../../../core/apply/index.ts'
-import { setCommand } from '../../../core/runtime/unset-variable.ts'
 import { splitFieldPath } from '../../../hub/field-path.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
@@ -167,15 +167,14 @@ function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Ob
     const data = sensitive(Object.fromEntries(parts.flatMap((one) => Object.entries(one.data.reveal()))))
     const lacking = lackingVariables(hub.hub, entry, data)
     const names = lacking.map(({ name }) => name)
-    if (names.length > 0) warn(observer, `${entry.id} has no value for ${names.join(', ')}`, setHint(hub, entry, names))
+    if (names.length > 0)
+      warn(observer, `${entry.id} has no value for ${names.join(', ')}`, setHints(hub, entry, names))
     return lacking.flatMap((one) => (ownsName(hub.hub, one) && data.reveal()[one.field] !== '' ? one.name : []))
   })
 }
 
-function setHint(hub: OpenHub, entry: Held['entry'], names: readonly string[]): string {
-  const path = hub.hub.entries.find((one) => addressOf(one) === addressOf(entry))?.path
-  const commands = names.map((name) => setCommand(hub, { name, path }))
-  return `run \`${commands.join('`, `')}\``
+function setHints({ hub }: OpenHub, { project }: Held['entry'], names: readonly string[]): string {
+  return names.map((name) => unsetHint(hub, { name, project })).join('\n')
 }
 
 /** Takes the variables that were added to a secret since this clone got it. `promote` copies only whole entries. */
@@ -299,7 +298,7 @@ function describeMissing(
     known.every(({ get }) => get(name) === undefined),
   )
   const exported = entry.kind === 'secret' ? entry.envVars?.map(({ name }) => name) : undefined
-  if (exported?.length) return { address: addressOf(entry), variables, hint: setHint(hub, entry, exported) }
+  if (exported?.length) return { address: addressOf(entry), variables, hint: setHints(hub, entry, exported) }
   const add = `run \`${commandLineFor(`add ${entry.kind} ${shellQuote(entry.id)}`, hub)}\``
   const set = `set ${variables.join(', ')} and run \`${commandLineFor('up', hub)}\` again, or `
   return { address: addressOf(entry), variables, hint: variables.length === 0 ? add : set + add }

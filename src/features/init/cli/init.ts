@@ -21,6 +21,7 @@ import { mayShareStore } from '../../../terminal/share-store.ts'
 type Options = GlobalOptions & InitOptions & Pick<AttachOptions, 'newStore'> & ServiceOptions
 
 const NEXT_STEPS = [
+  ['plenum set API_KEY', 'store an environment variable in Vault'],
   ['plenum add connection mydb', 'store a connection in Vault'],
   ['plenum test mydb', 'test the connection'],
   ['plenum run -- airflow standalone', 'start Airflow with this hub'],

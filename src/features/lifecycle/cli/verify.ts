@@ -70,7 +70,6 @@ export async function verify(options: VerifyFlags, screen: Screen): Promise<numb
     )
     const scope = project === undefined ? '--all' : `--project ${project}`
     if (ok && hasConnections) lines.push(`connections were not tested: run \`plenum test ${scope}\` to test them`)
-    if (ok) lines.push(screen.paint.dim('for drift, expiry, rotations and backups, run `plenum status`'))
     screen.print(screen.calls(lines.join('\n')))
     screen.document({
       ...(verifyDocument(report) as object),
