@@ -57,7 +57,11 @@ it('only the listed files look up a stored secret ID', () => {
 const READS_PROCESS = /\bprocess\s*(?:\.env\b|\[)|\benv\b[^=\n]*\} = process\b(?!\.)|'(?:node:)?process'|\bhomedir\b/
 
 it('only process-env.ts reads the process environment in core and features', () => {
-  expect(filesUsing(READS_PROCESS, /^(?:core|features)\/(?!.*\bcli\/)/)).toEqual(['core/runtime/process-env.ts'])
+  expect(filesUsing(READS_PROCESS, /^(?:core|features)\/(?!.*\bcli\/)/)).toEqual([
+    // Only the fallback for an unset HOME.
+    'core/runtime/config-folder.ts',
+    'core/runtime/process-env.ts',
+  ])
 })
 
 it.each([

@@ -97,6 +97,7 @@ describe.each([true, false])('with a named store: %s', (isNamed) => {
     const airflow = spawn('sh', ['-c', script], { cwd: folder })
     onTestFinished(() => void airflow.kill())
     await expect.poll(() => readFileSync(`/proc/${airflow.pid}/cmdline`, 'utf8')).toMatch(/^bin/)
+    expect(await plenum('status')).toMatchObject({ status: 1, text: expect.stringContaining('stopped') })
     for (const line of ['verify', 'why region'])
       expect(await plenum(line)).toMatchObject({ status: 1, text: expect.stringContaining('embedded-not-running') })
   })
