@@ -1,7 +1,9 @@
 /** The embedded server behaves the same with and without `store`. The service's tests are in test/containers. */
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
 import { readFileSync, symlinkSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { plenumIn, project, useProjects, work } from '../../support/adopt.helper.ts'
@@ -46,10 +48,10 @@ describe.each([true, false])('with a named store: %s', (isNamed) => {
 
   it('fills a clone and a second one, and then starts the server for each command', async () => {
     const { ok, yaml } = clone()
-    await ok('up --from both')
+    await ok('up --from both --port 0')
     const second = clone({ 'plenum.yaml': yaml })
     if (isNamed) expect((await second.plenum('up --from both --yes')).text).toContain('plenum up --trust')
-    await second.ok('up --from both --trust')
+    await second.ok('up --from both --trust --port 0')
     expect(await second.ok('exec -- printenv B_TOKEN')).toBe('kanary-b\n')
     await ok('down')
     expect(await ok('exec -- printenv A_TOKEN')).toBe('kanary-a\n')
@@ -59,17 +61,27 @@ describe.each([true, false])('with a named store: %s', (isNamed) => {
 
   it('runs without a variable, and later takes only that one from another environment', async () => {
     const { ok, plenum } = clone()
-    expect((await plenum('up --from one')).text).toContain('set these variables:\n  B_TOKEN\n')
+    expect((await plenum('up --from one --port 0')).text).toContain('set these variables:\n  B_TOKEN\n')
     for (const command of ['run', 'exec']) expect(await ok(`${command} -- true`)).toContain('`plenum set B_TOKEN`')
     expect(await plenum('env --format shell --out all.sh')).toMatchObject({ status: 1 })
-    await ok('up -e shared --from both')
+    await ok('up -e shared --from both --port 0')
     await ok('up --from shared')
     expect(await ok('exec -- printenv A_TOKEN B_TOKEN')).toBe('kanary-own\nkanary-b\n')
   })
 
   it("does not fill another environment from the folder's .env", async () => {
     const { plenum } = clone({ '.env': BOTH })
-    expect((await plenum('up -e shared --from one')).text).toContain('has no value for B_TOKEN')
+    expect((await plenum('up -e shared --from one --port 0')).text).toContain('has no value for B_TOKEN')
+  })
+
+  it('moves to another port if its own is taken', async () => {
+    const { ok } = clone()
+    const port = Number(/127\.0\.0\.1:(\d+)/.exec(await ok('up --from both --port 0'))?.[1])
+    await ok('down')
+    const other = createServer().listen(port, '127.0.0.1')
+    onTestFinished(() => void other.close())
+    await once(other, 'listening')
+    expect(await ok('up --from both')).not.toContain(`:${port}`)
   })
 
   it('lets `up` take over the server of `run`, at the same address', async () => {
@@ -90,7 +102,7 @@ describe.each([true, false])('with a named store: %s', (isNamed) => {
 
   it.runIf(process.platform === 'linux')('fails a check while an Airflow runs without its server', async () => {
     const { ok, plenum, folder } = clone({ 'bin/airflow': 'read line\n' })
-    const { airflow: settings } = JSON.parse(/^\{[^]*^\}/m.exec(await ok('up --from both --json'))?.[0] ?? '')
+    const { airflow: settings } = JSON.parse(/^\{[^]*^\}/m.exec(await ok('up --from both --json --port 0'))?.[0] ?? '')
     await ok('down')
     symlinkSync('/bin/sh', join(folder, 'bin/python'))
     const script = `set -a; . ./${settings.file}; exec bin/python bin/airflow scheduler`
