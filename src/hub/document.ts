@@ -24,7 +24,7 @@ import { MAX_NESTING_DEPTH, noBreakSpace } from '../base/text/index.ts'
 import type { Override, Position } from './hub.ts'
 import { type Complaint, type DocPath, Findings, type Spot } from './messages.ts'
 import { hasAnchor, keyText, NodeIndex } from './node-index.ts'
-import { describeSyntaxError } from './syntax-errors.ts'
+import { describeSyntaxError, MERGE_CONFLICT } from './syntax-errors.ts'
 import { isStringKey } from './text-places.ts'
 import { findShapeComment } from './shape-comment.ts'
 
@@ -92,7 +92,9 @@ export function readDocument(file: string, { text, document, lines }: ParsedText
   // The parser treats a tab-indented line as a continuation of the previous value, and reports the error on the wrong
   // line.
   const tab = broken.some(({ code }) => code === 'MULTILINE_IMPLICIT_KEY') ? text.search(/^\t+[^\s#]/m) : -1
-  if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
+  const conflict = broken.length === 0 ? -1 : text.search(/^<{7} /m)
+  if (conflict !== -1) findings.errorAt(positionOf(conflict), [], MERGE_CONFLICT)
+  else if (odd !== undefined) findings.errorAt(positionOf(odd), [], NO_BREAK_SPACE)
   else if (tab !== -1) findings.errorAt(positionOf(tab), [], describeSyntaxError('TAB_AS_INDENT'))
   else for (const { code, pos } of broken) findings.errorAt(positionOf(pos[0]), [], describeSyntaxError(code))
   if (broken.length > 0) return { plain: undefined, findings, locate, has: () => false, projectFiles: NO_FILES }

@@ -34,8 +34,8 @@ export function isEnvVarLike(name: string): boolean {
 }
 
 /** Returns the shortest name that means only this variable, for a suggested command line. */
-export function envVarName<Entry extends Listing & { readonly id: string }>(
-  entries: readonly Entry[],
+export function envVarName(
+  entries: readonly (Listing & { readonly id: string })[],
   { name, entry }: Pick<ListedEnvVar<Listing>, 'name' | 'entry'>,
 ): string {
   const unique = findEnvVars(entries, name).length > 1 ? `${entry.project}/${name}` : name

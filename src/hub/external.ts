@@ -9,7 +9,7 @@ import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './shape-comment.ts'
 
-const FILL = 'to fill a clone from a file of NAME=value lines, run `plenum up --from FILE`'
+const FILL = 'to fill a clone from an env file or another checkout, run `plenum up --from PATH`'
 
 const hintWith = (other: string): string =>
   [

@@ -55,3 +55,9 @@ const MESSAGES: Readonly<Record<ErrorCode, Omit<Complaint, 'code'>>> = {
 export function describeSyntaxError(code: ErrorCode): Complaint {
   return { code: 'hub-yaml', ...MESSAGES[code] }
 }
+
+export const MERGE_CONFLICT: Complaint = {
+  code: 'hub-yaml',
+  text: 'unresolved merge conflict',
+  hint: 'keep the lines that you need from both sides, and delete the markers',
+}

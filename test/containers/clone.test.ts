@@ -65,13 +65,13 @@ describe('plenum up in a clone', () => {
     expect(await output('plenum show gate_token --reveal value')).toBe('kanary-file')
   })
 
-  it('names the entries that --from ENVIRONMENT leaves alone, with a command that replaces them', async () => {
+  it('names the entries that --from ENVIRONMENT leaves alone', async () => {
     await user.run(`sed -i 's/^environments:/&\\n  staging: { vault: embedded }/' plenum.yaml
       plenum promote --from dev --to staging --yes
       echo kanary-shared | plenum set gate_token value -e staging --yes`)
     const { stderr } = await up('plenum up --from staging')
-    await user.run(`${/`(plenum promote .*)`/.exec(stderr)[1]} --yes`)
-    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-shared')
+    expect(stderr).toMatch(/kept the values that this clone already has.*\n.*`plenum set`/)
+    expect(await output('plenum show gate_token --reveal value')).toBe('kanary-file')
   })
 
   it('takes what the compose file sets, and asks only for the other fields', async () => {

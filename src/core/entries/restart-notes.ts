@@ -32,7 +32,7 @@ export function restartNotes(
     ...(names.length === 0
       ? []
       : [
-          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: restart Airflow, and what \`plenum exec\` started`,
+          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: restart Airflow, and any \`plenum run\` or \`exec\``,
         ]),
     ...(changed.some(({ to }) => to?.length === 0)
       ? ['what `plenum exec` started keeps the old value until you start it again']

@@ -11,6 +11,7 @@ import type { CheckContext } from './context.ts'
 import { accessDeniedGap, LIMITS, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
 import { type Finding, findingsOf, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
+import { waitsForRun } from './pending.ts'
 import { checkRoleFiles, UNREADABLE } from './role-files.ts'
 import { checkSecretIds } from './secret-ids.ts'
 import { staleContainers } from '../workloads/stale-mounts.ts'
@@ -91,8 +92,10 @@ export async function checkFiles({ session, roles, containers }: CheckContext): 
   )
   // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
   const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
+  const isOfOtherBranch = ({ message }: Finding): boolean => message.includes('env_vars')
+  const waits = findingsOf(results).some(isOfOtherBranch) && (await waitsForRun(session))
   const findings = findingsOf(results).map((one) =>
-    isUnused && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
+    (isUnused || (waits && isOfOtherBranch(one))) && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
       ? { ...one, state: 'note' as const, isRoutine: true }
       : one,
   )

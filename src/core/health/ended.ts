@@ -28,7 +28,7 @@ export async function withoutEnded(context: CheckContext, run: ProbeRun): Promis
 /** False if that cannot be told, as for a pod. */
 async function hasEnded({ session, isStopped, containers }: CheckContext, name: string, at: number): Promise<boolean> {
   const [kind, id = ''] = name.split(' ')
-  if (kind === 'process') return !hasRunSince(Number(id), at)
+  if (name.startsWith('process ')) return !hasRunSince(Number(id), at)
   if (kind === 'interpreter') return isStopped === true
   if (kind !== 'container' || locationOf(session)?.compose === undefined) return false
   const all = await containers()

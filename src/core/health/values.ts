@@ -9,10 +9,11 @@ import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
 import { RevokedValues } from '../replaced/index.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
+import { ignoredInDotenv } from '../runtime/ignored-dotenv.ts'
 import { valueFindings } from '../verify/values.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
-import { type Finding, notChecked, type Outcome, problem } from './outcome.ts'
+import { type Finding, notChecked, note, type Outcome, problem } from './outcome.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 
 const about = ({ kind, id, project }: Entry): Partial<Finding> => ({ subject: `${kind}:${id}`, project })
@@ -30,9 +31,12 @@ async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Findin
   const mayRead = comparesValues && !isTeammate
   const data = values.get(path) ?? (mayRead ? (await readContent(session, entry).catch(ifDenied))?.data : undefined)
   if (data === undefined) return [notChecked('whether environment variables have values')]
-  return listed
-    .filter(({ field }) => textAtKeys(data, splitFieldPath(field)) === undefined)
-    .map(({ name }) => unsetVariable(session.hub, declared, name))
+  return listed.flatMap(({ name, field }) => {
+    const value = textAtKeys(data, splitFieldPath(field))
+    if (value === undefined) return unsetVariable(session.hub, declared, name)
+    const ignored = ignoredInDotenv(session, { name, path }, value)
+    return ignored === undefined ? [] : note(ignored.text, ignored.hint, about(entry))
+  })
 }
 
 export async function checkValues(context: CheckContext): Promise<Outcome> {

@@ -6,6 +6,8 @@ import type { ApplyResult } from '../apply/result.ts'
 import type { IssuedCredentials } from '../credentials/credentials.ts'
 
 export interface UpReport {
+  /** The IDs and names whose values the user entered at a prompt. */
+  readonly entered?: readonly string[]
   readonly hub: string
   readonly environment: string
   readonly vault: {

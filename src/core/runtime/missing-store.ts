@@ -156,7 +156,10 @@ export function rememberLocation(open: StoreHub): void {
 /** Lets a second clone or a worktree use the named store that another folder created, if the user approves. */
 export async function shareStore(
   open: OpenHub,
-  { approve, dryRun }: { approve(problem: string): Promise<boolean>; readonly dryRun?: boolean | undefined },
+  {
+    approve,
+    dryRun,
+  }: { readonly approve: (problem: string) => Promise<boolean>; readonly dryRun?: boolean | undefined },
 ): Promise<'unchanged' | 'declined' | 'shared'> {
   const location = locateStores(open)
   if (location.kind !== 'untrusted') return 'unchanged'

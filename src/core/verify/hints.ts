@@ -2,7 +2,7 @@
 import { EXTERNAL_HINT } from '../../hub/index.ts'
 
 /** For a local Vault that lacks several values. */
-export const FILL_HINT = 'run `plenum up`, adding --from FILE if an env file has the values'
+export const FILL_HINT = 'run `plenum up`, adding --from PATH if an env file or another checkout has the values'
 
 /**
  * Returns the hint for a 404. The hint does not list causes such as a broken reference or an unanswered prompt, because

@@ -1,5 +1,5 @@
 /** Adds or removes one environment variable. The other fields of its entry stay as they are. */
-import { connectionEnvName, nearestWord, variableEnvName } from '../../airflow/index.ts'
+import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
@@ -18,16 +18,18 @@ import { entryMissingError, inSession, nameOf, type Session } from '../../core/e
 import { requireOneOwner } from '../../core/entries/one-owner.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../core/entries/review.ts'
+import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/declaration-path.ts'
 import { envSecretFor, isEnvSecret } from '../../hub/env-secret.ts'
-import { envVarName, listEnvVars, splitEnvVarName } from '../../hub/env-var-name.ts'
+import { envVarName, splitEnvVarName } from '../../hub/env-var-name.ts'
 import type { WrittenEnvVar } from '../../hub/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
 import { writtenAt } from '../../hub/index.ts'
 import { ENV_NAME } from '../../hub/schema.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { projectFor } from './add.ts'
+import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
 
@@ -67,15 +69,9 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
 }
 
 function notesOnNew({ hub, environment }: Session, name: string): string[] {
-  const near = nearestWord(name, [
-    ...listEnvVars(hub.entries).map((one) => one.name),
-    ...hub.entries.map(({ id }) => id),
-  ])
-  const others = [...hub.environments.keys()].filter((other) => other !== environment)
-  return [
-    ...(near === undefined ? [] : [`this is a new name, similar to ${near}`]),
-    ...others.map((other) => `${other} needs its own value: run \`plenum set ${name} -e ${other}\``),
-  ]
+  return [...hub.environments.keys()].flatMap((other) =>
+    other === environment ? [] : `${other} needs its own value: run \`plenum set ${name} -e ${other}\``,
+  )
 }
 
 function requireUsableName(open: OpenHub, name: string): void {
@@ -108,10 +104,15 @@ export async function removeEnvVar(
   const isUsed =
     declared.envVars?.some((one) => one.field === field && one.name !== name) === true ||
     copiersOf(session.hub, entry).some(({ from }) => from === field)
-  const keepsValue = isUsed || !isEnvSecret(declared)
+  const branch = (await isPrivateStore(session))
+    ? otherBranchWith(session, envVarPath(session.hub, declared.project, name))
+    : undefined
+  const keepsValue = isUsed || !isEnvSecret(declared) || branch !== undefined
   const changes = replacing(keepsValue ? [] : [field], new Map())
   const notes = [
-    ...(keepsValue ? [`the value stays in ${titleOf(entry)}`] : []),
+    ...(keepsValue
+      ? [`the value stays in ${titleOf(entry)}${branch === undefined ? '' : `, for branch ${branch}`}`]
+      : []),
     ...(session.hub.environments.size > 1
       ? ['other environments stop serving it at their next apply, but keep its value']
       : []),

@@ -1,6 +1,7 @@
 /** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
 import { entryFoldersOf } from '../../core/apply/index.ts'
-import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { readNames } from '../../core/entries/content.ts'
+import { type Entry } from '../../core/entries/entry.ts'
 import { noValueError, resolveName } from '../../core/entries/env-vars.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { entryMissingError, type EntryOptions, inSession, unknownEntryError } from '../../core/entries/find.ts'
@@ -22,7 +23,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
-import { versionsOfField } from './env-var-summary.ts'
+import { mayHaveField, versionsOfField } from './env-var-summary.ts'
 import { relistEnvVar } from './env-var.ts'
 
 const DEFAULT_CHANGES = 20
@@ -85,6 +86,9 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
     const versions = variable === undefined ? (stored?.versions ?? []) : versionsOfField(stored, variable.field)
     if (variable !== undefined && versions.length === 0) throw noValueError(session, variable)
     if (stored === undefined) throw entryMissingError(session, entry)
+    const names = variable && (await readNames(session, entry))
+    const isServed =
+      variable === undefined || names === 'hidden' || mayHaveField(names?.fields ?? new Map(), variable.field)
     const traces = changesOf(entry).map(({ trace }) => trace)
     const writerOf = await readWriters(session, traces)
     return versions.toReversed().map((one, index) => {
@@ -92,8 +96,7 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
       return {
         version: one.version,
         ...authorshipOf(stored, one, writerOf),
-        state:
-          index === 0 && found !== undefined && isLive(stored) && stateOf(one) === 'kept' ? 'current' : stateOf(one),
+        state: index === 0 && found !== undefined && isServed && stateOf(one) === 'kept' ? 'current' : stateOf(one),
         ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
       }
     })

@@ -13,6 +13,7 @@ import { applyInTurn } from '../../core/reconcile/apply-in-turn.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { resolveIncluded } from '../../core/reconcile/left-out.ts'
 import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
+import { outdateApplied } from '../../core/runtime/last-applied.ts'
 import { commandLineFor, reopenHub } from '../../core/runtime/open-hub.ts'
 import { keepOnDemand } from '../../core/runtime/on-demand.ts'
 import { accessOf, HubReferenceError } from '../../hub/index.ts'
@@ -46,6 +47,7 @@ async function grantAccess(session: Session): Promise<string[]> {
   const { client, observer, signal, target } = session
   keepOnDemand(session)
   const current = reopenHub(session, 'unchecked')
+  outdateApplied(current)
   const [before, after] = [accessOf(session.hub, target), accessOf(current.hub, target)]
   const hasFiles = after.roles
     .flatMap((role) => roleFiles(current, role, undefined) ?? [])

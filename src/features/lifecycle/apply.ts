@@ -12,13 +12,13 @@ import {
 } from '../../core/reconcile/plan-and-apply.ts'
 import { isComplete, publishAfter } from '../../core/reconcile/publish.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { outdateApplied } from '../../core/runtime/last-applied.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVault, usesService, usesLocalVault } from '../../core/runtime/with-vault.ts'
 import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { claimEnvironment } from '../../core/runtime/check-environment.ts'
-import { outdateApplied } from './last-applied.ts'
 import { usageError } from '../../base/findings/failure.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {

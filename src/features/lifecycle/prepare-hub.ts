@@ -4,6 +4,7 @@
  */
 import { dirname } from 'node:path'
 import { renderSettings, versionWarnings } from '../../airflow/index.ts'
+import { rememberApplied } from '../../core/runtime/last-applied.ts'
 import { externalHint, readersOf, shortRoleName, type ResolvedEntry } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { requireRoles } from '../../core/admin/state.ts'
@@ -28,7 +29,6 @@ import { type OperationOptions, silent, warn } from '../../core/runtime/observer
 import { type Approve, wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { noteWritten } from '../../core/runtime/written.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
-import { rememberApplied } from './last-applied.ts'
 import { isMember } from './up-member.ts'
 import { previewCredentials } from '../../core/credentials/credentials.ts'
 import { findServiceStore } from '../../core/runtime/service/store.ts'

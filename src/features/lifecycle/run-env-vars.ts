@@ -10,6 +10,7 @@ import { deliveredMark, envVarsFiles } from '../../core/credentials/env-vars-fil
 import { listedVariables } from '../../core/env-files/declared.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { ignoredInDotenv } from '../../core/runtime/ignored-dotenv.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readAsRole } from '../../core/verify/lookup.ts'
@@ -37,6 +38,8 @@ export async function withEnvVars(
   const fields = listed.flatMap(({ name, path, keys, isFile }) => {
     const read = entries.get(path)
     const value = typeof read === 'object' && read.kind === 'found' ? textAtKeys(read.data, keys) : undefined
+    const ignored = value && ignoredInDotenv(hub, { name, path }, value)
+    if (ignored !== undefined) warn(observer, ignored.text, ignored.hint)
     if (value !== undefined)
       return { secret: path, field: keys.join('.'), value, isBinary: false, listed: { name, isFile } }
     const reader = own === undefined ? `role ${role.name}` : 'your login'

@@ -24,7 +24,10 @@ const LISTED = `
 function hubWith(projects: string, settings = '') {
   const place = newPlace()
   const file = join(place.hub, 'plenum.yaml')
-  writeFileSync(file, `version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8"${settings} }\nprojects:${projects}\n`)
+  writeFileSync(
+    file,
+    `version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8"${settings} }\nprojects:${projects}\n`,
+  )
   const run = async (line: string, input = '', status = 0) => {
     const ran = await plenum(place, line.split(' '), { input, env: { CI: '' } })
     expect(ran.status, ran.stdout + ran.stderr).toBe(status)

@@ -11,7 +11,7 @@ import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { withLease } from '../../../core/lease/lease.ts'
 import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
 import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, HUB_FILE, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { versionOf } from '../../../core/entries/entry.ts'
@@ -31,11 +31,12 @@ import {
   warnOfOwnVariables,
   writeDotenv,
 } from './clone-files.ts'
+import { valuesFrom } from './from-hub.ts'
 import { filesBeforeAdoption } from './history.ts'
 import { findValues, ownsFiles, ownVariables, suppliedVariables } from './find-values.ts'
 import { createMissing, type StoreSession } from './create-missing.ts'
 import { readSavedKeys, restoreKeys, saveKeys } from './dotenv-keys.ts'
-import { type Found, type Held, imported, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
+import { type Held, namesToSet, unusedValues, type Variables } from './model/given-values.ts'
 import { someOf } from '../model/step.ts'
 import { copyOldStore, retireOldStore } from '../upgrade/move-store.ts'
 import { findUnmoved, projectOf, readOldStore } from '../upgrade/old-store.ts'
@@ -43,13 +44,11 @@ import type { Project } from '../project.ts'
 import { readEntryOrNothing } from '../survey.ts'
 import { lackingVariables, listedSecret, ownsName } from './clone-listed.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
-import { unlessDenied } from '../../../core/apply/index.ts'
-import { splitFieldPath } from '../../../hub/field-path.ts'
 import { groupBy } from '../../../base/collections/groups.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 
 export interface FillOptions extends OperationOptions {
-  /** Another environment, or an env file. */
+  /** Another environment, an env file, or the folder of another checkout. */
   readonly from?: string | undefined
   readonly port?: number | undefined
   readonly dryRun?: boolean | undefined
@@ -112,11 +111,12 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
       hint: 'to replace it, use `plenum set` or `plenum edit`',
       isUrgent: true,
     })
-  if (source.hub !== undefined && held.length > 0)
+  const other = source.hub ?? source.checkout
+  if (other !== undefined && held.length > 0)
     warn(
       observer,
-      `not taken from ${source.hub.environment}, because this clone has its own value: ${someOf(held.map(({ entry }) => entry.id))}`,
-      `to replace them, run \`plenum promote --from ${source.hub.environment} --to ${hub.environment} --overwrite\``,
+      `kept the values that this clone already has in ${someOf(held.map(({ entry }) => entry.id))}`,
+      'to replace one, use `plenum set`',
     )
   const left = (): DeclaredEntry[] => {
     const done = new Set(filled.map(({ address }) => address))
@@ -127,12 +127,14 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   const partial = held.filter(({ entry, data }) => lackingVariables(hub.hub, entry, data).length > 0)
   const own =
     partial.length === 0 ? [] : suppliedVariables(project, source.file, ownsFiles(hub) ? ownVariables(project) : [])
-  const shared = source.hub && partial.length > 0 ? await fieldsFrom(source.hub, hub, partial, options) : []
+  const asked = [...(source.checkout ? left().map((entry) => ({ entry })) : []), ...partial]
+  const shared = other && asked.length > 0 ? await valuesFrom(other, hub, asked, options) : []
+  const isOpen = (entry: Held['entry']): boolean => !shared.some((one) => addressOf(one.entry) === addressOf(entry))
   const found = [
-    ...(await findValues(hub, project, left(), { ...options, file: source.file })),
-    ...partial.flatMap(
-      ({ entry, data }) =>
-        shared.find((one) => one.entry.id === entry.id) ?? listedSecret(project, hub.hub, entry, own, data) ?? [],
+    ...shared,
+    ...(await findValues(hub, project, left().filter(isOpen), { ...options, file: source.file })),
+    ...partial.flatMap(({ entry, data }) =>
+      isOpen(entry) ? (listedSecret(project, hub.hub, entry, own, data) ?? []) : [],
     ),
   ]
   const entries = found.map(({ entry }) => entry)
@@ -177,31 +179,17 @@ function setHints({ hub }: OpenHub, { project }: Held['entry'], names: readonly 
   return names.map((name) => unsetHint(hub, { name, project })).join('\n')
 }
 
-/** Takes the variables that were added to a secret since this clone got it. `promote` copies only whole entries. */
-function fieldsFrom(source: OpenHub, { hub }: OpenHub, partial: readonly Held[], { observer, signal }: FillOptions) {
-  const take = async (client: StoreSession['client'], { entry, data }: Held): Promise<Found[]> => {
-    const path = source.hub.entries.find((one) => addressOf(one) === addressOf(entry))?.path
-    const read = path && (await unlessDenied(() => readEntryOrNothing(client, source.hub.vault.mount, path, signal)))
-    if (typeof read !== 'object' || read.kind !== 'found') return []
-    const wanted = lackingVariables(hub, entry, data).map(({ field }) => splitFieldPath(field).join())
-    const fields = Object.entries(read.data.reveal()).filter(([key, value]) => wanted.includes(key) && value !== '')
-    const added = { ...imported(entry, sensitive(Object.fromEntries(fields))), addsFields: true }
-    return fields.length === 0 ? [] : [{ entry: added, from: `environment ${source.environment}` }]
-  }
-  const work = async (_: unknown, client: StoreSession['client']) =>
-    (await mapBounded(partial, client.pace, (one) => take(client, one))).flat()
-  return withVault({ hub: source, observer, signal, readOnly: true, work })
-}
-
-function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; file?: EnvFile } {
+function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; checkout?: OpenHub; file?: EnvFile } {
   if (from === undefined) return {}
   const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
   if (others.includes(from)) return { hub: reopenHub({ ...hub, environment: from }, 'unchecked') }
+  if (existsSync(resolve(from, HUB_FILE)))
+    return { checkout: reopenHub({ ...hub, hub: { ...hub.hub, file: resolve(from, HUB_FILE) } }, 'unchecked') }
   const file = diskFilesWith(new Map()).read(resolve(from))
   if (file !== undefined) return { file: fileVariables(file, hub.env) }
   throw usageError(
     `--from ${from} is neither another environment nor a readable file`,
-    'pass a file of NAME=value lines, or the name of a shared development environment',
+    'pass a file of NAME=value lines, the folder of another checkout, or the name of a shared development environment',
   )
 }
 

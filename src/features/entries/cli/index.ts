@@ -1,2 +1,2 @@
 /** The entry commands that other features' commands use. */
-export { addConnection, addSecret, addVariable } from './change-entry.ts'
+export { addConnection, addEnv, addSecret, addVariable } from './change-entry.ts'

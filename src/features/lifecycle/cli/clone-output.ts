@@ -22,11 +22,11 @@ export function withClone(report: UpReport, { filled, missing }: FilledClone): U
 export function missingLines(report: UpReport, { missing, lacking }: FilledClone): string[] {
   const names = missing
     .flatMap(({ address, variables }) => (report.missing.includes(address) ? variables : []))
-    .concat(lacking)
+    .concat(lacking.filter((name) => report.entered?.includes(name) !== true))
   if (names.length === 0) return []
   return [
     '',
-    'Values are missing. Pass --from FILE, or set these variables:',
+    'Values are missing. Pass --from with an env file or another checkout, or set these variables:',
     ...[...new Set(names)].map((name) => `  ${visible(name)}`),
   ]
 }

@@ -10,7 +10,9 @@ import { table } from '../../../base/text/table.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { usesLocalVault } from '../../../core/runtime/with-vault.ts'
+import { listEnvVars } from '../../../hub/env-var-name.ts'
 import { describeShape } from '../../../hub/external.ts'
+import type { DeclaredEntry, Hub } from '../../../hub/index.ts'
 import { askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -25,30 +27,46 @@ export async function enterMissing(
 ): Promise<UpReport> {
   const { interactive, quiet, io } = screen
   const isAttended = interactive && !quiet && options.yes !== true && !io.env['CI']
-  if (report.missing.length === 0 || !isAttended || !usesLocalVault(hub)) return report
-  const addresses = new Set(report.missing)
-  const entries = hub.hub.entries.filter(({ kind, id }) => addresses.has(`${kind}:${id}`))
+  const entries = isAttended && usesLocalVault(hub) ? withoutValues(hub.hub, report) : []
+  if (entries.length === 0) return report
   const rows = entries.map(({ kind, id, shape }) => ['', kind, visible(id), shape ? describeShape(shape) : ''])
   screen.say(
     [`No values on this machine for ${plural(entries.length, 'entry', 'entries')}:`, ...table(rows)].join('\n'),
   )
   if (!(await askYesNo('Enter the values now?', true, io))) return report
 
-  const { addConnection, addSecret, addVariable } = await import('../../entries/cli/index.ts')
-  const add = { connection: addConnection, variable: addVariable, secret: addSecret }
+  const { addConnection, addEnv, addSecret, addVariable } = await import('../../entries/cli/index.ts')
+  const add = { connection: addConnection, variable: addVariable, secret: addSecret, env: addEnv }
   // For `add`, `port` would mean the connection's port.
   const { port: _port, from: _from, ...common } = options
-  let hasEntered = false
+  const entered: string[] = []
   for (const { kind, id, project } of entries) {
-    if (entries.length > 1 && !(await askYesNo(`Enter ${kind} ${visible(id)}?`, true, io))) continue
+    if (kind !== 'env' && entries.length > 1 && !(await askYesNo(`Enter ${kind} ${visible(id)}?`, true, io))) continue
     try {
-      if ((await add[kind]({ ...common, project, yes: true }, screen, id)) === 0) hasEntered = true
+      if ((await add[kind]({ ...common, project, yes: true }, screen, id)) === 0) entered.push(id)
     } catch (error) {
       if (!(error instanceof CommandError) || error.code !== 'entry-value') throw error
       screen.failure(describeFailure(error))
     }
   }
-  if (!hasEntered) return report
+  if (entered.length === 0) return report
   const { prepareAgain } = await import('../hold-server.ts')
-  return interruptible((signal) => prepareAgain(hub, report, { observer: screen, signal }))
+  return { ...(await interruptible((signal) => prepareAgain(hub, report, { observer: screen, signal }))), entered }
+}
+
+type Missing = Pick<DeclaredEntry, 'id' | 'project' | 'shape'> & { readonly kind: DeclaredEntry['kind'] | 'env' }
+
+/** Returns the missing entries, and then the environment variables that a pull has added to existing ones. */
+function withoutValues({ entries }: Hub, { missing, verify }: UpReport): Missing[] {
+  const addresses = new Set(missing)
+  const lost = verify.lookups.filter(
+    ({ kind, external, outcome }) => kind === 'env' && external && outcome.kind === 'lost',
+  )
+  const variables = listEnvVars(entries).filter(
+    ({ name, entry, isFile }) => !isFile && lost.some(({ id, project }) => id === name && project === entry.project),
+  )
+  return [
+    ...entries.filter(({ kind, id }) => addresses.has(`${kind}:${id}`)),
+    ...variables.map(({ name: id, entry: { project } }) => ({ kind: 'env', id, project }) as const),
+  ]
 }

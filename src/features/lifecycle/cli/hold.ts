@@ -1,14 +1,16 @@
 /** Starts the embedded server for the duration of one command, and reports what was applied at startup. */
+import { abridged } from '../../../base/text/plural.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
+import { hasOtherDeclarations } from '../../../core/runtime/last-applied.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { type HubOptions, type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { findRunning } from '../../../core/runtime/running.ts'
 import { isTemporary } from '../../../core/runtime/temporary-server.ts'
 import { usesEmbedded, usesLocalVault, usesService } from '../../../core/runtime/with-vault.ts'
+import { FILL_HINT } from '../../../core/verify/hints.ts'
 import { applySummary } from '../../../terminal/apply-output.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { HeldServer } from '../hold-server.ts'
-import { hasOtherDeclarations } from '../last-applied.ts'
 import { upProblems } from './up-output.ts'
 import { showPreparation } from './up-preview.ts'
 import { findRunningService } from '../../../core/runtime/service/running.ts'
@@ -58,5 +60,21 @@ async function hubToHold(options: HubOptions): Promise<OpenHub | undefined> {
 
 export function reportStartupApply(report: UpReport, screen: Screen): void {
   if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
-  for (const line of upProblems(report, screen.stderrPaint)) screen.sayAlways(line)
+  const { missing, verify } = report
+  // The command itself names each variable that it cannot set.
+  const lookups = verify.lookups.filter(
+    ({ kind, id }) => kind !== 'env' && !missing.some((one) => one === `${kind}:${id}`),
+  )
+  const isolation = verify.isolation.filter(
+    ({ problem }) => missing.length === 0 || !problem?.text.startsWith('404 on'),
+  )
+  const leftAlone = report.leftAlone.filter(
+    ({ address }) => missing.length < 2 || !missing.some((one) => one === address),
+  )
+  for (const line of upProblems(
+    { ...report, leftAlone, verify: { ...verify, lookups, isolation } },
+    screen.stderrPaint,
+  ))
+    screen.sayAlways(line)
+  if (missing.length > 1) screen.sayAlways(`! no values on this machine for ${abridged(missing, 8)}\n  ${FILL_HINT}`)
 }

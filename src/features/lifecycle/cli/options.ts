@@ -28,7 +28,7 @@ const PROJECT = {
 } as const
 
 export const UP_OPTIONS = {
-  '--from <source>': 'with a local Vault, take missing values from this environment or env file',
+  '--from <source>': 'with a local Vault, take missing values from this environment, env file or other checkout',
   '--switch': "make this folder's containers read the selected environment, and restart Airflow's",
   ...PORT,
   '--detach': 'run in the background; `plenum down` stops it (default in a terminal and with --from)',

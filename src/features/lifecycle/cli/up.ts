@@ -6,8 +6,10 @@ import { resolveIncluded } from '../../../core/reconcile/left-out.ts'
 import { commandLineFor, findHub, type OpenHub, openHub, peekHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import type { Endpoint } from '../../../core/runtime/endpoint.ts'
 import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
+import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
 import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
+import { isDevelopment } from '../../../hub/local-vault.ts'
 import {
   bringUpHere,
   bringUpWithLogin,
@@ -98,7 +100,10 @@ async function upServer(hub: OpenHub, options: Filled, screen: Screen): Promise<
   const { dryRun, reportToParent: isChild = false } = options
   const isCasual = hub.target.kind === 'embedded' && detachesByDefault(options, screen)
   const detach = isCasual || options.detach === true
-  const keepsOnDemand = isCasual && deployedLocation(hub.target)?.compose === undefined
+  const { compose, python } = deployedLocation(hub.target) ?? {}
+  // The checks can see for themselves whether a developer's own Airflow is running.
+  const isWatched = detach && python !== undefined && usesEmbedded(hub) && isDevelopment(hub.environment)
+  const keepsOnDemand = isWatched || (isCasual && compose === undefined)
   // Another clone may have the port.
   const mayMove = keepsOnDemand && (isUnannounced(hub) || isOnDemand(hub))
   const port = options.port ?? (mayMove && (isTemporary(hub) || !(await canListen(await portFor(hub)))) ? 0 : undefined)
@@ -113,7 +118,7 @@ async function upServer(hub: OpenHub, options: Filled, screen: Screen): Promise<
   }
   // With `--port 0`, the process that listens chooses the port, so that it can choose again if the port gets taken.
   const here = { ...options, port: port === 0 && !isTemporary(hub) ? 0 : place.port }
-  if (detach === true) return upDetached(hub, here, screen)
+  if (detach) return upDetached(hub, here, screen)
   if (!isChild) return upHere(hub, here, screen, async () => undefined)
   try {
     return await upHere(hub, here, screen, reportToParent)

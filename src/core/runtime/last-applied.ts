@@ -4,7 +4,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { writePrivateFile } from '../../base/system/private-files.ts'
 import { readStoredFile } from '../../base/text/index.ts'
-import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import type { OpenHub } from './open-hub.ts'
 import { catalogOf } from '../../hub/catalog.ts'
 
 const folderOf = ({ run, target }: OpenHub): string => (target.kind === 'embedded' ? run.home : run.path)

@@ -1,0 +1,40 @@
+/** Takes a clone's missing values from another environment, or from another checkout on this machine. */
+import { mapBounded } from '../../../base/concurrency/index.ts'
+import { sensitive } from '../../../base/sensitive/index.ts'
+import { unlessDenied } from '../../../core/apply/index.ts'
+import type { OperationOptions } from '../../../core/runtime/observer.ts'
+import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
+import { withVault } from '../../../core/runtime/with-vault.ts'
+import { type DeclaredEntry, splitFieldPath } from '../../../hub/index.ts'
+import type { VaultClient } from '../../../vault/index.ts'
+import { readEntryOrNothing } from '../survey.ts'
+import { lackingVariables } from './clone-listed.ts'
+import { type Found, type Held, imported } from './model/given-values.ts'
+
+/** `data` is set for a secret that lacks only some of its variables. */
+type Wanted = Pick<Held, 'entry'> & Partial<Held>
+
+export function valuesFrom(
+  source: OpenHub,
+  { hub }: OpenHub,
+  wanted: readonly Wanted[],
+  { observer, signal }: OperationOptions,
+): Promise<Found[]> {
+  const from = source.hub.file === hub.file ? `environment ${source.environment}` : shown(source.hub.folder)
+  const take = async (client: VaultClient, { entry, data }: Wanted): Promise<Found[]> => {
+    const isSame = ({ kind, id }: DeclaredEntry): boolean => kind === entry.kind && id === entry.id
+    // The other checkout's store may have an entry that only this branch declares.
+    const own = source.hub.file === hub.file ? undefined : hub.entries.find(isSame)
+    const path = (source.hub.entries.find(isSame) ?? own)?.path
+    const read = path && (await unlessDenied(() => readEntryOrNothing(client, source.hub.vault.mount, path, signal)))
+    if (typeof read !== 'object' || read.kind !== 'found') return []
+    if (data === undefined) return [{ entry: imported(entry, read.data), from }]
+    const lacking = lackingVariables(hub, entry, data).map(({ field }) => splitFieldPath(field).join())
+    const fields = Object.entries(read.data.reveal()).filter(([key, value]) => lacking.includes(key) && value !== '')
+    const added = { ...imported(entry, sensitive(Object.fromEntries(fields))), addsFields: true }
+    return fields.length === 0 ? [] : [{ entry: added, from: `${fields.map(([key]) => key).join(', ')} in ${from}` }]
+  }
+  const work = async (_: unknown, client: VaultClient) =>
+    (await mapBounded(wanted, client.pace, (one) => take(client, one))).flat()
+  return withVault({ hub: source, observer, signal, readOnly: true, work })
+}

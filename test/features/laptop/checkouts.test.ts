@@ -1,0 +1,83 @@
+/** An adopted project without containers, over its branches and worktrees. */
+import { execFileSync } from 'node:child_process'
+import { appendFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+
+usePlaces()
+
+const HUB = `version: 1
+hub: quay
+airflow: { version: "3.3", provider: "4.8" }
+environments:
+  dev: { vault: embedded, airflow_location: { python: auto } }
+projects:
+  shop:
+    variables: { shift: day }
+`
+
+async function project() {
+  const place = newPlace()
+  const git = (line: string) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...line.split(' ')], {
+      cwd: place.hub,
+    })
+  const ok = async (line: string, input = '', hub = place.hub) => {
+    const ran = await plenum({ ...place, hub }, line.split(' '), { input, env: { CI: '' } })
+    expect(ran.status, ran.stdout + ran.stderr).toBe(0)
+    expect(ran.stderr).not.toContain('planted')
+    return ran.stdout + ran.stderr
+  }
+  writeFileSync(join(place.hub, 'plenum.yaml'), HUB)
+  await ok('set TILL_KEY --yes', 'planted-till')
+  for (const line of ['init -qb main', 'add plenum.yaml', 'commit -qm hub']) git(line)
+  onTestFinished(async () => void (await ok('down')))
+  return { place, git, ok }
+}
+
+it('keeps the value of a removed variable for the branch that still lists it', async () => {
+  const { git, ok } = await project()
+  await ok('up --detach --port 0')
+  git('switch -qc tidy')
+  expect(await ok('remove TILL_KEY --yes')).toContain('for branch main')
+  for (const command of ['run', 'exec']) expect(await ok(`${command} -- env`)).not.toContain('planted')
+  git('commit -qam tidy')
+  git('switch -q main')
+  expect(await ok('status')).toContain('no problems')
+  expect(await ok('exec -- printenv TILL_KEY')).toContain('planted-till')
+  await ok('down')
+  expect(await ok('status')).toContain('no problems')
+})
+
+it('fills a worktree from the main checkout, and later takes only what is new', async () => {
+  const { place, git, ok } = await project()
+  const tree = `${place.hub}-tree`
+  git(`worktree add -q ${tree}`)
+  onTestFinished(async () => void (await ok('down', '', tree)))
+  await ok(`up --from ${place.hub} --port 0`, '', tree)
+  expect(await ok('exec -- printenv TILL_KEY', '', tree)).toBe('planted-till\n')
+  await ok('set TILL_KEY --yes', 'own', tree)
+  await ok('set MAIL_KEY --yes', 'planted-mail')
+  git('commit -qam mail')
+  git(`-C ${tree} merge -q main`)
+  await ok(`up --from ${place.hub}`, '', tree)
+  expect(await ok('exec -- printenv TILL_KEY MAIL_KEY', '', tree)).toBe('own\nplanted-mail\n')
+})
+
+it('says that an edit of .env has no effect', async () => {
+  const { place, ok } = await project()
+  writeFileSync(join(place.hub, '.env'), 'TILL_KEY=planted-new\n')
+  for (const line of ['run -- true', 'status'])
+    expect(await ok(line)).toMatch(/TILL_KEY in .*\.env differs.*\n.*`plenum set TILL_KEY`/)
+  await ok('set TILL_KEY --yes', 'planted-new')
+  expect(await ok('status')).toContain('no problems')
+})
+
+it('names a merge conflict once', async () => {
+  const place = newPlace()
+  appendFileSync(join(place.hub, 'plenum.yaml'), `${'<'.repeat(7)} HEAD\na: 1\n=======\na: 2\n${'>'.repeat(7)} other\n`)
+  expect((await plenum(place, ['list'])).stderr.match(/^plenum: .*/gm)).toEqual([
+    expect.stringContaining('merge conflict'),
+  ])
+})
