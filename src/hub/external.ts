@@ -11,18 +11,18 @@ import { fieldList } from './shape-comment.ts'
 
 const FILL = 'to fill a clone from an env file or another checkout, run `plenum up --from PATH`'
 
-const hintWith = (other: string): string =>
+const hintWith = (...others: string[]): string =>
   [
     'the entry is declared with `external: true`, so plenum.yaml has no value for it',
     'enter the value with `plenum add`, or replace `external: true` with a reference such as { env: NAME }',
-    other,
+    ...others,
   ].join('\n')
 
 /**
  * The hint for an `external` entry that is missing from Vault. Use this generic form when the names of the hub's
  * environments are not available.
  */
-export const EXTERNAL_HINT: string = hintWith(FILL)
+export const EXTERNAL_HINT: string = hintWith()
 
 /** Returns a text such as `postgres: host, login, password`. */
 export function describeShape({ type, fields }: Shape): string {
@@ -71,7 +71,7 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
   const from = otherEnvironment(hub, environment)
   if (from !== undefined)
     return hintWith(`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``)
-  return hub.environments.get(environment)?.kind === 'remote' ? hintWith('or run `plenum import`') : EXTERNAL_HINT
+  return hintWith(hub.environments.get(environment)?.kind === 'remote' ? 'or run `plenum import`' : FILL)
 }
 
 /**

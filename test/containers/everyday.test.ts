@@ -8,7 +8,7 @@ import { NO_COMPOSE } from './engine.helper.ts'
 import { type User, userWith } from './user.helper.ts'
 
 const DAG = `mkdir dags; echo 'from airflow.sdk import DAG' >dags/empty.py; echo 'apache-airflow==3.3.*' >requirements.txt`
-const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    command: scheduler\\n' >compose.yaml`
+const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    command: scheduler\\n  cache:\\n    image: redis\\n' >compose.yaml`
 
 const VAULTS = [
   { vault: 'embedded, from init', create: 'plenum init', kind: 'embedded' },
@@ -94,4 +94,12 @@ describe.each(VAULTS)('$vault', ({ create, kind }) => {
       plenum up --from ~/values.env; plenum exec -- printenv TILL_KEY CARD_KEY; plenum status; git diff --exit-code`)
     expect(stdout).toMatch(/^planted-one\nplanted-card\n.*no problems/)
   })
+
+  if (kind === 'service')
+    it('gives another container its first variable, and names the line that its last one leaves behind', async () => {
+      await plenum('add env CACHE_KEY --to cache --yes', 'planted-cache')
+      expect((await user.run('docker compose config cache')).stdout).toContain('CACHE_KEY: planted-cache')
+      expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
+      expect(await plenum('status')).toMatch(/1 warning[^]*remove that env_file/)
+    })
 })

@@ -63,6 +63,11 @@ export async function readNames(
   }
 }
 
+/** A field may be an object, or a part of a JSON text. */
+export function mayHaveField(fields: Values, field: string): boolean {
+  return [...fields.keys()].some((one) => `${one}.`.startsWith(`${field}.`) || field.startsWith(`${one}.`))
+}
+
 export function withChanges(fields: Values, changes: Changes): Values {
   return new Map(
     [...new Map([...fields, ...changes])].flatMap(([name, value]) =>

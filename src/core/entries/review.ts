@@ -5,6 +5,7 @@
  * Invariant: the files and Vault change together. If Vault rejects the write, the files are restored. If Vault's
  * response is lost, the files keep the change, so that the next apply completes it.
  */
+import { isDevelopment } from '../../hub/local-vault.ts'
 import { capabilitiesOn } from '../apply/index.ts'
 import {
   accessOf,
@@ -269,6 +270,9 @@ function commonNotes(session: Session, { stored }: Entry): string[] {
           "this change does not update the entry's row in Airflow's database. If the entry is removed, tasks get that row",
         ]
       : []
+  const read = session.served?.environment ?? environment
+  if (target.kind !== 'remote' && isDevelopment(environment) && read !== environment)
+    notes.push(`this folder's containers read ${read}, not ${environment}: pass -e ${read} to change what they get`)
   // Once `plenum adopt` has added a Vault service to Docker Compose, Airflow reads from that service. The embedded
   // store still exists, so the user may be editing it by mistake.
   if (

@@ -92,7 +92,7 @@ export async function checkFiles({ session, roles, containers }: CheckContext): 
   )
   // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
   const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
-  const isOfOtherBranch = ({ message }: Finding): boolean => message.includes('env_vars')
+  const isOfOtherBranch = ({ message }: Finding): boolean => /env_vars|PYTHONPATH/.test(message)
   const waits = findingsOf(results).some(isOfOtherBranch) && (await waitsForRun(session))
   const findings = findingsOf(results).map((one) =>
     (isUnused || (waits && isOfOtherBranch(one))) && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)

@@ -4,6 +4,8 @@ import { isDevelopment } from '../../hub/local-vault.ts'
 import type { Session } from '../entries/find.ts'
 import type { Address } from '../plan/index.ts'
 import { isPrivateStore } from '../reconcile/private-store.ts'
+import { hasOtherDeclarations } from '../runtime/last-applied.ts'
+import { canListProcesses } from '../workloads/local-processes.ts'
 import { locationOf } from '../workloads/location.ts'
 import { mustServe } from '../workloads/serving.ts'
 import type { CheckContext } from './context.ts'
@@ -26,5 +28,9 @@ export async function pendingFindings(
 export async function waitsForRun(session: Session): Promise<boolean> {
   const { endpoint, target, environment } = session
   const isOnHost = !target.containers && locationOf(session)?.compose === undefined
-  return endpoint.kind === 'embedded' && isOnHost && isDevelopment(environment) && !(await mustServe(session))
+  // With a running server, `exec` applies only after the declarations have changed.
+  const willApply = endpoint.connection.local !== undefined || (canListProcesses() && hasOtherDeclarations(session))
+  return (
+    endpoint.kind === 'embedded' && isOnHost && willApply && isDevelopment(environment) && !(await mustServe(session))
+  )
 }

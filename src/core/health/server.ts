@@ -10,7 +10,7 @@ import { mustServe } from '../workloads/serving.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckContext } from './context.ts'
 import { sample } from './metrics.ts'
-import { type Finding, note, type Outcome, problem, routine } from './outcome.ts'
+import { type Finding, note, type Outcome, problem } from './outcome.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { refusalOfLocalVault } from '../runtime/served.ts'
 import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
@@ -96,7 +96,7 @@ function needsVault(one: InspectedContainer): boolean {
 
 async function stoppedFinding(hub: OpenHub, signal: AbortSignal): Promise<Finding> {
   const refusal = refusalOfLocalVault(hub)
-  if (refusal !== undefined) return routine("stopped, because this folder's containers do not read it", refusal.hint)
+  if (refusal !== undefined) return note("stopped, because this folder's containers do not read it", refusal.hint)
   if (hub.target.kind === 'service') {
     const all = await findCheckoutContainers(hub, signal)
     if ('cause' in all) return problem(all.message, all.hint)

@@ -4,7 +4,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
 import { unsetHint } from '../../hub/external.ts'
 import { type DeclaredEntry, fieldsOf, type Hub, splitFieldPath } from '../../hub/index.ts'
-import { lossOf, readContent } from '../entries/content.ts'
+import { lossOf, mayHaveField, readContent, readNames } from '../entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
 import { RevokedValues } from '../replaced/index.ts'
@@ -30,7 +30,13 @@ async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Findin
   if (declared === undefined || listed.length === 0) return []
   const mayRead = comparesValues && !isTeammate
   const data = values.get(path) ?? (mayRead ? (await readContent(session, entry).catch(ifDenied))?.data : undefined)
-  if (data === undefined) return [notChecked('whether environment variables have values')]
+  if (data === undefined) {
+    const names = await readNames(session, entry)
+    if (typeof names !== 'object') return [notChecked('whether environment variables have values')]
+    return listed.flatMap(({ name, field }) =>
+      mayHaveField(names.fields, field) ? [] : unsetVariable(session.hub, declared, name),
+    )
+  }
   return listed.flatMap(({ name, field }) => {
     const value = textAtKeys(data, splitFieldPath(field))
     if (value === undefined) return unsetVariable(session.hub, declared, name)

@@ -1,5 +1,5 @@
 /** Describes each environment variable of an entry by itself, from the entry's metadata. Pure. */
-import type { Values } from '../../core/entries/content.ts'
+import { mayHaveField, type Values } from '../../core/entries/content.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntrySummary, sourceOf } from '../../core/entries/summary.ts'
 import { authorshipOf, firstWrite, writerOf } from '../../core/entries/writers.ts'
@@ -28,11 +28,6 @@ export function withEnvVarSummaries(
     }
   })
   return { ...summary, envVars, ...(isEnvSecret(declared) && { onlyEnvVars: true }) }
-}
-
-/** A field may be an object, or a part of a JSON text. */
-export function mayHaveField(fields: Values, field: string): boolean {
-  return [...fields.keys()].some((one) => `${one}.`.startsWith(`${field}.`) || field.startsWith(`${one}.`))
 }
 
 /** Returns the versions that may have changed the field, oldest first. The oldest one stands for those that Vault dropped. */

@@ -1,6 +1,6 @@
 /** Lists who changed what: the versions of one entry, or the recent changes in a hub. No values are read. */
 import { entryFoldersOf } from '../../core/apply/index.ts'
-import { readNames } from '../../core/entries/content.ts'
+import { mayHaveField, readNames } from '../../core/entries/content.ts'
 import { type Entry } from '../../core/entries/entry.ts'
 import { noValueError, resolveName } from '../../core/entries/env-vars.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
@@ -23,7 +23,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
-import { mayHaveField, versionsOfField } from './env-var-summary.ts'
+import { versionsOfField } from './env-var-summary.ts'
 import { relistEnvVar } from './env-var.ts'
 
 const DEFAULT_CHANGES = 20

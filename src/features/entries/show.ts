@@ -7,7 +7,7 @@ import { type Sensitive, sensitive, visible } from '../../base/sensitive/index.t
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import { type Content, lossOf, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
+import { type Content, lossOf, mayHaveField, readContent, UNREAD, type Values } from '../../core/entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../../core/entries/entry.ts'
 import { entryMissingError, type EntryOptions, inSession, type Session } from '../../core/entries/find.ts'
 import { mayShow, typeOf } from '../../core/entries/secrecy.ts'
@@ -15,7 +15,7 @@ import { type EntrySummary, sourceOf, summaryOf } from '../../core/entries/summa
 import { readWriters, traceOfNewest } from '../../core/entries/writers.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
-import { mayHaveField, withEnvVarSummaries } from './env-var-summary.ts'
+import { withEnvVarSummaries } from './env-var-summary.ts'
 
 export interface ShownEntry extends EntrySummary {
   /** Set if the name was an environment variable's. `fields` and `envVars` are then limited to it. */

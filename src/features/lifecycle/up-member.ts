@@ -76,6 +76,11 @@ export async function bringUpAsMember(
       ...result.denied.map(({ address }) => ({ address, text: 'is not applied', hint })),
     )
   }
-  const checks = resultsOf(await measure(session, { checks: ['entries'], isTeammate: true }))
-  return { grants, applied, leftAlone, checks: checks.filter(({ omitted }) => !omitted) }
+  const checks = resultsOf(await measure(session, { checks: ['entries', 'values'], isTeammate: true }))
+  return {
+    grants,
+    applied,
+    leftAlone,
+    checks: checks.filter(({ code, state, omitted }) => !omitted && (code === 'entries' || state === 'problem')),
+  }
 }

@@ -46,7 +46,7 @@ import { readDagCode } from '../../sources/dags/index.ts'
 import { noToken, type VaultClient } from '../../vault/index.ts'
 import { findDagCode, findDagIds } from '../uses/index.ts'
 import { type UserLogin, withUserLogin } from './verify-login.ts'
-import { LOCAL_VAULT } from '../../hub/local-vault.ts'
+import { isDevelopment, LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { refusalOfLocalVault } from '../../core/runtime/served.ts'
 import { FILL_HINT } from '../../core/verify/hints.ts'
 import { needsAdministrator } from '../../core/admin/state.ts'
@@ -177,14 +177,18 @@ async function verifyIn(session: Session, user: UserLogin, options: VerifyHubOpt
 }
 
 /** On a local Vault, a missing value gets the same command as in `plenum status`. */
-function withFillHint({ endpoint }: Session, report: VerifyReport): VerifyReport {
+function withFillHint({ endpoint, environment }: Session, report: VerifyReport): VerifyReport {
   const empty = new Set(report.lookups.filter(({ external, outcome }) => external && outcome.kind === 'missing'))
   if (endpoint.kind === 'remote') return report
   const hintOf = ({ kind, id, addHint }: LookupFinding): string | undefined => {
     if (empty.size > 1) return FILL_HINT
     return addHint?.split('\n')[0] ?? (kind === 'option' ? undefined : `run \`plenum add ${kind} ${shellQuote(id)}\``)
   }
-  return { ...report, lookups: report.lookups.map((one) => (empty.has(one) ? { ...one, addHint: hintOf(one) } : one)) }
+  const lookups = report.lookups.map((one) => {
+    if (empty.has(one)) return { ...one, addHint: hintOf(one) }
+    return one.outcome.kind === 'missing' && isDevelopment(environment) ? { ...one, addHint: 'run `plenum up`' } : one
+  })
+  return { ...report, lookups }
 }
 
 /** Returns undefined if the pods cannot be read, which the release's checks report. */

@@ -10,6 +10,7 @@ import { accessOf } from '../../hub/index.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
+import { isDevelopment } from '../../hub/local-vault.ts'
 import { VaultError } from '../../vault/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
 import { compareWithVault } from '../../core/reconcile/compare.ts'
@@ -124,7 +125,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
         'merge the branch that declares the entry before the next apply',
       )
   }
-  warnOfReused(work, from.environment, to)
+  if (!isDevelopment(to.environment)) warnOfReused(work, from.environment, to)
   warnOfSamples(
     to.environment,
     work.flatMap(({ fromSamples = [] }) => fromSamples),

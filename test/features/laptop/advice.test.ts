@@ -117,12 +117,23 @@ const PROBLEMS: Problem[] = [
     ...TYPED_URI,
   },
   {
-    name: 'a new value in plenum.yaml',
-    cause: () => declare('variables', 'day: monday'),
-    says: 'missing: day',
-    inVerify: true,
+    name: 'a changed value in an env file',
+    async cause() {
+      edit('projects:', 'env_files: [.env]\nprojects:')
+      edit('north', '{ env: REGION }')
+      write('.env', 'REGION=north\n')
+      await run(UP)
+      write('.env', 'REGION=south\n')
+    },
+    says: 'not applied: region',
   },
-  { name: 'a changed value in plenum.yaml', cause: () => edit('north', 'south'), says: 'not applied: region' },
+  {
+    name: 'an edit of .env after the variable moved to Vault',
+    cause: () => write('.env', 'API_KEY=planted-new\n'),
+    says: '.env differs',
+    input: 'planted-new',
+    exit: 0,
+  },
   {
     name: 'a declared value that was changed in Vault',
     async cause() {
@@ -155,12 +166,6 @@ const PROBLEMS: Problem[] = [
     says: 'role_id is missing',
     inVerify: true,
   },
-  {
-    name: 'a changed list of variables while the server runs',
-    cause: () => declare('env_vars', 'SAME_KEY: { secret: airflow_env, field: API_KEY }'),
-    says: 'env_vars.json is outdated',
-    inVerify: true,
-  },
 ]
 
 it.each(PROBLEMS)('fixes $name', async ({ cause, says, flags = '--yes', input, exit = 1, inVerify }) => {
@@ -174,6 +179,13 @@ it.each(PROBLEMS)('fixes $name', async ({ cause, says, flags = '--yes', input, e
   if (inVerify) expect(await run('verify', { exit })).toContain(`\`plenum ${commands[0]}\``)
   await run(`${commands[0]} ${flags}`, { input })
   await expectHealthy()
+})
+
+it("leaves another branch's declarations to the next command that starts a program", async () => {
+  edit('north', 'south')
+  declare('env_vars', 'REGION: { variable: region }')
+  expect(await run('status')).toMatch(/no problems\n.*the changes that the next `plenum run` applies/)
+  expect(await run('exec -- printenv REGION')).toMatch(/^south\n/)
 })
 
 it('has no problems after `set`, after `run`, after `git clean`, or a month later', async () => {

@@ -86,3 +86,15 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
   hub.edit('mill:', 'dock: { variables: { berth: a } }\nmill:')
   expect(await up('edit', 1)).toContain("ask the hub's operator")
 })
+
+it('names an environment variable without a value to an editor', async () => {
+  const { plenum } = await applied()
+  expect((await plenum('root', 'set TILL_KEY --yes')).status).toBe(0)
+  await plenum('root', 'apply --yes')
+  await plenum('root', 'set shop/airflow_env other --yes')
+  await plenum('root', 'set shop/airflow_env TILL_KEY --unset --yes')
+  for (const command of ['up --yes', 'status']) {
+    const { status, stdout, stderr } = await plenum('edit-shop', command)
+    expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('`plenum set TILL_KEY')])
+  }
+})

@@ -5,8 +5,10 @@ import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
+import { writeFiles } from '../journal.ts'
 import { projectOf } from '../upgrade/old-store.ts'
 import type { Project } from '../project.ts'
+import { wireListedServices } from './wire-containers.ts'
 
 /** Only warns, because the user may start Compose with more files than Plenum knows. */
 export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
@@ -33,6 +35,15 @@ export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
         `service ${service} reads ${file}, for which plenum.yaml lists no variable`,
         'remove that env_file, or Compose fails in every new clone',
       )
+}
+
+/** Adds the missing `env_file` lines, and returns the files that changed. */
+export async function wireServices(open: OpenHub): Promise<string[]> {
+  const project = projectOf(open)
+  wireListedServices(project, open.hub)
+  const changed = project.draft.changed()
+  if (changed.length > 0) writeFiles(await project.edits())
+  return changed
 }
 
 function envFilesByService(open: OpenHub, observer: Observer): Map<string, string[]> {

@@ -6,6 +6,7 @@
  * discard it. Pressing Enter never discards the input, and neither does a failure. The input is kept in memory and
  * nowhere else.
  */
+import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
 import { addEnvVar } from '../env-var.ts'
@@ -15,7 +16,7 @@ import { type EntryRestored, restoreEntry } from '../restore.ts'
 import type { ChangeOptions, EntryChanged, EntryReview } from '../../../core/entries/review.ts'
 import { setField } from '../set.ts'
 import { describeFailure } from '../../../base/findings/failure.ts'
-import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { type OpenHub, openHub, reopenHub } from '../../../core/runtime/open-hub.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { enterSecret } from './secret-form.ts'
 import { shellQuote } from '../../../airflow/index.ts'
@@ -141,11 +142,10 @@ function change(
     for (;;) {
       try {
         const hub = openHub({ ...options, processEnv: memory.processEnv }, screen, 'unchecked')
-        return report(
-          await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, allowInvalid }, memory),
-          options,
-          screen,
-        )
+        const changed = await work(hub, { observer: screen, signal, approve, isDryRun: dryRun, allowInvalid }, memory)
+        const status = report(changed, options, screen)
+        if (changed.status === 'saved' && changed.envVar !== undefined) await followInCompose(hub, screen)
+        return status
       } catch (error) {
         const failure = describeFailure(error)
         const code = failure.problems[0]?.code ?? 'internal'
@@ -155,6 +155,16 @@ function change(
       }
     }
   })
+}
+
+/** A compose service needs an `env_file` line from its first variable to its last. */
+async function followInCompose(before: OpenHub, screen: Screen): Promise<void> {
+  const open = reopenHub(before, 'unchecked')
+  const added = containerEnvsOf(open.hub).length - containerEnvsOf(before.hub).length
+  if (added === 0) return
+  const { warnOfUnwiredServices, wireServices } = await import('../../adopt/index.ts')
+  for (const file of added > 0 ? await wireServices(open) : []) screen.say(`added the service's env_file to ${file}`)
+  warnOfUnwiredServices(open, screen)
 }
 
 /**

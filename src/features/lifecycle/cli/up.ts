@@ -31,7 +31,7 @@ import type { UpFlags } from './options.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { showPreparation } from './up-preview.ts'
 import { addressAt, atAnyPort, canListen, portFor } from '../../../core/runtime/ports.ts'
-import { usageError } from '../../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { missingLines, plannedFills, withClone } from './clone-output.ts'
 import { enterMissing } from './enter-missing.ts'
 import { warnOfReplacedBackend } from '../replaced-backend.ts'
@@ -264,7 +264,16 @@ async function upOn(endpoint: Endpoint, hub: OpenHub, options: Filled, screen: S
     screen.say('nothing was changed')
     return 1
   }
-  if ('grants' in first) return reportMember(hub, endpoint, first, screen)
+  if ('grants' in first) {
+    if (options.switch !== true) return reportMember(hub, endpoint, first, screen)
+    throw new CommandError(
+      'entry-denied',
+      'the containers were not switched, because their credentials require the `operator` role',
+      {
+        hint: `ask the hub's operator, or start Airflow with your own login: \`${commandLineFor('run', hub)} -- airflow standalone\``,
+      },
+    )
+  }
   const filled = await enterMissing(hub, first, options, screen)
   const report = await interruptible((signal) => withContainers(hub, filled, { observer: screen, signal }))
   printUpReport(report, options, screen)
