@@ -1,12 +1,15 @@
 /** The same commands give the same results for everything that has a name, on each kind of local Vault. */
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { pythonOf } from '../airflow/airflow.helper.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { type User, userWith } from './user.helper.ts'
 
+const PLENUM = join(import.meta.dirname, '../../bin/plenum.js')
 const DAG = `mkdir dags; echo 'from airflow.sdk import DAG' >dags/empty.py; echo 'apache-airflow==3.3.*' >requirements.txt`
 const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    command: scheduler\\n  cache:\\n    image: redis\\n' >compose.yaml`
 
@@ -14,10 +17,12 @@ const VAULTS = [
   { vault: 'embedded, from init', create: 'plenum init', kind: 'embedded' },
   {
     vault: 'embedded, from adopt',
-    create: `echo AIRFLOW_VAR_OLD_TOKEN=made-up-7Hq2LmZp94 >.env; plenum adopt --yes --skip proof --skip database`,
+    prepare: `echo AIRFLOW_VAR_OLD_TOKEN=made-up-7Hq2LmZp94 | tee old.env >.env
+      node "$0" adopt --yes --skip proof --skip database; rm -r .plenum`,
+    create: 'plenum up --from old.env',
     kind: 'embedded',
   },
-  { vault: 'the service', create: `${COMPOSE}; plenum init --yes`, kind: 'service' },
+  { vault: 'the service', create: `${COMPOSE}; plenum init --yes --vault service`, kind: 'service' },
 ]
 
 const ITEMS = [
@@ -35,7 +40,7 @@ const ITEMS = [
 
 beforeEach(({ skip }) => skip(NO_COMPOSE !== undefined, NO_COMPOSE))
 
-describe.each(VAULTS)('$vault', ({ create, kind }) => {
+describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
   let user: User
 
   /** A healthy set-up gives no warning, and no message has a value. */
@@ -48,10 +53,18 @@ describe.each(VAULTS)('$vault', ({ create, kind }) => {
 
   beforeAll(async () => {
     if (NO_COMPOSE !== undefined) return
-    const empty = mkdtempSync(join(tmpdir(), 'plenum-empty-'))
-    user = userWith(empty, `plenum-test-${randomBytes(4).toString('hex')}`)
-    rmSync(empty, { recursive: true })
-    await user.run(`git init -q; echo .env >.gitignore; ${DAG}; ${create}; grep 'vault: ${kind}' plenum.yaml`)
+    // Adopt needs Airflow on PATH, and the user may not be able to read that virtualenv.
+    const home = mkdtempSync(join(tmpdir(), 'plenum-author-'))
+    const [cwd, env] = [join(home, 'shop'), { HOME: home, PATH: `${process.env['PATH']}:${dirname(pythonOf('3.3'))}` }]
+    mkdirSync(cwd)
+    execFileSync('sh', ['-ec', `git init -q; echo '*.env' >.gitignore; ${DAG}; ${prepare}`, PLENUM], {
+      cwd,
+      env,
+      stdio: 'pipe',
+    })
+    user = userWith(cwd, `plenum-test-${randomBytes(4).toString('hex')}`)
+    rmSync(home, { recursive: true })
+    await user.run(`${create}; grep 'vault: ${kind}' plenum.yaml`)
   })
 
   afterAll(() => user?.remove())
@@ -85,8 +98,9 @@ describe.each(VAULTS)('$vault', ({ create, kind }) => {
   })
 
   it("fills a teammate's clone from an export", async () => {
+    const card = (await json('list card')).entries[0].id
     const { stdout } = await user.run(`
-      plenum export dotenv --out ~/values.env; echo CARD_KEY=planted-card >>~/values.env; plenum down
+      plenum export dotenv --out ~/values.env; echo ${card.toUpperCase().replaceAll(/\W/g, '_')}_KEY=planted-card >>~/values.env; plenum down
       git add -A; git -c user.name=test -c user.email=test@example.com commit -qm hub
       git clone -q . "$PWD-clone"; cd "$PWD-clone"
       export XDG_DATA_HOME=~/other/data XDG_CONFIG_HOME=~/other/config
