@@ -9,7 +9,7 @@ import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './shape-comment.ts'
 
-const FILL = 'to fill a clone from an env file or another checkout, run `plenum up --from PATH`'
+const FILL = 'or run `plenum up --from SOURCE` with an env file, another checkout or a development environment'
 
 const hintWith = (...others: string[]): string =>
   [
@@ -68,10 +68,11 @@ export function otherEnvironment({ environments }: Pick<Hub, 'environments'>, en
 }
 
 export function externalHint(hub: Pick<Hub, 'environments'>, environment: string): string {
+  if (hub.environments.get(environment)?.kind !== 'remote') return hintWith(FILL)
   const from = otherEnvironment(hub, environment)
   if (from !== undefined)
     return hintWith(`copy the entry from another environment: \`plenum promote --from ${from} --to ${environment}\``)
-  return hintWith(hub.environments.get(environment)?.kind === 'remote' ? 'or run `plenum import`' : FILL)
+  return hintWith('or run `plenum import`')
 }
 
 /**

@@ -57,7 +57,7 @@ it('moves the values, uses the installed versions, and suggests `plenum run` as 
   })
 })
 
-it('accepts a stopped server until `plenum up` has started it, and warns about old values', async () => {
+it('accepts a stopped server while no Airflow runs, and warns about old values', async () => {
   const [folder, home] = [project(PLAIN), project(virtualenv())]
   const shell = { AIRFLOW__CORE__DAGS_FOLDER: join(folder, 'dags'), AIRFLOW_HOME: join(home, 'air') }
   const { next } = await adopt(folder, optionsWith(home, { ...shell, XDG_CONFIG_HOME: join(work, '.config') }))
@@ -80,7 +80,7 @@ it('accepts a stopped server until `plenum up` has started it, and warns about o
   await whileUp(folder, 'set gate_token --from-file .env --yes')
   expect((await plenum('adopt --undo --dry-run')).text).toContain('Vault has a newer value for variable gate_token')
   await plenum('run -- true')
-  expect(await statuses()).toEqual([1, 1])
+  expect(await statuses()).toEqual(process.platform === 'linux' ? [0, 0] : [1, 1])
 
   const oldRow = /still has a row for gate_token[^]*airflow variables delete gate_token[^]*`plenum uses gate_token`/
   expect(await plenum('remove gate_token')).toMatchObject({ status: 2, text: expect.stringMatching(oldRow) })

@@ -302,7 +302,7 @@ it('backs up a running hub from the command line, and restores it after a total 
   expect(refused).toContain('is running')
   const port = readFileSync(hub.run.portFile, 'utf8')
   expect(JSON.parse(taken.stdout)).toMatchObject({
-    backup: { proof: { entries: 10, versions: 14 }, port: Number(port) },
+    backup: { proof: { entries: 10, versions: 15 }, port: Number(port) },
     notIncluded: { keyFile: keyFile(place), environments: [] },
   })
   expect(taken.stderr).toMatch(/not in the backup: the unseal key[^]*--seal/)

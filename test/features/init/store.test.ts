@@ -187,6 +187,7 @@ it('init moves all stores after `store` is added, and removing it does not creat
     '.gitignore',
     'airflow.env',
     'airflow.staging.env',
+    'applied.dev',
     'credentials',
     'destinations.prod.json',
   ])

@@ -79,10 +79,8 @@ it('reports missing and unapplied entries until they are applied', async () => {
   edit('"AAPL,MSFT"', 'AAPL\n      fresh: one')
   writeFileSync(at('.env'), 'TRADING_KEY=planted-second-key\n')
   const shown = await status(1)
-  expect(shown).toMatch(/!! +Entries +1 missing: fresh\n +> run `plenum apply`/)
-  expect(shown).toMatch(
-    /!! +Drift +2 not applied: project_trading_key, project_trading_symbols\n +> run `plenum apply`/,
-  )
+  expect(shown).toMatch(/!! +Entries +1 missing: fresh\n +> run `plenum up`/)
+  expect(shown).toMatch(/!! +Drift +2 not applied: project_trading_key, project_trading_symbols\n +> run `plenum up`/)
   expect((await run('status --json')).stdout).not.toContain('planted')
   await run('apply --yes')
   await status(0)

@@ -9,6 +9,7 @@ import { warnOfUntried } from '../../../core/reconcile/verify-roles.ts'
 import { usesEmbedded } from '../../../core/runtime/with-vault.ts'
 import { untriedRoles, withoutUntried } from '../../../core/verify/index.ts'
 import { isAllWell, type UpReport } from '../../../core/reconcile/up-report.ts'
+import { canListProcesses } from '../../../core/workloads/local-processes.ts'
 import { isDevelopment } from '../../../hub/local-vault.ts'
 import {
   bringUpHere,
@@ -102,7 +103,8 @@ async function upServer(hub: OpenHub, options: Filled, screen: Screen): Promise<
   const detach = isCasual || options.detach === true
   const { compose, python } = deployedLocation(hub.target) ?? {}
   // The checks can see for themselves whether a developer's own Airflow is running.
-  const isWatched = detach && python !== undefined && usesEmbedded(hub) && isDevelopment(hub.environment)
+  const isWatched =
+    detach && python !== undefined && canListProcesses() && usesEmbedded(hub) && isDevelopment(hub.environment)
   const keepsOnDemand = isWatched || (isCasual && compose === undefined)
   // Another clone may have the port.
   const mayMove = keepsOnDemand && (isUnannounced(hub) || isOnDemand(hub))
