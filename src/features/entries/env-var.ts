@@ -64,6 +64,8 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value
   const changes = new Map([[variable.field, value]])
   const notes = listed === undefined ? notesOnNew(session, envVarName(edits.result().hub.entries, variable)) : []
+  if (content?.fields.has(variable.field) === true)
+    notes.push('Vault already has a value under this name, which another branch may use: all branches share one value')
   const change = { entry, content, changes, variable, listing: { action: 'add', edits, notes } } as const
   return served(session, await changeFields(session, change, options))
 }

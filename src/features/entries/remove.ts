@@ -5,6 +5,7 @@
  */
 import { existsSync, rmSync } from 'node:fs'
 import { findNamed } from '../../core/entries/env-vars.ts'
+import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
@@ -34,6 +35,7 @@ import { copySteps, writeSteps } from '../../core/entries/write.ts'
 import { removeEnvVar } from './env-var.ts'
 import { oldRowNotes } from './old-row.ts'
 import { setShapeComment, shapeCommentAt } from '../../hub/yaml-edit.ts'
+import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, savedDeclarationPath, saveDeclaration } from './saved-declarations.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
@@ -62,6 +64,7 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
   const written = declared === undefined ? [] : writtenPlaces(session, edits, declared)
   const places = written.map((place) => ({ ...place, before: edits.text(place.file) }))
   for (const { file, keys } of places) edits.edit(file, (text) => setValue(text, keys, undefined))
+  const branch = written[0] && (await isPrivateStore(session)) ? otherBranchWith(session, written[0]) : undefined
   const elsewhere = (other: string): string =>
     declared?.external === true
       ? `if the entry also exists in environment ${other}, it remains there until you run \`plenum remove ${nameOf(session, entry)} -e ${other}\``
@@ -79,6 +82,11 @@ export async function removeIn(session: Session, entry: Entry, options: ChangeOp
               `this entry is not stored in Vault, so there will be no value to restore; its declaration will be backed up in ${shown(savedDeclarationPath(session, entry, places[0]))}`,
             ]
           : []),
+        ...(branch === undefined
+          ? []
+          : [
+              `branch ${branch} still declares this entry, and loses it too. To keep it there, delete only its lines from plenum.yaml`,
+            ]),
         ...(await oldRowNotes(session, entry)),
         ...twinsNotRemoved(session, entry),
         ...forOtherEnvironments(session, edits, elsewhere),

@@ -262,6 +262,9 @@ function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEnt
   const isNew = options.names === 'env'
   if (isNew && (isReservedName(found.id) || !ENV_NAME.test(found.id)))
     return skipEnvVar(found, 'the name is reserved or invalid', 'set it where the program starts')
+  // Every clone would be asked for a value that nobody has.
+  if (isNew && found.data.reveal()['value'] === '')
+    return skipEnvVar(found, 'the line has no value', `once it has one, run \`plenum set ${found.id}\``)
   const secret = isNew ? envSecretFor({ entries: options.listing ?? [] }, home.project, {}) : ENV_SECRET
   const targets = [{ ...home, id: `${home.project}/${secret}`, notes: [] }] as const
   const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const

@@ -50,6 +50,16 @@ it('keeps the value of a removed variable for the branch that still lists it', a
   expect(await ok('status')).toContain('no problems')
 })
 
+it('says before a change takes a value from another branch', async () => {
+  const { git, ok } = await project()
+  git('switch -qc mail')
+  await ok('set MAIL_KEY --yes', 'planted-mail')
+  expect(await ok('remove shift --dry-run')).toContain('branch main still declares')
+  git('commit -qam mail')
+  git('switch -q main')
+  expect(await ok('set MAIL_KEY --dry-run', 'planted-other')).toContain('another branch may use')
+})
+
 it('fills a worktree from the main checkout, and later takes only what is new', async () => {
   const { place, git, ok } = await project()
   const tree = `${place.hub}-tree`

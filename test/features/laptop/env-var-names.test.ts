@@ -122,9 +122,9 @@ it('imports listed names to where they are served from, and names those that it 
 
 it('gives Airflow a new name from a file only with --names env', async () => {
   const { run, value, dotenv, yaml } = hubWith('\n  shop: { connections: {} }')
-  dotenv('TILL_TOKEN=till-4711\nZONE=north\nPYTHONPATH=/code\n')
+  dotenv('TILL_TOKEN=till-4711\nZONE=north\nPYTHONPATH=/code\nEMPTY=\n')
   expect(await run('import env-file .env --dry-run')).toContain('pass --names env')
   await run('import env-file .env --names env --yes --port 0')
   expect([await value('TILL_TOKEN'), await value('ZONE')]).toEqual(['till-4711', 'north'])
-  expect(yaml()).not.toMatch(/PYTHONPATH|unassigned/)
+  expect(yaml()).not.toMatch(/PYTHONPATH|EMPTY|unassigned/)
 })

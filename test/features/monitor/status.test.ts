@@ -35,7 +35,7 @@ it('does not report ok for anything that a new hub does not have yet', async () 
     expect(ran, line).toMatchObject({ status: 0 })
     shown.push(ran.stdout)
   }
-  expect(shown[1]).toMatch(/no problems[^]*-- +Entries +none declared/)
+  expect(shown[1]).toMatch(/no secrets are declared yet[^]*-- +Entries +none declared/)
   expect(shown[3]).toMatch(/-- +Backup [^]*\?\? +Airflow/)
 })
 

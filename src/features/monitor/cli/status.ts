@@ -18,8 +18,10 @@ export async function status(options: Flags<typeof STATUS_OPTIONS>, screen: Scre
   const brief = { ...found, warnings: [...found.warnings, ...composeWarnings(open)] }
   if (options.verbose) warnOfUnwiredServices(open, screen)
   const { hub, environment } = open
+  const isEmpty = hub.entries.length + brief.problems.length + brief.warnings.length === 0
+  const verdict = isEmpty ? 'no secrets are declared yet' : verdictOf(brief)
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
-  screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdictOf(brief)}`)
+  screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}`)
   const compose = open.served && { environment: open.served.environment }
   if (compose !== undefined && (options.verbose || problems === 0 || compose.environment !== environment))
     screen.print(`this folder's containers read ${compose.environment}`)
