@@ -11,7 +11,7 @@ import { type User, userWith } from './user.helper.ts'
 
 const PLENUM = join(import.meta.dirname, '../../bin/plenum.js')
 const DAG = `mkdir dags; echo 'from airflow.sdk import DAG' >dags/empty.py; echo 'apache-airflow==3.3.*' >requirements.txt`
-const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    command: scheduler\\n  cache:\\n    image: redis\\n' >compose.yaml`
+const COMPOSE = `printf 'services:\\n  scheduler:\\n    image: apache/airflow:3.3.2\\n    entrypoint: [sh, -c, sleep 600]\\n    init: true\\n    command: scheduler\\n  cache:\\n    image: redis\\n' >compose.yaml`
 
 const VAULTS = [
   { vault: 'embedded, from init', create: 'plenum init', kind: 'embedded' },
@@ -109,11 +109,23 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     expect(stdout).toMatch(/^planted-one\nplanted-card\n.*no problems/)
   })
 
-  if (kind === 'service')
-    it('gives another container its first variable, and names the line that its last one leaves behind', async () => {
-      await plenum('add env CACHE_KEY --to cache --yes', 'planted-cache')
-      expect((await user.run('docker compose config cache')).stdout).toContain('CACHE_KEY: planted-cache')
-      expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
-      expect(await plenum('status')).toMatch(/1 warning[^]*remove that env_file/)
-    })
+  if (kind !== 'service') return
+
+  it('gives another container its first variable, and names the line that its last one leaves behind', async () => {
+    await plenum('add env CACHE_KEY --to cache --yes', 'planted-cache')
+    expect((await user.run('docker compose config cache')).stdout).toContain('CACHE_KEY: planted-cache')
+    await user.run('git -c user.name=test -c user.email=test@example.com commit -qam cache; git switch -qc tidy')
+    expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
+    expect(await plenum('status')).toMatch(/1 warning[^]*remove that env_file/)
+    expect((await user.run('docker compose config cache')).stdout).not.toContain('planted')
+  })
+
+  it('says that Airflow started before a change, until the printed restart', async () => {
+    await user.run('docker compose up -d scheduler')
+    expect(await plenum('status')).not.toContain('started before')
+    await plenum('set TILL_KEY --yes', 'planted-three')
+    const [, restart] = /started before TILL_KEY changed\n.*`(.*)`/.exec(await plenum('status'))
+    await user.run(restart)
+    expect(await plenum('status')).not.toContain('started before')
+  })
 })

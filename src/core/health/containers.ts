@@ -17,6 +17,7 @@ import { type Finding, notChecked, note, type Outcome, problem, routine } from '
 import { deployedLocation } from '../workloads/location.ts'
 import { outdatedValues } from '../workloads/outdated-values.ts'
 import { describeLeftBehind } from '../workloads/checkout-containers.ts'
+import { startedBeforeChange } from './started-before.ts'
 
 export async function checkContainers(context: CheckContext): Promise<Outcome> {
   const { session, project } = context
@@ -32,6 +33,7 @@ export async function checkContainers(context: CheckContext): Promise<Outcome> {
   const findings = await Promise.all([
     ...running.map((one) => checkEnvironment(session, one)),
     ...started.map((env) => checkValues(context, env, running)),
+    context.comparesValues === true ? startedBeforeChange(context, running) : [],
   ])
   const stopped = envs.filter((one) => !started.includes(one))
   const summary = [

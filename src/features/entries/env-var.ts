@@ -58,7 +58,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const { entry, content } = await readHolder(session, variable)
   if (listed !== undefined && (content?.fields.has(variable.field) === true || Object.keys(how).length > 0))
     throw new CommandError('entry-exists', `environment variable ${name} already exists`, {
-      hint: `to change its value, ${setHint(hub, listed)}`,
+      hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\` or \`as\` in plenum.yaml and run \`plenum up\``,
     })
   if (content === undefined && entry.kind === 'connection') throw entryMissingError(session, entry)
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value

@@ -16,12 +16,13 @@ import { wantedOf } from '../../core/reconcile/plan-and-apply.ts'
 import { outdateApplied } from '../../core/runtime/last-applied.ts'
 import { commandLineFor, reopenHub } from '../../core/runtime/open-hub.ts'
 import { keepOnDemand } from '../../core/runtime/on-demand.ts'
+import { withdrawVariables, writeContainerEnvs } from '../../core/runtime/refresh-env.ts'
 import { accessOf, HubReferenceError } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { roleFiles } from '../../core/runtime/role-files.ts'
 import { hasServiceSettings } from '../../core/credentials/service-settings.ts'
 import { KINDS } from '../../core/entries/entry.ts'
-import { warn } from '../../core/runtime/observer.ts'
+import { silent, warn } from '../../core/runtime/observer.ts'
 
 /**
  * Applies the roles and policies, but no entry. Writes the credential files, unless that would let a clone's Airflow
@@ -48,6 +49,9 @@ async function grantAccess(session: Session): Promise<string[]> {
   keepOnDemand(session)
   const current = reopenHub(session, 'unchecked')
   outdateApplied(current)
+  // Unlisting a variable may write no value, and only a write updates the services' env files.
+  withdrawVariables(current, silent)
+  await writeContainerEnvs(current, client, signal)
   const [before, after] = [accessOf(session.hub, target), accessOf(current.hub, target)]
   const hasFiles = after.roles
     .flatMap((role) => roleFiles(current, role, undefined) ?? [])

@@ -65,7 +65,7 @@ it('fills a worktree from the main checkout, and later takes only what is new', 
   const tree = `${place.hub}-tree`
   git(`worktree add -q ${tree}`)
   onTestFinished(async () => void (await ok('down', '', tree)))
-  await ok(`up --from ${place.hub} --port 0`, '', tree)
+  expect(await ok(`up --from ${place.hub} --port 0`, '', tree)).toContain('.env also sets TRADING_KEY')
   expect(await ok('exec -- printenv TILL_KEY', '', tree)).toBe('planted-till\n')
   await ok('set TILL_KEY --yes', 'own', tree)
   await ok('set MAIL_KEY --yes', 'planted-mail')

@@ -31,7 +31,7 @@ import {
   warnOfOwnVariables,
   writeDotenv,
 } from './clone-files.ts'
-import { valuesFrom } from './from-hub.ts'
+import { valuesFrom, warnOfOtherSettings } from './from-hub.ts'
 import { filesBeforeAdoption } from './history.ts'
 import { findValues, ownsFiles, ownVariables, suppliedVariables } from './find-values.ts'
 import { createMissing, type StoreSession } from './create-missing.ts'
@@ -111,6 +111,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
       hint: 'to replace it, use `plenum set` or `plenum edit`',
       isUrgent: true,
     })
+  if (source.checkout !== undefined) warnOfOtherSettings(source.checkout, project, observer)
   const other = source.hub ?? source.checkout
   if (other !== undefined && held.length > 0)
     warn(

@@ -1,13 +1,19 @@
 /** Takes a clone's missing values from another environment, or from another checkout on this machine. */
+import { join } from 'node:path'
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
+import { abridged } from '../../../base/text/plural.ts'
 import { unlessDenied } from '../../../core/apply/index.ts'
-import type { OperationOptions } from '../../../core/runtime/observer.ts'
+import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
+import { listEnvVars } from '../../../hub/env-var-name.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../../hub/index.ts'
 import type { VaultClient } from '../../../vault/index.ts'
+import { diskFilesWith } from '../../import/index.ts'
+import { Project } from '../project.ts'
 import { readEntryOrNothing } from '../survey.ts'
+import { envFilesOf, fileVariables } from './clone-files.ts'
 import { lackingVariables } from './clone-listed.ts'
 import { type Found, type Held, imported } from './model/given-values.ts'
 
@@ -37,4 +43,21 @@ export function valuesFrom(
   const work = async (_: unknown, client: VaultClient) =>
     (await mapBounded(wanted, client.pace, (one) => take(client, one))).flat()
   return withVault({ hub: source, observer, signal, readOnly: true, work })
+}
+
+/** Adopt leaves ordinary settings in `.env`. They are not copied, because ports and project names must differ. */
+export function warnOfOtherSettings({ hub }: OpenHub, project: Project, observer: Observer): void {
+  const file = diskFilesWith(new Map()).read(join(hub.folder, project.draft.dotenv))
+  if (file === undefined) return
+  const known = [
+    ...envFilesOf(project, []).flatMap(({ names }) => names),
+    ...listEnvVars(hub.entries).map(({ name }) => name),
+  ]
+  const lacking = fileVariables(file, project.env).names.filter((name) => !known.includes(name))
+  if (lacking.length > 0)
+    warn(
+      observer,
+      `${shown(file.path)} also sets ${abridged(lacking, 5)}, which this checkout lacks`,
+      `copy the lines that you need to ${project.draft.dotenv}`,
+    )
 }
