@@ -1,6 +1,6 @@
 /** Notices a value that a developer has edited in `.env`, although programs now get that variable from Vault. */
 import { join } from 'node:path'
-import { Sensitive } from '../../base/sensitive/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
 import { findEnvVars } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
 import { readEnvLayers } from '../../hub/index.ts'
