@@ -269,7 +269,7 @@ it('reflects plenum.yaml before it is applied, and reloads when the indexes are 
 })
 
 it('counts entries that were never applied as missing, for the operator and for a teammate', async () => {
-  hub = new TwoVaults('\nprojects:\n  sales: { variables: { a: x } }')
+  hub = new TwoVaults('\nprojects:\n  sales: { variables: { a: x } }\n  crm: { connections: {} }')
   ;({ address } = await serve(hub.open('dev')))
   const first = await visit(`${address}/ui/overview`, { token: (await createChildToken(clientOf('dev'), {})).reveal() })
   await first.sees('1 declared entry is missing in dev')
