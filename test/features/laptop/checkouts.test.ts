@@ -17,7 +17,7 @@ projects:
     variables: { shift: day }
 `
 
-async function project() {
+async function project(settings = '') {
   const place = newPlace()
   const git = (line: string) =>
     execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...line.split(' ')], {
@@ -29,7 +29,7 @@ async function project() {
     expect(ran.stderr).not.toContain('planted')
     return ran.stdout + ran.stderr
   }
-  writeFileSync(join(place.hub, 'plenum.yaml'), HUB)
+  writeFileSync(join(place.hub, 'plenum.yaml'), HUB + settings)
   await ok('set TILL_KEY --yes', 'planted-till')
   for (const line of ['init -qb main', 'add plenum.yaml', 'commit -qm hub']) git(line)
   onTestFinished(async () => void (await ok('down')))
@@ -73,6 +73,17 @@ it('fills a worktree from the main checkout, and later takes only what is new', 
   git(`-C ${tree} merge -q main`)
   await ok(`up --from ${place.hub}`, '', tree)
   expect(await ok('exec -- printenv TILL_KEY MAIL_KEY', '', tree)).toBe('own\nplanted-mail\n')
+})
+
+it('shares a named store only with the checkout that may use it', async () => {
+  const { place, git, ok } = await project('store: quay\n')
+  const tree = `${place.hub}-tree`
+  git(`worktree add -q ${tree}`)
+  expect((await plenum({ ...place, hub: tree }, ['up', '--from', '.', '--port', '0'])).stderr).toContain(
+    'store-untrusted',
+  )
+  expect(await ok(`up --from ${place.hub} --port 0`, '', tree)).not.toContain('kept the values')
+  expect(await ok('exec -- printenv TILL_KEY', '', tree)).toBe('planted-till\n')
 })
 
 it('says that an edit of .env has no effect', async () => {

@@ -11,7 +11,8 @@ import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { withLease } from '../../../core/lease/lease.ts'
 import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
 import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
-import { commandLineFor, HUB_FILE, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { commandLineFor, type OpenHub, reopenHub } from '../../../core/runtime/open-hub.ts'
+import { openCheckout } from '../../../core/runtime/other-checkout.ts'
 import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { versionOf } from '../../../core/entries/entry.ts'
@@ -113,7 +114,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     })
   if (source.checkout !== undefined) warnOfOtherSettings(source.checkout, project, observer)
   const other = source.hub ?? source.checkout
-  if (other !== undefined && held.length > 0)
+  if (other !== undefined && source.checkout?.run.home !== hub.run.home && held.length > 0)
     warn(
       observer,
       `kept the values that this clone already has in ${someOf(held.map(({ entry }) => entry.id))}`,
@@ -184,8 +185,8 @@ function openSource(hub: OpenHub, from: string | undefined): { hub?: OpenHub; ch
   if (from === undefined) return {}
   const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
   if (others.includes(from)) return { hub: reopenHub({ ...hub, environment: from }, 'unchecked') }
-  if (existsSync(resolve(from, HUB_FILE)))
-    return { checkout: reopenHub({ ...hub, hub: { ...hub.hub, file: resolve(from, HUB_FILE) } }, 'unchecked') }
+  const checkout = openCheckout(hub, from)
+  if (checkout !== undefined) return { checkout }
   const file = diskFilesWith(new Map()).read(resolve(from))
   if (file !== undefined) return { file: fileVariables(file, hub.env) }
   throw usageError(

@@ -1,0 +1,17 @@
+/** Opens the checkout that the user named with `up --from FOLDER`. */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { HUB_FILE, type OpenHub, reopenHub } from './open-hub.ts'
+import { locateStores } from './store-location.ts'
+
+/** Returns undefined if `folder` has no plenum.yaml. @throws {ProblemsError} */
+export function openCheckout(open: OpenHub, folder: string): OpenHub | undefined {
+  const file = resolve(folder, HUB_FILE)
+  return existsSync(file) ? reopenHub({ ...open, hub: { ...open.hub, file } }, 'unchecked') : undefined
+}
+
+/** Whether that checkout may already use this hub's named store. Asking for its values is then consent to share it. */
+export function hasSameStore(open: OpenHub, folder: string): boolean {
+  const other = open.target.kind === 'embedded' ? openCheckout(open, folder) : undefined
+  return other !== undefined && other.hub.store === open.hub.store && locateStores(other).kind === 'named'
+}
