@@ -114,6 +114,28 @@ describe('a terminal', () => {
     expect((await plenum('verify')).stderr).toContain('is not running')
   })
 
+  it('`up` asks for each environment variable without a value, and saves each at once', async () => {
+    const listed = '{ A_KEY: { secret: airflow_env }, KEY_FILE: { secret: airflow_env, as: file } }'
+    declare(`project_trading_day: monday\n    secrets: { airflow_env: { external: true } }\n    env_vars: ${listed}`)
+    writeFileSync(join(hub, 'key'), 'of-file')
+    const first = new Terminal('plenum up --port 0', 200)
+    await first.shows(/Enter the values now/)
+    first.press('Enter')
+    await first.shows(/value of A_KEY/)
+    first.press('typed', 'Enter')
+    await first.shows(/Path of the file for KEY_FILE/)
+    first.press('C-c')
+    await first.shows(/status 1/)
+    const second = new Terminal('plenum up', 200)
+    await second.shows(/Enter the values now/)
+    second.press('Enter')
+    await second.shows(/Path of the file for KEY_FILE/)
+    second.press('key', 'Enter')
+    await second.shows(/status 0/)
+    expect((await plenum('exec', '--', 'sh', '-c', 'echo $A_KEY $(cat $KEY_FILE)')).stdout).toBe('typed of-file\n')
+    await plenum('down')
+  })
+
   it('plain `up` returns, and leaves the server running', async () => {
     await new Terminal('plenum up --port 0', 200).shows(/running in the background[^]*status 0/)
     expect((await plenum('verify')).status).toBe(0)

@@ -173,7 +173,9 @@ function warnOfLackingFields(hub: OpenHub, values: readonly Held[], observer: Ob
     const names = lacking.map(({ name }) => name)
     if (names.length > 0)
       warn(observer, `${entry.id} has no value for ${names.join(', ')}`, setHints(hub, entry, names))
-    return lacking.flatMap((one) => (ownsName(hub.hub, one) && data.reveal()[one.field] !== '' ? one.name : []))
+    return lacking.flatMap((one) =>
+      ownsName(hub.hub, one) && !one.isFile && data.reveal()[one.field] !== '' ? one.name : [],
+    )
   })
 }
 

@@ -6,7 +6,7 @@ export const EXPORT_COMMAND = defineCommand({
   name: 'export',
   summary: 'Export connections and variables as Airflow JSON or dotenv',
   description:
-    'Writes the values that Airflow reads from Vault, in plaintext. The output is JSON for `airflow connections import` or `airflow variables import`, or a dotenv file of AIRFLOW_CONN_* and AIRFLOW_VAR_* lines and the environment variables that Airflow gets. If an entry cannot be exported, reports it and exits with status 1. For service secrets, use `plenum env`.',
+    'Writes the values that Airflow reads from Vault, in plaintext. The output is JSON for `airflow connections import` or `airflow variables import`, or a dotenv file of AIRFLOW_CONN_* and AIRFLOW_VAR_* lines and the environment variables that Airflow gets. If an entry cannot be exported, reports it and exits with status 1. For an environment variable that you did not name, that is only a warning. For service secrets, use `plenum env`.',
   arguments: {
     '<format>': { help: 'the export format', choices: ['connections', 'variables', 'dotenv'] },
     '[id...]': 'export only these entries or environment variables',

@@ -10,10 +10,11 @@ import { table } from '../../../base/text/table.ts'
 import type { UpReport } from '../../../core/reconcile/up-report.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { usesLocalVault } from '../../../core/runtime/with-vault.ts'
+import { isEnvSecret } from '../../../hub/env-secret.ts'
 import { listEnvVars } from '../../../hub/env-var-name.ts'
 import { describeShape } from '../../../hub/external.ts'
 import type { DeclaredEntry, Hub } from '../../../hub/index.ts'
-import { askYesNo } from '../../../terminal/question.ts'
+import { askText, askYesNo } from '../../../terminal/question.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { UpFlags } from './options.ts'
@@ -40,10 +41,18 @@ export async function enterMissing(
   // For `add`, `port` would mean the connection's port.
   const { port: _port, from: _from, ...common } = options
   const entered: string[] = []
-  for (const { kind, id, project } of entries) {
+  for (const { kind, id, project, isFile } of entries) {
     if (kind !== 'env' && entries.length > 1 && !(await askYesNo(`Enter ${kind} ${visible(id)}?`, true, io))) continue
+    const fromFile = isFile ? await askText(`Path of the file for ${id}`, io) : undefined
     try {
-      if ((await add[kind]({ ...common, project, yes: true }, screen, id)) === 0) entered.push(id)
+      if (
+        (await add[kind](
+          { ...common, project, ...(fromFile !== undefined && { fromFile }), yes: true },
+          screen,
+          id,
+        )) === 0
+      )
+        entered.push(id)
     } catch (error) {
       if (!(error instanceof CommandError) || error.code !== 'entry-value') throw error
       screen.failure(describeFailure(error))
@@ -54,19 +63,26 @@ export async function enterMissing(
   return { ...(await interruptible((signal) => prepareAgain(hub, report, { observer: screen, signal }))), entered }
 }
 
-type Missing = Pick<DeclaredEntry, 'id' | 'project' | 'shape'> & { readonly kind: DeclaredEntry['kind'] | 'env' }
+type Missing = Pick<DeclaredEntry, 'id' | 'project' | 'shape'> & {
+  readonly kind: DeclaredEntry['kind'] | 'env'
+  readonly isFile?: boolean
+}
 
-/** Returns the missing entries, and then the environment variables that a pull has added to existing ones. */
+/** Returns the missing entries, and then each environment variable without a value. */
 function withoutValues({ entries }: Hub, { missing, verify }: UpReport): Missing[] {
   const addresses = new Set(missing)
   const lost = verify.lookups.filter(
     ({ kind, external, outcome }) => kind === 'env' && external && outcome.kind === 'lost',
   )
-  const variables = listEnvVars(entries).filter(
-    ({ name, entry, isFile }) => !isFile && lost.some(({ id, project }) => id === name && project === entry.project),
-  )
+  const absent = entries.filter(({ kind, id }) => addresses.has(`${kind}:${id}`))
+  const variables = [
+    ...listEnvVars(absent.filter(isEnvSecret)),
+    ...listEnvVars(entries).filter(({ name, entry }) =>
+      lost.some(({ id, project }) => id === name && project === entry.project),
+    ),
+  ]
   return [
-    ...entries.filter(({ kind, id }) => addresses.has(`${kind}:${id}`)),
-    ...variables.map(({ name: id, entry: { project } }) => ({ kind: 'env', id, project }) as const),
+    ...absent.filter((one) => !isEnvSecret(one)),
+    ...variables.map(({ name: id, isFile, entry: { project } }) => ({ kind: 'env', id, project, isFile }) as const),
   ]
 }

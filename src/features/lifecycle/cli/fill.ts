@@ -1,5 +1,6 @@
 /** Fills a clone's local Vault: in `plenum up`, or when `run`, `exec` or `ui` is used first. */
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
+import { openCheckout } from '../../../core/runtime/other-checkout.ts'
 import { usesEmbedded, usesService } from '../../../core/runtime/with-vault.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { filledLines } from './clone-output.ts'
@@ -20,6 +21,10 @@ export async function fill(
   if (!isService && from === undefined && !(mayLack && usesEmbedded(hub))) return undefined
   const clone = await fillClone(hub, { from, port: isService ? port : 0, dryRun, observer, signal })
   if (dryRun !== true && clone.filled.length > 0) observer.say(`${filledLines(clone).join('\n')}\n`)
+  if (from !== undefined && clone.filled.length > 0 && hub.hub.store === undefined && openCheckout(hub, from))
+    observer.say(
+      `  These are copies: what you set here does not reach ${from}. Set it there too before you remove this folder.\n`,
+    )
   return clone
 }
 
