@@ -101,14 +101,13 @@ export async function removeEnvVar(
   const { name, field, entry: declared } = variable
   const { entry, content } = await readHolder(session, variable)
   const edits = new FileEdits(session)
-  const before = edits.text(envVarPath(session.hub, declared.project, name).file)
+  const place = envVarPath(session.hub, declared.project, name)
+  const before = edits.text(place.file)
   unlistEnvVar(edits, variable)
   const isUsed =
     declared.envVars?.some((one) => one.field === field && one.name !== name) === true ||
     copiersOf(session.hub, entry).some(({ from }) => from === field)
-  const branch = (await isPrivateStore(session))
-    ? otherBranchWith(session, envVarPath(session.hub, declared.project, name))
-    : undefined
+  const branch = (await isPrivateStore(session)) ? otherBranchWith(session, place) : undefined
   const keepsValue = isUsed || !isEnvSecret(declared) || branch !== undefined
   const changes = replacing(keepsValue ? [] : [field], new Map())
   const notes = [

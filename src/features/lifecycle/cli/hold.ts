@@ -61,16 +61,13 @@ async function hubToHold(options: HubOptions): Promise<OpenHub | undefined> {
 export function reportStartupApply(report: UpReport, screen: Screen): void {
   if (report.apply.done.length > 0) screen.say(`plenum: ${applySummary(report.apply)}`)
   const { missing, verify } = report
+  const absent = new Set<string>(missing)
   // The command itself names each variable that it cannot set.
-  const lookups = verify.lookups.filter(
-    ({ kind, id }) => kind !== 'env' && !missing.some((one) => one === `${kind}:${id}`),
-  )
+  const lookups = verify.lookups.filter(({ kind, id }) => kind !== 'env' && !absent.has(`${kind}:${id}`))
   const isolation = verify.isolation.filter(
     ({ problem }) => missing.length === 0 || !problem?.text.startsWith('404 on'),
   )
-  const leftAlone = report.leftAlone.filter(
-    ({ address }) => missing.length < 2 || !missing.some((one) => one === address),
-  )
+  const leftAlone = report.leftAlone.filter(({ address }) => missing.length < 2 || !absent.has(address))
   for (const line of upProblems(
     { ...report, leftAlone, verify: { ...verify, lookups, isolation } },
     screen.stderrPaint,

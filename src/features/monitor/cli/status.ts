@@ -15,8 +15,9 @@ export async function status(options: Flags<typeof STATUS_OPTIONS>, screen: Scre
   const open = openHub(options, screen, 'unchecked')
   if (!open.env.get('VAULT_ADDR')) requireLocalAllowed(open)
   const { sections, checks, brief: found } = await interruptible((signal) => readStatus(open, { signal }))
-  const brief = { ...found, warnings: [...found.warnings, ...composeWarnings(open)] }
-  if (options.verbose) warnOfUnwiredServices(open, screen)
+  const unwired = composeWarnings(open)
+  const brief = { ...found, warnings: [...found.warnings, ...unwired] }
+  if (options.verbose) for (const { message, hint } of unwired) screen.warn(message, hint ?? undefined)
   const { hub, environment } = open
   const isEmpty = hub.entries.length + brief.problems.length + brief.warnings.length === 0
   const verdict = isEmpty ? 'no secrets are declared yet' : verdictOf(brief)
