@@ -11,7 +11,8 @@ import { isRunning } from '../support/is-running.helper.ts'
 import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-terminal-'))
-const hub = join(work, 'hub')
+const sharedHub = join(work, 'hub')
+let hub = sharedHub
 const env = { PATH: process.env['PATH'] ?? '', HOME: join(work, 'home'), XDG_CONFIG_HOME: join(work, 'home/config') }
 const socket = join(work, 'tmux')
 
@@ -114,7 +115,13 @@ describe('a terminal', () => {
     expect((await plenum('verify')).stderr).toContain('is not running')
   })
 
-  it('`up` asks for each environment variable without a value, and saves each at once', async () => {
+  it('`up` asks for each environment variable without a value, and saves each at once', async ({ onTestFinished }) => {
+    // `up` would keep this secret and its policy rule, which the other tests would then find in their plans.
+    hub = mkdtempSync(join(work, 'variables-'))
+    onTestFinished(async () => {
+      await plenum('down')
+      hub = sharedHub
+    })
     const listed = '{ A_KEY: { secret: airflow_env }, KEY_FILE: { secret: airflow_env, as: file } }'
     declare(`project_trading_day: monday\n    secrets: { airflow_env: { external: true } }\n    env_vars: ${listed}`)
     writeFileSync(join(hub, 'key'), 'of-file')
@@ -133,7 +140,6 @@ describe('a terminal', () => {
     second.press('key', 'Enter')
     await second.shows(/status 0/)
     expect((await plenum('exec', '--', 'sh', '-c', 'echo $A_KEY $(cat $KEY_FILE)')).stdout).toBe('typed of-file\n')
-    await plenum('down')
   })
 
   it('plain `up` returns, and leaves the server running', async () => {
