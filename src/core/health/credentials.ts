@@ -92,10 +92,9 @@ export async function checkFiles({ session, roles, containers }: CheckContext): 
   )
   // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
   const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
-  const isOfOtherBranch = ({ message }: Finding): boolean => /env_vars|PYTHONPATH/.test(message)
-  const waits = findingsOf(results).some(isOfOtherBranch) && (await waitsForRun(session))
+  const waits = isUnused || (results.some(({ state }) => state !== 'ok') && (await waitsForRun(session)))
   const findings = findingsOf(results).map((one) =>
-    (isUnused || (waits && isOfOtherBranch(one))) && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
+    waits && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
       ? { ...one, state: 'note' as const, isRoutine: true }
       : one,
   )

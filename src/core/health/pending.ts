@@ -28,7 +28,7 @@ export async function pendingFindings(
 export async function waitsForRun(session: Session): Promise<boolean> {
   const { endpoint, target, environment } = session
   const isOnHost = !target.containers && locationOf(session)?.compose === undefined
-  // With a running server, `exec` applies only after the declarations have changed.
+  // With a running server, `exec` applies only after a change of branch or checkout.
   const willApply = endpoint.connection.local !== undefined || (canListProcesses() && hasOtherDeclarations(session))
   return (
     endpoint.kind === 'embedded' && isOnHost && willApply && isDevelopment(environment) && !(await mustServe(session))

@@ -1,4 +1,4 @@
-/** Remembers which declarations a private store got last, so that `exec` notices another branch without a login. */
+/** Remembers what a private store got last, so that `exec` notices another branch or worktree without a login. */
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,10 +10,10 @@ import { catalogOf } from '../../hub/catalog.ts'
 const folderOf = ({ run, target }: OpenHub): string => (target.kind === 'embedded' ? run.home : run.path)
 const fileOf = (open: OpenHub): string => join(folderOf(open), `applied.${open.environment}`)
 
-/** A catalog has references, but never their values. */
+/** A catalog has references, but never their values. Each checkout has its own credential files. */
 function digestOf({ hub }: OpenHub): string {
   const catalogs = JSON.stringify(hub.projects.map((project) => catalogOf(hub, project)))
-  return createHash('sha256').update(catalogs).digest('hex')
+  return createHash('sha256').update(hub.file).update(catalogs).digest('hex')
 }
 
 export function rememberApplied(open: OpenHub, isPrivate: boolean): void {

@@ -15,6 +15,7 @@ import {
 } from '../../core/entries/entry.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
 import { kvState } from '../../vault/kv2-mount.ts'
+import { isEnvSecret } from '../../hub/env-secret.ts'
 import { COMMAND_SOURCE, SOURCE } from '../../hub/marks.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { type RevertedField, revertsText, samplesText } from '../../core/plan/index.ts'
@@ -24,7 +25,7 @@ import { dueVersions, type Version } from './versions-to-copy.ts'
 import { promotedMarks } from './marks.ts'
 import { type PromotionRecord, recordAfterRenames, recordIn, recordMark } from './record.ts'
 import { isFromVault, type ReusedField, reusedFields, targetValues, withTargetValues } from './target-values.ts'
-import { shape, type Shaped } from './shape.ts'
+import { shape, type Shaped, withListedVariables } from './shape.ts'
 import { addressOfEntry, newestData, pathIn, type Side } from './side.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 
@@ -307,6 +308,8 @@ async function shapeFor(
   present: SecretData | undefined,
   { from, to, planned }: PromotionContext,
 ): Promise<Shaped> {
+  if (declared !== undefined && isEnvSecret(declared))
+    return { versions: withListedVariables(versions, declared, present), own: [] }
   if (declared?.external !== false) return { versions, own: [] }
   const coming = (other: string) => planned.get(other)?.due.at(-1)?.data
   return shape(versions, {

@@ -10,6 +10,7 @@ import { accessOf } from '../../hub/index.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
+import { envVarName, findEnvVars } from '../../hub/env-var-name.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
 import { VaultError } from '../../vault/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
@@ -171,6 +172,11 @@ async function selectEntries(
   const known = [...inSource, ...onlyThere].filter(isOfProject)
   const unknown = names.find((name) => !known.some((entry) => fits(name, entry)))
   if (unknown === undefined) return known.filter(isWanted)
+  const [variable] = findEnvVars(to.hub.entries, unknown.id)
+  if (variable !== undefined)
+    throw new CommandError('entry-unknown', `${variable.name} is an environment variable, not an entry`, {
+      hint: `run \`plenum set ${envVarName(to.hub.entries, variable)} -e ${to.environment}\`, or promote all of ${visible(variable.entry.id)}`,
+    })
   const nearest = nearestWord(
     unknown.id,
     known.map(({ id }) => id),

@@ -87,6 +87,20 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   return { versions: [...older, { version: newest?.version ?? 0, data }], own: [...own].sort() }
 }
 
+/** A variable that plenum.yaml does not list is another branch's. It is neither copied nor removed from the target. */
+export function withListedVariables(
+  versions: readonly Version[],
+  { kind, envVars = [] }: DeclaredEntry,
+  present: SecretData | undefined,
+): Version[] {
+  const listed = new Set(envVars.map(({ field }) => field))
+  const others = [...(present ? flattenData(kind, present) : [])].filter(([field]) => !listed.has(field))
+  return versions.map(({ version, data }) => {
+    const copied = [...flattenData(kind, data)].filter(([field]) => listed.has(field))
+    return { version, data: assembleData(kind, new Map([...copied, ...others])) }
+  })
+}
+
 /** Builds the entry's data from its declaration. `kept` supplies the values of `generate` and `prompt` fields. */
 function declaredData(kept: Values, { to, declared, coming }: Shaping): Promise<SecretData> {
   const places = entryFoldersOf(to.hub)

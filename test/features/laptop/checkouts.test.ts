@@ -1,6 +1,6 @@
 /** An adopted project without containers, over its branches and worktrees. */
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
@@ -84,6 +84,37 @@ it('shares a named store only with the checkout that may use it', async () => {
   )
   expect(await ok(`up --from ${place.hub} --port 0`, '', tree)).not.toContain('kept the values')
   expect(await ok('exec -- printenv TILL_KEY', '', tree)).toBe('planted-till\n')
+})
+
+it('follows a shared server that a worktree moved to another port', async () => {
+  const { place, git, ok } = await project('store: quay\n')
+  const tree = `${place.hub}-tree`
+  await ok('run -- true')
+  git(`worktree add -q ${tree}`)
+  await ok(`up --from ${place.hub} --port 0`, '', tree)
+  expect(await ok('status')).toContain('no problems')
+  for (const hub of [place.hub, tree]) expect(await ok('exec -- printenv TILL_KEY', '', hub)).toBe('planted-till\n')
+})
+
+it("neither promotes another branch's variable, nor removes it from the target", async () => {
+  const { place, git, ok } = await project()
+  const file = join(place.hub, 'plenum.yaml')
+  writeFileSync(file, readFileSync(file, 'utf8').replace('projects:', '  stage: { vault: embedded }\nprojects:'))
+  for (const line of ['commit -qam stage', 'switch -qc mail']) git(line)
+  await ok('set MAIL_KEY --yes', 'planted-mail')
+  for (const line of ['commit -qam mail', 'switch -q main']) git(line)
+  const promote = 'promote --from dev --to stage --yes'
+  await ok(promote)
+  git('switch -q mail')
+  expect(await ok('list --problems -e stage')).toMatch(/MAIL_KEY .*no value/)
+  await ok(promote)
+  await ok('set MAIL_KEY --yes', 'planted-later')
+  git('switch -q main')
+  await ok('set TILL_KEY --yes', 'planted-next')
+  await ok(promote)
+  git('switch -q mail')
+  expect(await ok('export dotenv -e stage')).toContain("TILL_KEY='planted-next'\nMAIL_KEY='planted-mail'")
+  expect((await plenum(place, [...promote.split(' '), 'MAIL_KEY'])).stderr).toContain('`plenum set MAIL_KEY -e stage`')
 })
 
 it('says that an edit of .env has no effect', async () => {

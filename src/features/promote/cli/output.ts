@@ -50,9 +50,11 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   if (reason !== null && returns.length > 0) return { text: visible(reason), note: '', hint: revertsHint(returns) }
   if (reason !== null) {
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
+    const single =
+      step.kind === 'secret' && fields.length > 1 ? `to change only one, use \`plenum set -e ${to}\`; otherwise ` : ''
     const hint =
       action === 'conflict'
-        ? `pass --overwrite to replace the target's value${scope}; to keep that value, declare an override in plenum.yaml`
+        ? `${single}pass --overwrite to replace the target's value${scope}; to keep that value, declare an override in plenum.yaml`
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
