@@ -143,7 +143,7 @@ const TABLE = parseTable({
   'features/sync': 'features/import',
   'features/sync/model': 'airflow airflow/db core/store hub sources/read sources/read/airflow-db vault node:crypto',
   'features/test/model': 'airflow airflow/db airflow/detect core/probe core/verify core/workloads hub',
-  'features/ui': 'features/entries features/monitor features/publish features/test',
+  'features/ui': 'features/adopt features/entries features/monitor features/publish features/test',
   'features/ui/cli': 'features/lifecycle/cli',
   'features/uses': 'features/doctor',
   // The web UI build fails if any code that it imports from these parts needs Node.

@@ -117,6 +117,9 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     await user.run('git -c user.name=test -c user.email=test@example.com commit -qam cache; git switch -qc tidy')
     expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
     expect(await plenum('status')).toMatch(/1 warning[^]*remove that env_file/)
+    expect((await json('status')).checks).toContainEqual(
+      expect.objectContaining({ code: 'service-env', state: 'warning' }),
+    )
     expect((await user.run('docker compose config cache')).stdout).not.toContain('planted')
   })
 
@@ -127,5 +130,10 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     const [, restart] = /started before TILL_KEY changed\n.*`(.*)`/.exec(await plenum('status'))
     await user.run(restart)
     expect(await plenum('status')).not.toContain('started before')
+  })
+
+  it('notices a change whose record shortens the name', async () => {
+    await plenum(`set ${'LONG_'.repeat(20)}KEY --yes`, 'planted-long')
+    expect(await plenum('status')).toContain('started before')
   })
 })

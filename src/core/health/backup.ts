@@ -2,6 +2,8 @@
 import { journalOn } from '../../hub/heartbeat-format.ts'
 import { type Dated, isInFuture } from '../backups/order.ts'
 import { readClusterFolder } from '../cluster/folder.ts'
+import { isPrivateStore } from '../reconcile/private-store.ts'
+import { isOnDemand } from '../runtime/on-demand.ts'
 import { type Deployment, deploymentOf } from '../schedule/deployment-place.ts'
 import type { CheckContext } from './context.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
@@ -35,14 +37,21 @@ export async function checkBackup({ session, backup, isStopped }: CheckContext):
   const isTestOff = pod !== undefined && planned?.test_every === 0
   const isTestOld = testAge.value > LIMITS.restoreTestAge
   const gap = isService || isStopped ? undefined : 'backups (none recorded)'
+  // A Vault that keeps running may have scheduled backups, even under a development name.
+  const isIdle = isStopped === true || (session.endpoint.kind === 'embedded' && isOnDemand(session))
+  const isOccasional = last !== undefined && isIdle && (await isPrivateStore(session))
+  const outdated = (what: string, one: Sample, hint: string): Finding => {
+    const text = `no recent ${what}: ${notesOf(one).join()}`
+    return isOccasional && Number.isFinite(one.value)
+      ? routine(text, hint, { gap: `${what}s (the last was ${spanText(one.value)} ago)` })
+      : problem(text, hint)
+  }
   const findings: Finding[] = []
   if (failure !== undefined) findings.push(problem(`the restore test failed: ${failure}`, fix))
   if (last === undefined) findings.push(isRequired ? problem(`no backup: ${NONE}`, fix) : routine(NONE, fix, { gap }))
-  else if (age.value > LIMITS.backupAge) findings.push(problem(`no recent backup: ${notesOf(age).join()}`, fix))
+  else if (age.value > LIMITS.backupAge) findings.push(outdated('backup', age, fix))
   if (!isTestOff && (isUntested ? isRequired && last !== undefined : isTestOld))
-    findings.push(
-      problem(`no recent restore test: ${notesOf(testAge).join()}`, pod ? keysHint(pod) : planned ? DRILL : BACK_UP),
-    )
+    findings.push(outdated('restore test', testAge, pod ? keysHint(pod) : planned ? DRILL : BACK_UP))
   return {
     summary: findings.length > 0 ? undefined : `${spanText(age.value)} ago${isTestOld ? ', restore not tested' : ''}`,
     findings,

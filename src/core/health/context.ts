@@ -8,6 +8,7 @@ import type { Survey } from '../entries/inventory.ts'
 import { type Rotation, rotationsIn } from '../rotation/list.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { type EntryScope, type EntryStates, readEntryStates } from './entry-states.ts'
+import type { Finding } from './outcome.ts'
 import { findCheckoutContainers } from '../workloads/checkout-containers.ts'
 import { type EnvContent, type ListedEnv, readContainerEnv } from '../env-files/container-env.ts'
 
@@ -30,6 +31,7 @@ export interface CheckOptions extends EntryScope {
   /** The local Vault is stopped, and the session is with a temporary one. */
   readonly isStopped?: boolean | undefined
   readonly findDagIds?: ((hub: OpenHub) => Promise<readonly DagId[]>) | undefined
+  readonly findUnwiredServices?: ((hub: OpenHub) => Finding[]) | undefined
   /** The addresses that have answered a monitor. If set, losing Airflow's address is a problem. */
   readonly watched?: Set<string> | undefined
 }

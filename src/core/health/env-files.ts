@@ -15,7 +15,7 @@ export async function checkEnvFiles(context: CheckContext): Promise<Outcome> {
   const { session, project: only, comparesValues, readsValues } = context
   const isServed = session.served?.environment === session.environment
   const isWanted = ({ project }: { readonly project: string }): boolean => (only ?? project) === project
-  const findings: Finding[] = []
+  const findings = context.findUnwiredServices?.(session) ?? []
   const compare = async (what: string, work: () => Promise<Finding[]>): Promise<void> => {
     const found = (comparesValues ?? readsValues) ? await work().catch(ifDenied) : undefined
     findings.push(

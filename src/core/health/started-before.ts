@@ -6,6 +6,7 @@ import { isForAirflow } from '../../hub/env-vars.ts'
 import type { InspectedContainer } from '../docker/inspect.ts'
 import type { Entry } from '../entries/entry.ts'
 import { traceOfWrite } from '../entries/writers.ts'
+import { mayHaveChanged } from '../replaced/recoverable.ts'
 import { componentOf } from '../workloads/containers.ts'
 import type { CheckContext } from './context.ts'
 import { type Finding, note } from './outcome.ts'
@@ -36,8 +37,8 @@ function changesOf({ declared, stored }: Entry): { readonly name: string; readon
   const listed = declared?.envVars?.filter(isForAirflow) ?? []
   if (stored === undefined || listed.length === 0) return []
   return stored.versions.flatMap((one) => {
-    const { fields = [], via } = traceOfWrite(stored, one).record ?? {}
-    if (one.version === 1 && via === 'up') return []
-    return listed.flatMap(({ name, field }) => (fields.includes(field) ? { name, at: one.createdAt } : []))
+    const { record } = traceOfWrite(stored, one)
+    if (one.version === 1 && record?.via === 'up') return []
+    return listed.flatMap(({ name, field }) => (mayHaveChanged(record, field) ? { name, at: one.createdAt } : []))
   })
 }

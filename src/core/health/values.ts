@@ -9,7 +9,7 @@ import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
 import { nameOf } from '../entries/find.ts'
 import { RevokedValues } from '../replaced/index.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
-import { ignoredInDotenv } from '../runtime/ignored-dotenv.ts'
+import { type DotenvCheck, dotenvCheckOf } from '../runtime/ignored-dotenv.ts'
 import { valueFindings } from '../verify/values.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
@@ -22,7 +22,7 @@ export function unsetVariable(hub: Hub, { kind, id, project }: DeclaredEntry, na
   return problem(`${name} has no value`, unsetHint(hub, { project, name }), { subject: `${kind}:${id}`, project })
 }
 
-async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Finding[]> {
+async function checkEnvVars(context: CheckContext, entry: Entry, checkDotenv: DotenvCheck): Promise<Finding[]> {
   const { session, values, comparesValues, isTeammate } = context
   const { declared, path } = entry
   // A field that plenum.yaml declares is the plan's concern.
@@ -40,7 +40,7 @@ async function checkEnvVars(context: CheckContext, entry: Entry): Promise<Findin
   return listed.flatMap(({ name, field }) => {
     const value = textAtKeys(data, splitFieldPath(field))
     if (value === undefined) return unsetVariable(session.hub, declared, name)
-    const ignored = ignoredInDotenv(session, { name, path }, value)
+    const ignored = checkDotenv({ name, path }, value)
     return ignored === undefined ? [] : note(ignored.text, ignored.hint, about(entry))
   })
 }
@@ -60,7 +60,9 @@ export async function checkValues(context: CheckContext): Promise<Outcome> {
       .filter(({ severity }) => severity === 'error')
       .map(({ text, hint }) => problem(`${titleOf(entry)}: ${text}`, hint, about(entry)))
   })
-  findings.push(...(await mapBounded(live, session.client.pace, (entry) => checkEnvVars(context, entry))).flat())
+  const checkDotenv = dotenvCheckOf(session)
+  const ofVariables = await mapBounded(live, session.client.pace, (entry) => checkEnvVars(context, entry, checkDotenv))
+  findings.push(...ofVariables.flat())
   // `plenum apply` writes only what Airflow can parse.
   const { length: unread } = live.filter(
     ({ kind, path, declared, stored }) =>

@@ -1,25 +1,33 @@
 /** Notices a value that a developer has edited in `.env`, although programs now get that variable from Vault. */
 import { join } from 'node:path'
+import { groupBy } from '../../base/collections/groups.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { findEnvVars } from '../../hub/env-var-name.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
-import { readEnvLayers } from '../../hub/index.ts'
+import { type EnvLayers, readEnvLayers } from '../../hub/env-layers.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 
-export function ignoredInDotenv(
-  open: OpenHub,
-  { name, path }: { readonly name: string; readonly path: string },
+export type DotenvCheck = (
+  variable: { readonly name: string; readonly path: string },
   served: Sensitive<string>,
-): { readonly text: string; readonly hint: string } | undefined {
-  const { hub, environment, files } = open
-  const variable = findEnvVars(hub.entries, name).find(({ entry }) => entry.path === path)
-  if (!isDevelopment(environment) || !variable?.entry.external || variable.isFile) return undefined
+) => { readonly text: string; readonly hint: string } | undefined
+
+/** The check reads the file at most once. */
+export function dotenvCheckOf({ hub, environment, files }: OpenHub): DotenvCheck {
   const file = join(hub.folder, '.env')
-  const line = readEnvLayers([file], { get: () => undefined }, files).get(name)
-  if (line?.kind !== 'value' || ['', served.reveal()].includes(line.value.reveal())) return undefined
-  return {
-    text: `${name} in ${shown(file)} differs from the value that programs get from Vault`,
-    hint: `${setHint(hub, variable)} if the file is right, then delete the line`,
+  const listed = isDevelopment(environment) ? listEnvVars(hub.entries.filter(({ external }) => external)) : []
+  const byName = groupBy(listed, ({ name }) => name)
+  let lines: EnvLayers | undefined
+  return ({ name, path }, served) => {
+    const variable = byName.get(name)?.find(({ entry }) => entry.path === path)
+    if (variable === undefined || variable.isFile) return undefined
+    lines ??= readEnvLayers([file], { get: () => undefined }, files)
+    const line = lines.get(name)
+    if (line?.kind !== 'value' || ['', served.reveal()].includes(line.value.reveal())) return undefined
+    return {
+      text: `${name} in ${shown(file)} differs from the value that programs get from Vault`,
+      hint: `${setHint(hub, variable)} if the file is right, then delete the line`,
+    }
   }
 }

@@ -3,8 +3,9 @@ import { mayHaveField, type Values } from '../../core/entries/content.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { type EntrySummary, sourceOf } from '../../core/entries/summary.ts'
 import { authorshipOf, firstWrite, writerOf } from '../../core/entries/writers.ts'
+import { mayHaveChanged } from '../../core/replaced/recoverable.ts'
 import { isEnvSecret } from '../../hub/env-secret.ts'
-import { type Hub, splitFieldPath } from '../../hub/index.ts'
+import type { Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 
 /** `fields` is undefined if the names of the entry's fields are unknown. */
@@ -33,10 +34,7 @@ export function withEnvVarSummaries(
 /** Returns the versions that may have changed the field, oldest first. The oldest one stands for those that Vault dropped. */
 export function versionsOfField(stored: SecretVersions | undefined, field: string): SecretVersion[] {
   if (stored === undefined) return []
-  const path = `${splitFieldPath(field).join('.')}.`
-  return stored.versions.filter((one, index) => {
-    const { fields, moreFields } = firstWrite(stored, one).trace.record ?? {}
-    const isUnknown = fields === undefined || moreFields !== undefined || (index === 0 && one.version > 1)
-    return isUnknown || fields.some((name) => path.startsWith(`${name}.`))
-  })
+  return stored.versions.filter(
+    (one, index) => (index === 0 && one.version > 1) || mayHaveChanged(firstWrite(stored, one).trace.record, field),
+  )
 }

@@ -10,7 +10,7 @@ import { deliveredMark, envVarsFiles } from '../../core/credentials/env-vars-fil
 import { listedVariables } from '../../core/env-files/declared.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
-import { ignoredInDotenv } from '../../core/runtime/ignored-dotenv.ts'
+import { dotenvCheckOf } from '../../core/runtime/ignored-dotenv.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { readAsRole } from '../../core/verify/lookup.ts'
@@ -35,10 +35,11 @@ export async function withEnvVars(
       return new Map(await mapBounded(paths, client.pace, async (path) => [path, await read(path)] as const))
     },
   )
+  const checkDotenv = dotenvCheckOf(hub)
   const fields = listed.flatMap(({ name, path, keys, isFile }) => {
     const read = entries.get(path)
     const value = typeof read === 'object' && read.kind === 'found' ? textAtKeys(read.data, keys) : undefined
-    const ignored = value && ignoredInDotenv(hub, { name, path }, value)
+    const ignored = value && checkDotenv({ name, path }, value)
     if (ignored !== undefined) warn(observer, ignored.text, ignored.hint)
     if (value !== undefined)
       return { secret: path, field: keys.join('.'), value, isBinary: false, listed: { name, isFile } }

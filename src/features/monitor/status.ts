@@ -4,6 +4,7 @@ import type { Session } from '../../core/entries/find.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
 import { applies, type CheckName, measure, type Outcomes, resultsOf } from '../../core/health/checks.ts'
+import type { CheckOptions } from '../../core/health/context.ts'
 import { entriesWithoutStore, undefinedIds } from '../../core/health/entries.ts'
 import { secondsUntil } from '../../core/health/metrics.ts'
 import { spanText } from '../../base/text/span.ts'
@@ -35,7 +36,7 @@ const AFTER_FAILURE = {
 
 const IN_SESSION = SECTIONS.slice(SECTIONS.indexOf('entries')).flatMap((name) => CHECKS_OF[name])
 
-interface StatusOptions extends Pick<OperationOptions, 'signal'> {
+interface StatusOptions extends Pick<OperationOptions, 'signal'>, Pick<CheckOptions, 'findUnwiredServices'> {
   /** Checks drift without reading entry values, so that no secret reads appear in the audit log. Default false. */
   readonly skipsValues?: boolean | undefined
 }
@@ -47,7 +48,8 @@ interface StatusReport {
   readonly brief: Brief
 }
 
-export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: StatusOptions): Promise<StatusReport> {
+export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<StatusReport> {
+  const { signal, skipsValues = false, findUnwiredServices } = options
   const done = new Map<CheckName, Outcome>()
   let step: keyof typeof AFTER_FAILURE = 'server'
   try {
@@ -104,6 +106,7 @@ export async function readStatus(hub: OpenHub, { signal, skipsValues = false }: 
           isTeammate,
           comparesValues: !skipsValues,
           findDagIds,
+          findUnwiredServices,
           forgetsEnded: true,
         }
         for (const [name, outcome] of await measure(session, selection)) done.set(name, outcome)

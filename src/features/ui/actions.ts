@@ -7,6 +7,7 @@ import { silent } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type LocalActions, MAX_DECLARATIONS } from '../../hub/ui-format.ts'
 import { followUi } from '../entries/index.ts'
+import { findUnwiredServices } from '../adopt/index.ts'
 import { readStatus } from '../monitor/index.ts'
 import { testConnections } from '../test/index.ts'
 import { declaredProjects } from './declared.ts'
@@ -58,7 +59,10 @@ const TABLE: { readonly [Name in keyof LocalActions]: Action<LocalActions[Name][
     z.strictObject({ readsValues: z.boolean() }),
     ({ readsValues }) =>
       async (hub, signal) =>
-        withEnvironment((await readStatus(hub, { signal, skipsValues: !readsValues })).sections, hub.environment),
+        withEnvironment(
+          (await readStatus(hub, { signal, skipsValues: !readsValues, findUnwiredServices })).sections,
+          hub.environment,
+        ),
   ),
   declared: action(z.strictObject({}), () => declaredProjects),
   declarations: action(

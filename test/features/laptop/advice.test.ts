@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
@@ -206,6 +207,15 @@ it('has no problems after `set`, after `run`, after `git clean`, or a month late
   remove(place.run)
   await expectHealthy()
   expect(await run('status --verbose')).toContain('no credential files')
+})
+
+it('accepts an old backup, but not a lost one', async () => {
+  await run(`backup --to backups --recipient ${await identityToRecipient(await generateIdentity())}`)
+  write('later.cjs', 'const { now } = Date; Date.now = () => now() + 5 * 86_400_000')
+  const env = { NODE_OPTIONS: `--require ${at('later.cjs')}` }
+  expect(await run('status', { env })).toMatch(/no problems\n.*backups \(the last was 5 days ago\)/)
+  remove(at('backups'))
+  expect(await run('status', { exit: 1 })).toContain('no recent backup')
 })
 
 it("names a DAG's missing variable in a new hub, and verifies that hub before its first start", async () => {

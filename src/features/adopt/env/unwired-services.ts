@@ -1,6 +1,7 @@
 /** Compares the services under `to` in plenum.yaml with the env files that the compose files name. */
 import { basename } from 'node:path'
 import { describeFailure } from '../../../base/findings/failure.ts'
+import { type Finding, note } from '../../../core/health/outcome.ts'
 import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -10,31 +11,44 @@ import { projectOf } from '../upgrade/old-store.ts'
 import type { Project } from '../project.ts'
 import { wireListedServices } from './wire-containers.ts'
 
-/** Only warns, because the user may start Compose with more files than Plenum knows. */
 export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
+  for (const { message, hint } of findUnwiredServices(open)) warn(observer, message, hint ?? undefined)
+}
+
+/** These are only warnings, because the user may start Compose with more files than Plenum knows. */
+export function findUnwiredServices(open: OpenHub): Finding[] {
   const envs = containerEnvsOf(open.hub)
-  if (open.served?.environment !== open.environment || envs.length + serviceEnvFiles(open).length === 0) return
-  const named = envFilesByService(open, observer)
-  for (const { service, project, file } of named.size === 0 ? [] : envs)
-    if (!named.has(service))
-      warn(
-        observer,
-        `project ${project} gives variables to ${service}, but the compose files have no such service`,
-        'correct `to` in plenum.yaml',
-      )
-    else if (named.get(service)?.includes(file) !== true)
-      warn(
-        observer,
-        `service ${service} does not read the env file of project ${project}`,
-        `run \`${commandLineFor('adopt --allow-dirty', open)}\``,
-      )
-  for (const [service, files] of named)
-    for (const file of files.filter((one) => one.includes('@') && !envs.some((env) => env.file === one)))
-      warn(
-        observer,
+  if (open.served?.environment !== open.environment || envs.length + serviceEnvFiles(open).length === 0) return []
+  let named: Map<string, string[]>
+  try {
+    named = envFilesByService(open)
+  } catch (error) {
+    const why = describeFailure(error).problems[0]?.message
+    return [note(`the compose files were not checked: ${why}`, 'run `docker compose config --quiet`')]
+  }
+  const unread = (named.size === 0 ? [] : envs).filter(({ service, file }) => !named.get(service)?.includes(file))
+  const unlisted = [...named].flatMap(([service, files]) =>
+    files.flatMap((file) => (file.includes('@') && !envs.some((env) => env.file === file) ? { service, file } : [])),
+  )
+  return [
+    ...unread.map(({ service, project }) =>
+      named.has(service)
+        ? note(
+            `service ${service} does not read the env file of project ${project}`,
+            `run \`${commandLineFor('adopt --allow-dirty', open)}\``,
+          )
+        : note(
+            `project ${project} gives variables to ${service}, but the compose files have no such service`,
+            'correct `to` in plenum.yaml',
+          ),
+    ),
+    ...unlisted.map(({ service, file }) =>
+      note(
         `service ${service} reads ${file}, for which plenum.yaml lists no variable`,
         'remove that env_file, or Compose fails in every new clone',
-      )
+      ),
+    ),
+  ]
 }
 
 /** Adds the missing `env_file` lines, and returns the files that changed. */
@@ -46,17 +60,9 @@ export async function wireServices(open: OpenHub): Promise<string[]> {
   return changed
 }
 
-function envFilesByService(open: OpenHub, observer: Observer): Map<string, string[]> {
-  try {
-    return new Map(
-      projectOf(open)
-        .containers()
-        .map(({ name, plenumFiles }) => [name, plenumFiles.map((one) => basename(one))]),
-    )
-  } catch (error) {
-    warn(observer, `the compose files were not checked: ${describeFailure(error).problems[0]?.message}`)
-    return new Map()
-  }
+function envFilesByService(open: OpenHub): Map<string, string[]> {
+  const containers = projectOf(open).containers()
+  return new Map(containers.map(({ name, plenumFiles }) => [name, plenumFiles.map((one) => basename(one))]))
 }
 
 /** An undo cannot restore a line that the user removed. `restored` has the files as they will be. */

@@ -1,12 +1,11 @@
 /** `plenum status`: prints the status report, and exits with status 1 if there are problems. */
-import { type OpenHub, openHub } from '../../../core/runtime/open-hub.ts'
+import { openHub } from '../../../core/runtime/open-hub.ts'
 import { passes } from '../../../hub/check-result.ts'
 import type { Flags } from '../../../terminal/globals.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import type { STATUS_OPTIONS } from './options.ts'
-import { warnOfUnwiredServices } from '../../adopt/index.ts'
-import { type Finding, note } from '../../../core/health/outcome.ts'
+import { findUnwiredServices } from '../../adopt/index.ts'
 import { readStatus } from '../status.ts'
 import { briefLines, statusLines, verdictOf } from './status-lines.ts'
 import { requireLocalAllowed } from '../../../core/runtime/local-vault.ts'
@@ -14,10 +13,7 @@ import { requireLocalAllowed } from '../../../core/runtime/local-vault.ts'
 export async function status(options: Flags<typeof STATUS_OPTIONS>, screen: Screen): Promise<number> {
   const open = openHub(options, screen, 'unchecked')
   if (!open.env.get('VAULT_ADDR')) requireLocalAllowed(open)
-  const { sections, checks, brief: found } = await interruptible((signal) => readStatus(open, { signal }))
-  const unwired = composeWarnings(open)
-  const brief = { ...found, warnings: [...found.warnings, ...unwired] }
-  if (options.verbose) for (const { message, hint } of unwired) screen.warn(message, hint ?? undefined)
+  const { sections, checks, brief } = await interruptible((signal) => readStatus(open, { signal, findUnwiredServices }))
   const { hub, environment } = open
   const isEmpty = hub.entries.length + brief.problems.length + brief.warnings.length === 0
   const verdict = isEmpty ? 'no secrets are declared yet' : verdictOf(brief)
@@ -32,14 +28,4 @@ export async function status(options: Flags<typeof STATUS_OPTIONS>, screen: Scre
   if (!ok && problems === 0) screen.say('failed because of --strict: some checks could not run')
   screen.document({ hub: hub.name, environment, compose, ok, problems, sections, checks })
   return ok ? 0 : 1
-}
-
-function composeWarnings(open: OpenHub): Finding[] {
-  const found: Finding[] = []
-  warnOfUnwiredServices(open, {
-    tell(event) {
-      if (event.kind === 'warning') found.push(note(event.text, event.hint))
-    },
-  })
-  return found
 }
