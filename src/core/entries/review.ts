@@ -34,6 +34,7 @@ import { marksAddedBy } from '../../hub/mark-table.ts'
 import { RENAMED_FROM, PROJECT, RENAMING_TO } from '../../hub/marks.ts'
 import { METADATA_HINT, metadataProblem } from '../../hub/metadata-limits.ts'
 import { denied } from './refusals.ts'
+import { hasWorktreeStore } from '../runtime/other-checkout.ts'
 import { withLease } from '../lease/lease.ts'
 import { requireApplied } from '../runtime/check-environment.ts'
 import { requireNoRename } from './unfinished-rename.ts'
@@ -270,6 +271,10 @@ function commonNotes(session: Session, { stored }: Entry): string[] {
           "this change does not update the entry's row in Airflow's database. If the entry is removed, tasks get that row",
         ]
       : []
+  if (isOwnStore(session) && hasWorktreeStore(session))
+    notes.push(
+      'this worktree has its own store: make the change in the main checkout too, or it is lost with this folder',
+    )
   const read = session.served?.environment ?? environment
   if (target.kind !== 'remote' && isDevelopment(environment) && read !== environment)
     notes.push(`this folder's containers read ${read}, not ${environment}: pass -e ${read} to change what they get`)

@@ -2,8 +2,8 @@
  * Writes the probe as a DAG, for an Airflow that Plenum cannot run a program in.
  *
  * The task takes the list of backends from Airflow, because a managed service may add to it or reorder it. The DAG has
- * no digests: their key would be in the same file. It imports unittest, so `uses` and `doctor` treat it as a test and
- * do not count its lookups.
+ * no digests: their key would be in the same file. By its ID and its import of unittest, `uses` and `doctor` treat
+ * it as a test and do not count its lookups.
  */
 import { pythonSource } from '../../base/system/python-package.ts'
 import { type Hub, isMeantFor, type RolePurpose, vaultNameOf } from '../../hub/index.ts'

@@ -6,9 +6,11 @@
  * - The store still exists in another location.
  * - plenum.yaml sets `store`, and some values existed only in the missing store.
  */
+import { existsSync } from 'node:fs'
 import { CommandError, describeFailure } from '../../base/findings/failure.ts'
 import { isSameJson } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
+import { shellQuote } from '../../airflow/index.ts'
 import { type DeclaredEntry, declaredName } from '../../hub/index.ts'
 import { type KnownStores, readKnownStores, type RecordKey, writeKnownStores } from './known-stores.ts'
 import { type Observer, warn } from './observer.ts'
@@ -105,14 +107,8 @@ export function isOnlyInStore({ external, rotate, fields }: DeclaredEntry): bool
  */
 export function checkEmbeddedStore(open: OpenHub, observer: Observer): void {
   requireStoreConsent(open)
-  const location = locateStores(open)
-  if (location.kind === 'unmoved')
-    warn(
-      observer,
-      `plenum.yaml specifies the store ${location.name}, but the data is still in ${shown(location.folder)}`,
-      'run `plenum init` to move the data out of the work tree',
-      'store-unmoved',
-    )
+  const unmoved = findUnmovedStore(open)
+  if (unmoved !== undefined) warn(observer, unmoved.message, unmoved.hint, 'store-unmoved')
   const missing = findEmbeddedLoss(open)
   if (missing === undefined) return
   const { code, message, hint, lost, isError } = missing
@@ -151,6 +147,24 @@ export function forgetStore(open: StoreHub): void {
 export function rememberLocation(open: StoreHub): void {
   const all = keysOf(open).flatMap((key) => Object.entries(recordOf(open, key)?.stores ?? {}))
   updateRecords(open, () => Object.fromEntries(all))
+}
+
+export function findUnmovedStore(open: OpenHub): { readonly message: string; readonly hint: string } | undefined {
+  const location = locateStores(open)
+  if (location.kind !== 'unmoved') return undefined
+  const { name, folder, named } = location
+  return {
+    message: `plenum.yaml specifies the store ${name}, but the data is still in ${shown(folder)}`,
+    hint: existsSync(named) ? twoStoresHint(open) : 'run `plenum init` to move the data out of the work tree',
+  }
+}
+
+export function twoStoresHint({ hub, run }: OpenHub): string {
+  return [
+    'to keep both stores, set `store` in plenum.yaml to another name',
+    `to add this folder's new values to the named store, merge this branch in that store's checkout and run \`plenum up --from ${shellQuote(hub.folder)}\` there`,
+    `to use the named store here, run \`plenum down\`, move ${shown(run.path)} out of this folder and run \`plenum up\``,
+  ].join('\n')
 }
 
 /** Lets a second clone or a worktree use the named store that another folder created, if the user approves. */

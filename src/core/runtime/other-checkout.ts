@@ -1,6 +1,7 @@
-/** Opens the checkout that the user named with `up --from FOLDER`. */
+/** Relates a hub's local store to those of its other checkouts. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { git } from '../../base/system/git.ts'
 import { HUB_FILE, type OpenHub, reopenHub } from './open-hub.ts'
 import { locateStores } from './store-location.ts'
 
@@ -14,4 +15,12 @@ export function openCheckout(open: OpenHub, folder: string): OpenHub | undefined
 export function hasSameStore(open: OpenHub, folder: string): boolean {
   const other = open.target.kind === 'embedded' ? openCheckout(open, folder) : undefined
   return other !== undefined && other.hub.store === open.hub.store && locateStores(other).kind === 'named'
+}
+
+/** Whether the hub is in a linked git worktree, and its local Vault is not the main checkout's. */
+export function hasWorktreeStore(open: OpenHub): boolean {
+  const { hub, target, env } = open
+  if (target.kind === 'remote' || (target.kind === 'embedded' && locateStores(open).kind === 'named')) return false
+  const folder = git('rev-parse', ['--absolute-git-dir'], { cwd: hub.folder, env: env.all() }).stdout?.toString()
+  return folder !== undefined && existsSync(resolve(folder.trimEnd(), 'commondir'))
 }

@@ -115,7 +115,9 @@ export async function removeEnvVar(
       ? [`the value stays in ${titleOf(entry)}${branch === undefined ? '' : `, for branch ${branch}`}`]
       : []),
     ...(session.hub.environments.size > 1
-      ? ['other environments stop serving it at their next apply, but keep its value']
+      ? [
+          'all environments share this list: the others stop serving it at their next `up`, `run` or `apply`, but keep its value',
+        ]
       : []),
   ]
   const approve: ChangeOptions['approve'] = async (review) => {

@@ -13,6 +13,7 @@ import { makePrivateFolder } from '../../base/system/private-files.ts'
 import { commandLineFor, embeddedOf, type OpenHub, runOf, shown } from '../../core/runtime/open-hub.ts'
 import { silent } from '../../core/runtime/observer.ts'
 import { waitForOthersTurn } from '../../core/runtime/turn.ts'
+import { twoStoresHint } from '../../core/runtime/missing-store.ts'
 import { findRunning } from '../../core/runtime/running.ts'
 import { claimStore, homesIn } from '../../core/runtime/store-location.ts'
 
@@ -30,7 +31,7 @@ export async function moveStores(hub: OpenHub, name: string, to: string, dryRun 
   const from = hub.run.path
   if (existsSync(to))
     throw new CommandError('store-unmoved', `cannot move the store in ${shown(from)}: ${to} already exists`, {
-      hint: `to keep both stores, set \`store\` in plenum.yaml to another name\nto use the store that is already at the destination, move ${shown(from)} out of this folder and run \`plenum init\` again`,
+      hint: twoStoresHint(hub),
     })
   await requireStopped(hub)
   if (dryRun) return

@@ -147,8 +147,14 @@ export function survey(outlines: ReadonlyMap<string, Outline>, mounts: readonly 
 
 type Role = 'loaded' | 'module'
 
+/** The import alone does not decide, because editors add one to DAG files by mistake. */
+function isTestCode(path: string, text: string): boolean {
+  if (!/^(?:import|from) (?:pytest|unittest)\b/m.test(text)) return false
+  return TEST.test(path) || /\bdef test|TestCase\)|@pytest\.|["']plenum_check/.test(text)
+}
+
 function roleOf(path: string, text: string): Role | undefined {
-  if (SETTINGS.test(path) || /^(?:import|from) (?:pytest|unittest)\b/m.test(text)) return undefined
+  if (SETTINGS.test(path) || isTestCode(path, text)) return undefined
   const isInFolder = IN_DAG_FOLDER.test(path)
   const isTestFolder = /(?:^|\/)tests?\//.test(path.split(IN_DAG_FOLDER)[0]?.concat('/') ?? '')
   if (isTestFolder) return undefined

@@ -229,6 +229,13 @@ it("names a DAG's missing variable in a new hub, and verifies that hub before it
   expect(await run('verify')).toContain('1 of 1 lookups succeeded')
 })
 
+it('reads a DAG with a stray import of unittest, but no test', async () => {
+  useInDag('from unittest import result\nVariable.get("day")')
+  expect(await run('status')).toContain('not defined: day')
+  useInDag('import pytest\ndef test_day():\n    Variable.get("day")')
+  await expectHealthy()
+})
+
 it('says why `verify` could not ask Airflow', async () => {
   const [, why] = /not checked in Airflow: (.+)/.exec(await run('verify'))
   expect(await run('status')).toContain(`not checked: Airflow (${why})`)

@@ -1,6 +1,6 @@
 /** An adopted project without containers, over its branches and worktrees. */
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
@@ -67,12 +67,32 @@ it('fills a worktree from the main checkout, and later takes only what is new', 
   onTestFinished(async () => void (await ok('down', '', tree)))
   expect(await ok(`up --from ${place.hub} --port 0`, '', tree)).toContain('.env also sets TRADING_KEY')
   expect(await ok('exec -- printenv TILL_KEY', '', tree)).toBe('planted-till\n')
-  await ok('set TILL_KEY --yes', 'own', tree)
-  await ok('set MAIL_KEY --yes', 'planted-mail')
+  expect(await ok('set TILL_KEY --yes', 'own', tree)).toContain('this worktree has its own store')
+  expect(await ok('set MAIL_KEY --yes', 'planted-mail')).not.toContain('worktree')
   git('commit -qam mail')
   git(`-C ${tree} merge -q main`)
   await ok(`up --from ${place.hub}`, '', tree)
   expect(await ok('exec -- printenv TILL_KEY MAIL_KEY', '', tree)).toBe('own\nplanted-mail\n')
+})
+
+it('leads a worktree with its own values to a store that was named later', async () => {
+  const { place, git, ok } = await project()
+  const tree = `${place.hub}-tree`
+  git(`worktree add -qb mail ${tree}`)
+  onTestFinished(async () => void (await ok('down', '', tree)))
+  await ok(`up --from ${place.hub} --port 0`, '', tree)
+  appendFileSync(join(place.hub, 'plenum.yaml'), 'store: quay\n')
+  await ok('init')
+  for (const line of ['commit -qam store', `-C ${tree} merge -q main`]) git(line)
+  await ok('set MAIL_KEY --yes', 'planted-mail', tree)
+  const [, copy] = /1 warning[^]*`plenum (up --from .*)` there/.exec(await ok('status', '', tree))
+  for (const line of [`-C ${tree} commit -qam mail`, 'merge -q mail']) git(line)
+  await ok(`${copy} --port 0`)
+  await ok('down', '', tree)
+  renameSync(join(tree, '.plenum'), `${tree}-old`)
+  await ok('up --trust --detach', '', tree)
+  expect(await ok('exec -- printenv MAIL_KEY', '', tree)).toBe('planted-mail\n')
+  expect(await ok('status', '', tree)).toContain('no problems')
 })
 
 it('shares a named store only with the checkout that may use it', async () => {
