@@ -132,8 +132,18 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     expect(await plenum('status')).not.toContain('started before')
   })
 
+  it("says that Airflow started with another branch's list", async () => {
+    await user.run(
+      `cp plenum.yaml ~/branch.yaml; sed -i /TILL_KEY:/d plenum.yaml; plenum up; docker compose restart scheduler; plenum up`,
+    )
+    expect(await plenum('status')).not.toContain('started before')
+    await user.run('cp ~/branch.yaml plenum.yaml; plenum up')
+    expect(await plenum('status')).toContain('started before env_vars changed')
+    await user.run('docker compose restart scheduler')
+  })
+
   it('notices a change whose record shortens the name', async () => {
     await plenum(`set ${'LONG_'.repeat(20)}KEY --yes`, 'planted-long')
-    expect(await plenum('status')).toContain('started before')
+    expect(await plenum('status')).toMatch(/started before \w+_KEY/)
   })
 })

@@ -1,5 +1,7 @@
 /** Warns of Airflow containers that started before a developer changed one of their environment variables. */
-import { SKIP_VARIABLE } from '../../airflow/env-vars.ts'
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { ENV_VARS_LIST, SKIP_VARIABLE } from '../../airflow/env-vars.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
@@ -7,6 +9,8 @@ import type { InspectedContainer } from '../docker/inspect.ts'
 import type { Entry } from '../entries/entry.ts'
 import { traceOfWrite } from '../entries/writers.ts'
 import { mayHaveChanged } from '../replaced/recoverable.ts'
+import { MOUNTED } from '../runtime/credential-files.ts'
+import { isReadable } from '../runtime/role-files.ts'
 import { componentOf } from '../workloads/containers.ts'
 import type { CheckContext } from './context.ts'
 import { type Finding, note } from './outcome.ts'
@@ -20,16 +24,26 @@ export async function startedBeforeChange(
   const changes = (await states()).live.flatMap(changesOf)
   const behind = running
     .filter((one) => componentOf(one) !== undefined)
-    .flatMap(({ service, startedAt, variables }) => {
+    .flatMap((container) => {
+      const { service, startedAt, variables } = container
       const skipped = variables.get(SKIP_VARIABLE)?.reveal().split(',') ?? []
-      return changes.flatMap(({ name, at }) =>
-        at > startedAt && !skipped.includes('*') && !skipped.includes(name) ? { service, name } : [],
-      )
+      if (skipped.includes('*')) return []
+      const changed = changes.filter(({ name, at }) => at > startedAt && !skipped.includes(name))
+      if (changed.length === 0 && hasNewerList(container)) return { service, name: 'env_vars' }
+      return changed.map(({ name }) => ({ service, name }))
     })
   if (behind.length === 0) return []
   const names = abridged([...new Set(behind.map(({ name }) => name))], 3)
   const services = [...new Set(behind.map(({ service }) => service))].join(' ')
   return [note(`Airflow started before ${names} changed`, visible(`run \`docker compose restart ${services}\``))]
+}
+
+/** Another branch changes the list, but no value. A container that started before its folder was filled has waited. */
+function hasNewerList({ mounts, startedAt }: InspectedContainer): boolean {
+  const folder = mounts.find(({ target }) => target === MOUNTED.target)?.source
+  if (folder === undefined) return false
+  const isNewer = (path: string): boolean => isReadable(path) && statSync(path).mtimeMs > startedAt
+  return isNewer(join(folder, ENV_VARS_LIST)) && !isNewer(join(folder, MOUNTED.environment))
 }
 
 /** The first version does not count if `up` wrote it: Airflow's containers wait for that. */

@@ -43,7 +43,7 @@ export function outdatedValues(
   if (old.length > 0)
     found.push({
       message: `container ${service} runs with an old value, or another environment's, of ${old.join(', ')}`,
-      hint: `${start} once its env file is current. If that changes nothing, remove the name from its \`environment\``,
+      hint: `${start} once its env file is current. If that changes nothing, its \`environment\` sets another value: remove that line, or if it is the right one, remove the service from \`to\``,
     })
   return found
 }

@@ -4,7 +4,7 @@
  * `.plenum/removed/` and contain no secrets.
  */
 import { existsSync, rmSync } from 'node:fs'
-import { findNamed } from '../../core/entries/env-vars.ts'
+import { findNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type DeclaredEntry, setValue, writtenAt } from '../../hub/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -29,6 +29,7 @@ import {
   requireChangeable,
 } from '../../core/entries/review.ts'
 import { declarationIn } from '../../core/entries/sources.ts'
+import { restartNotes } from '../../core/entries/restart-notes.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { twinsNotRemoved } from '../../core/entries/twins.ts'
 import { copySteps, writeSteps } from '../../core/entries/write.ts'
@@ -111,7 +112,7 @@ export function undelete(
   session: Session,
   found: Entry,
   options: ChangeOptions,
-  { edits, envVar }: { readonly edits: FileEdits; readonly envVar: string | undefined },
+  { edits, variable }: { readonly edits: FileEdits; readonly variable: NamedEnvVar | undefined },
 ): Promise<EntryChanged> {
   const notes = found.declared === undefined ? declareAgain(session, edits, found) : []
   const declared = declarationIn(edits.result(), found)
@@ -124,8 +125,8 @@ export function undelete(
       edits,
       fields: [],
       notes,
-      ...(envVar && { envVar }),
-      undo: `plenum remove ${envVar ?? nameOf(session, entry)}`,
+      ...(variable && { envVar: variable.name, afterwards: restartNotes(session, declared, [variable.field], true) }),
+      undo: `plenum remove ${variable?.name ?? nameOf(session, entry)}`,
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [
         ...copySteps(session, entry, { kind: 'undelete' }),

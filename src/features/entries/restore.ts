@@ -70,8 +70,7 @@ async function restoreVersion(
   if (wanted === undefined || wanted.destroyed) throw noVersion(session, entry, version)
   await requireChangeable(session, entry)
   const isDeleted = stateOf(wanted) === 'deleted'
-  if (isDeleted && version === versionOf(entry))
-    return undelete(session, entry, options, { edits, envVar: variable?.name })
+  if (isDeleted && version === versionOf(entry)) return undelete(session, entry, options, { edits, variable })
   const content = await readContent(session, entry)
   if (content === undefined && entry.declared === undefined && needsDeclaration(hub, entry))
     throw entryMissingError(session, entry)

@@ -50,6 +50,12 @@ it('keeps the value of a removed variable for the branch that still lists it', a
   expect(await ok('status')).toContain('no problems')
 })
 
+it('asks for a restart when the only variable is restored', async () => {
+  const { ok } = await project()
+  await ok('remove TILL_KEY --yes')
+  expect(await ok('restore TILL_KEY 1 --yes')).toContain('running programs do not have TILL_KEY')
+})
+
 it('says before a change takes a value from another branch', async () => {
   const { git, ok } = await project()
   git('switch -qc mail')
@@ -71,7 +77,7 @@ it('fills a worktree from the main checkout, and later takes only what is new', 
   expect(await ok('set MAIL_KEY --yes', 'planted-mail')).not.toContain('worktree')
   git('commit -qam mail')
   git(`-C ${tree} merge -q main`)
-  await ok(`up --from ${place.hub}`, '', tree)
+  expect(await ok(`up --from ${place.hub}`, '', tree)).toContain('already has for TILL_KEY, although they differ')
   expect(await ok('exec -- printenv TILL_KEY MAIL_KEY', '', tree)).toBe('own\nplanted-mail\n')
 })
 

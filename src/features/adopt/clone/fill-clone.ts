@@ -32,7 +32,7 @@ import {
   warnOfOwnVariables,
   writeDotenv,
 } from './clone-files.ts'
-import { valuesFrom, warnOfOtherSettings } from './from-hub.ts'
+import { differingFrom, valuesFrom, warnOfOtherSettings } from './from-hub.ts'
 import { filesBeforeAdoption } from './history.ts'
 import { findValues, ownsFiles, ownVariables, suppliedVariables } from './find-values.ts'
 import { createMissing, type StoreSession } from './create-missing.ts'
@@ -114,10 +114,13 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
     })
   if (source.checkout !== undefined) warnOfOtherSettings(source.checkout, project, observer)
   const other = source.hub ?? source.checkout
-  if (other !== undefined && source.checkout?.run.home !== hub.run.home && held.length > 0)
+  const kept = source.checkout
+    ? await differingFrom(source.checkout, hub, held, options)
+    : held.map(({ entry }) => entry.id)
+  if (other !== undefined && kept.length > 0)
     warn(
       observer,
-      `kept the values that this clone already has in ${someOf(held.map(({ entry }) => entry.id))}`,
+      `kept the values that this clone already has for ${someOf(kept)}${source.checkout ? ', although they differ' : ''}`,
       'to replace one, use `plenum set`',
     )
   const left = (): DeclaredEntry[] => {

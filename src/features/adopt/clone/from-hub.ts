@@ -4,13 +4,16 @@ import { mapBounded } from '../../../base/concurrency/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
 import { abridged } from '../../../base/text/plural.ts'
 import { unlessDenied } from '../../../core/apply/index.ts'
+import { isSame } from '../../../core/entries/content.ts'
+import { addressOf } from '../../../core/plan/index.ts'
 import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { listEnvVars } from '../../../hub/env-var-name.ts'
-import { type DeclaredEntry, splitFieldPath } from '../../../hub/index.ts'
+import { type DeclaredEntry, fieldsOf, splitFieldPath } from '../../../hub/index.ts'
 import type { VaultClient } from '../../../vault/index.ts'
 import { diskFilesWith } from '../../import/index.ts'
+import { variablesOf } from '../env/model/env-entries.ts'
 import type { Project } from '../project.ts'
 import { readEntryOrNothing } from '../survey.ts'
 import { envFilesOf, fileVariables } from './clone-files.ts'
@@ -28,10 +31,10 @@ export function valuesFrom(
 ): Promise<Found[]> {
   const from = source.hub.file === hub.file ? `environment ${source.environment}` : shown(source.hub.folder)
   const take = async (client: VaultClient, { entry, data }: Wanted): Promise<Found[]> => {
-    const isSame = ({ kind, id }: DeclaredEntry): boolean => kind === entry.kind && id === entry.id
+    const isWanted = ({ kind, id }: DeclaredEntry): boolean => kind === entry.kind && id === entry.id
     // The other checkout's store may have an entry that only this branch declares.
-    const own = source.hub.file === hub.file ? undefined : hub.entries.find(isSame)
-    const path = (source.hub.entries.find(isSame) ?? own)?.path
+    const own = source.hub.file === hub.file ? undefined : hub.entries.find(isWanted)
+    const path = (source.hub.entries.find(isWanted) ?? own)?.path
     const read = path && (await unlessDenied(() => readEntryOrNothing(client, source.hub.vault.mount, path, signal)))
     if (typeof read !== 'object' || read.kind !== 'found') return []
     if (data === undefined) return [{ entry: imported(entry, read.data), from }]
@@ -43,6 +46,25 @@ export function valuesFrom(
   const work = async (_: unknown, client: VaultClient) =>
     (await mapBounded(wanted, client.pace, (one) => take(client, one))).flat()
   return withVault({ hub: source, observer, signal, readOnly: true, work })
+}
+
+/** Names the environment variables and entries that have another value in that checkout. */
+export async function differingFrom(
+  source: OpenHub,
+  open: OpenHub,
+  held: readonly Held[],
+  options: OperationOptions,
+): Promise<string[]> {
+  if (held.length === 0 || source.run.home === open.run.home) return []
+  const wanted = held.map(({ entry }) => ({ entry }))
+  const found = await valuesFrom(source, open, wanted, options)
+  const there = new Map(found.map(({ entry }) => [addressOf(entry.kind, entry.id), fieldsOf(entry, entry.data)]))
+  return held.flatMap(({ entry, data }) => {
+    const theirs = there.get(addressOf(entry.kind, entry.id))
+    const differing = [...fieldsOf(entry, data)].filter(([field, value]) => !isSame(value, theirs?.get(field) ?? value))
+    const nameOf = (field: string) => variablesOf(open.hub, entry).find((one) => one.field === field)?.name ?? entry.id
+    return [...new Set(differing.map(([field]) => nameOf(field)))]
+  })
 }
 
 /** Adopt leaves ordinary settings in `.env`. They are not copied, because ports and project names must differ. */

@@ -53,7 +53,7 @@ export interface EnvInput extends EnvOptions {
 
 const NAME_TAKEN: Reason = {
   why: 'env_vars already lists this name, but not for every service that gets it',
-  todo: `add those services to its \`to\`, or rename the variable, ${AGAIN}`,
+  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. Another value needs its own project in plenum.yaml: \`plenum add env PROJECT/NAME --to SERVICE\``,
 }
 
 /** Drafts the wiring at once, and leaves the values in place. */

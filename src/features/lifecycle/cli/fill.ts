@@ -22,9 +22,7 @@ export async function fill(
   const clone = await fillClone(hub, { from, port: isService ? port : 0, dryRun, observer, signal })
   if (dryRun !== true && clone.filled.length > 0) observer.say(`${filledLines(clone).join('\n')}\n`)
   if (from !== undefined && clone.filled.length > 0 && hub.hub.store === undefined && openCheckout(hub, from))
-    observer.say(
-      `  These are copies: what you set here does not reach ${from}. Set it there too before you remove this folder.\n`,
-    )
+    observer.say(`  These are copies: a later change here or in ${from} does not reach the other folder.\n`)
   return clone
 }
 
