@@ -89,7 +89,8 @@ def _clear_sdk_caches() -> None:
     if clear := getattr(sys.modules.get("airflow.sdk.configuration"), "clear_secrets_backends_cache", None):
         clear()
     for name in ("airflow.secrets.cache", "airflow.sdk.execution_time.cache"):
-        if module := sys.modules.get(name):
+        # Airflow 3's old module only forwards to the new one, with a warning.
+        if (module := sys.modules.get(name)) and "SecretCache" in vars(module):
             module.SecretCache.reset()
 
 
