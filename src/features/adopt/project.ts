@@ -51,6 +51,11 @@ export function notedMoves(names: readonly string[]): { name: string; path: stri
 /** Matches Python files and the folders from which Airflow loads Python code. */
 const CODE = /\.py$|\b(?:dags|plugins|include)(?:\/[^.]*)?$/
 
+export interface ProjectOptions extends EnvironmentOptions {
+  /** Values for `${NAME}` in the compose files, ahead of the shell's. No program gets them. */
+  readonly interpolated?: ((name: string) => string | undefined) | undefined
+}
+
 export class Project {
   readonly folder: string
   readonly deployment: Deployment
@@ -64,6 +69,7 @@ export class Project {
   /** The text that Plenum adds to a chart's values. It contains no secrets, so the diff shows its lines unredacted. */
   ownText: string | undefined
   readonly #airflowVersion: string
+  readonly #interpolated: ProjectOptions['interpolated']
   /**
    * The contents of each file when it was first read. Plenum refuses to overwrite a file that has changed on disk since
    * then.
@@ -76,9 +82,10 @@ export class Project {
   readonly #moves = new Map<string, string[]>()
 
   /** `airflowVersion` determines which services an Astro CLI project has. */
-  constructor(path: string, deployment: Deployment, options: EnvironmentOptions, airflowVersion = '3') {
+  constructor(path: string, deployment: Deployment, options: ProjectOptions, airflowVersion = '3') {
     this.folder = resolve(path)
     this.deployment = deployment
+    this.#interpolated = options.interpolated
     const inherited = processEnvOf(options)
     this.envFiles = composeEnvFiles(this.folder, deployment, inherited, this.moveRecord())
     const processEnv =
@@ -143,7 +150,9 @@ export class Project {
     const drafted = this.draft.changed().map((path) => [this.at(path), this.draftedFile(path)] as const)
     const files = diskFilesWith(new Map([...drafted, ...instead]))
     const own = this.deployment.files.flatMap((path) => files.read(this.at(path)) ?? [])
-    const env = { get: (name: string) => (name === 'PWD' ? this.at(home) : this.env.get(name)) }
+    const env = {
+      get: (name: string) => (name === 'PWD' ? this.at(home) : (this.#interpolated?.(name) ?? this.env.get(name))),
+    }
     if (kind === 'compose') return readContainers(own, { env, files, calledIn: this.at(home) })
     const bytes = Buffer.from(astroBase(this.#airflowVersion))
     const base = { path: join(this.at(home), 'compose.yaml'), shown: 'the Astro CLI', bytes }

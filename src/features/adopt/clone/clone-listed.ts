@@ -84,20 +84,21 @@ export function listedSecret(
   sources: readonly Variables[],
   stored?: ImportedEntry['data'],
 ): { readonly entry: ImportedEntry; readonly from: string } | undefined {
-  const found = lackingVariables(hub, entry, stored).flatMap((variable) => {
-    const { name, field, isFile } = variable
-    const isOwnName = ownsName(hub, variable)
+  // Several names can share a field. The first source that has any of them decides.
+  const byField = groupBy(lackingVariables(hub, entry, stored), ({ field }) => splitFieldPath(field).join())
+  const found = [...byField].flatMap(([field, variables]) => {
+    const owning = variables.filter((one) => ownsName(hub, one))
     for (const { where, get, recipient } of sources) {
-      if (!(recipient === undefined ? isOwnName : recipientsOf(variable).includes(recipient))) continue
-      const given = get(name)?.reveal()
-      const text = given !== undefined && isFile ? keyFileAt(project, given) : given
-      if (text !== undefined) return { name, where, text, field: splitFieldPath(field).join() }
+      const meant = recipient === undefined ? owning : variables.filter((one) => recipientsOf(one).includes(recipient))
+      for (const { name, isFile } of meant) {
+        const given = get(name)?.reveal()
+        const text = given !== undefined && isFile ? keyFileAt(project, given) : given
+        if (text !== undefined) return { name, where, text, field }
+      }
     }
-    const key = splitFieldPath(field).join()
-    const isNew = stored?.reveal()[key] === undefined && optionOf(name) === undefined
-    return isNew && isLeftEmpty(project, name)
-      ? { name, where: 'an env file, where it is empty', text: '', field: key }
-      : []
+    if (stored?.reveal()[field] !== undefined) return []
+    const empty = variables.find(({ name }) => optionOf(name) === undefined && isLeftEmpty(project, name))
+    return empty === undefined ? [] : { name: empty.name, where: 'an env file, where it is empty', text: '', field }
   })
   if (found.length === 0) return undefined
   const from = [...groupBy(found, ({ where }) => where)].map(

@@ -130,14 +130,16 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
   if (source.hub !== undefined && left().length > 0)
     filled.push(...(await promoteMissing(source.hub, hub, left(), options)))
   const partial = held.filter(({ entry, data }) => lackingVariables(hub.hub, entry, data).length > 0)
+  // Otherwise a compose line's default would take the place of the file's value.
+  const withFile = source.file ? projectOf(hub, (name) => source.file?.get(name)?.reveal()) : project
   const own =
-    partial.length === 0 ? [] : suppliedVariables(project, source.file, ownsFiles(hub) ? ownVariables(project) : [])
+    partial.length === 0 ? [] : suppliedVariables(project, source.file, ownsFiles(hub) ? ownVariables(withFile) : [])
   const asked = [...(source.checkout ? left().map((entry) => ({ entry })) : []), ...partial]
   const shared = other && asked.length > 0 ? await valuesFrom(other, hub, asked, options) : []
   const isOpen = (entry: Held['entry']): boolean => !shared.some((one) => addressOf(one.entry) === addressOf(entry))
   const found = [
     ...shared,
-    ...(await findValues(hub, project, left().filter(isOpen), { ...options, file: source.file })),
+    ...(await findValues(hub, withFile, left().filter(isOpen), { ...options, file: source.file })),
     ...partial.flatMap(({ entry, data }) =>
       isOpen(entry) ? (listedSecret(project, hub.hub, entry, own, data) ?? []) : [],
     ),

@@ -53,7 +53,7 @@ export interface EnvInput extends EnvOptions {
 
 const NAME_TAKEN: Reason = {
   why: 'env_vars already lists this name, but not for every service that gets it',
-  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. Another value needs its own project in plenum.yaml: \`plenum add env PROJECT/NAME --to SERVICE\``,
+  todo: `only if the value is the same, add those services to its \`to\`, ${AGAIN}. For another value, first add \`PROJECT: {}\` under \`projects\` and run \`plenum add env PROJECT/NAME --to SERVICE\``,
 }
 
 /** Drafts the wiring at once, and leaves the values in place. */

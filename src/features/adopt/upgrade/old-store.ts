@@ -23,7 +23,7 @@ import { locateAirflow } from '../locate.ts'
 import type { Remark } from '../model/draft.ts'
 import { OLD_KEYS_VARIABLE } from '../wiring/model/vault-service.ts'
 import { findOldKeys, findOldService, type OldService, withOldService } from './old-service.ts'
-import { Project } from '../project.ts'
+import { Project, type ProjectOptions } from '../project.ts'
 
 export type OldKind = 'embedded' | 'compose'
 
@@ -53,12 +53,15 @@ const MOVED = 'moved-to-service'
 /** The records that describe the old server, or that Plenum writes again. */
 const NOT_MOVED = /^(?:environment|lease|backup)$|^(?:leases|catalog)\//
 
-export function projectOf({ hub, environment, env, target }: OpenHub): Project {
+export function projectOf(
+  { hub, environment, env, target }: OpenHub,
+  interpolated?: ProjectOptions['interpolated'],
+): Project {
   const options = { environment, processEnv: env.all() }
   const found = locateAirflow(hub.folder, options)
   const [file = ''] = target.airflowLocation?.compose?.files ?? []
   const deployment = found.find(({ files }) => files.includes(file)) ?? found[0]
-  return new Project(hub.folder, deployment, options, hub.airflow.version)
+  return new Project(hub.folder, deployment, { ...options, interpolated }, hub.airflow.version)
 }
 
 export const asEmbedded = (hub: OpenHub): OpenHub => ({ ...hub, target: { kind: 'embedded' } })
