@@ -6,6 +6,7 @@
  *
  * Invariant: every other variable must have the same value after the edit. Otherwise the file is left unchanged.
  */
+import { mentions } from '../../base/text/mentions.ts'
 import { type DotenvStatement, parseDotenv, statementsOf } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { movedComment, onOneLine, type TextEdit, type TextMode } from './text-edit.ts'
@@ -72,18 +73,6 @@ export function editDotenv(
   }
   const gone = new Map([...values].filter(([name]) => paths.has(name)))
   return { edits, kept, notes: repeated(toRemove), values: gone }
-}
-
-/**
- * Returns every variable name that appears in `texts` as `${NAME}` or `$NAME`. Both forms count, because the program
- * that loads the `.env` file may expand either.
- */
-export function mentions(texts: readonly string[]): Set<string> {
-  const names = texts.flatMap((text) => [
-    ...[...text.matchAll(/\$\{([^}:]*)/g)].flatMap(([, name = '']) => [name, /^[\w.]*/.exec(name)?.[0] ?? '']),
-    ...[...text.matchAll(/\$(\w+)/g)].map(([, name = '']) => name),
-  ])
-  return new Set(names)
 }
 
 function editOf(text: string, statement: DotenvStatement, path: string, mode: TextMode): TextEdit {

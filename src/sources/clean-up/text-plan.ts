@@ -14,7 +14,8 @@ import { redactedDiff } from './diff.ts'
 import { passthroughNames } from './compose-names.ts'
 import { statementsOf } from '../../hub/index.ts'
 import { isTree } from '../read/file-kind.ts'
-import { editDotenv, type TextRemovals, mentions } from './dotenv-edit.ts'
+import { mentions } from '../../base/text/mentions.ts'
+import { editDotenv, type TextRemovals } from './dotenv-edit.ts'
 import {
   type ManualStep,
   type FileEdit,

@@ -18,7 +18,7 @@ import { variablesOf } from '../env/model/env-entries.ts'
 import { isForAirflow } from '../../../hub/env-vars.ts'
 import { parseEnvFile } from '../../../sources/read/compose/env-file.ts'
 import { composeFilesOf } from '../env/env-edits.ts'
-import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { mentions } from '../../../base/text/mentions.ts'
 import { isSecretName } from '../../../airflow/detect/index.ts'
 import { NO_STORES, processesOf } from '../processes.ts'
 
@@ -69,6 +69,31 @@ export async function writeDotenv(project: Project, dryRun: boolean): Promise<st
     )
   if (!dryRun && draft.changed().length > 0) writeFiles(await project.edits())
   return draft.changed()
+}
+
+export function composeVariables(project: Project): Set<string> {
+  return mentions(composeFilesOf(project).map((path) => decodeText(project.originalFile(path)).text))
+}
+
+/**
+ * Names what Compose needs from `file`, and the rest that `isWanted`. Adopt leaves such values in `.env`. They are not
+ * copied, because ports and project names must differ.
+ */
+export function warnOfUncopied(
+  file: EnvFile,
+  project: Project,
+  observer: Observer,
+  isWanted: (name: string) => boolean = () => false,
+): void {
+  const own = new Set(envFilesOf(project, []).flatMap(({ names }) => names))
+  const inCompose = composeVariables(project)
+  const lacking = file.names.filter((name) => !own.has(name) && (inCompose.has(name) || isWanted(name)))
+  if (lacking.length > 0)
+    warn(
+      observer,
+      `${file.where} also sets ${lacking.join(', ')}, which this checkout lacks`,
+      `copy the lines that you need to ${project.draft.dotenv}`,
+    )
 }
 
 /** Returns the project's own variables without which Compose refuses to start. */
@@ -131,7 +156,7 @@ export function warnOfFallbacks(
     listed.some((one) => one.name === name && (service.isAirflow ? isForAirflow(one) : one.to?.includes(service.name)))
   const all = project.containers()
   const needed = new Set(all.flatMap(({ takes }) => [...takes.values()].flat()))
-  const inCompose = mentions(composeFilesOf(project).map((path) => decodeText(project.originalFile(path)).text))
+  const inCompose = composeVariables(project)
   const sources = [...mentions([...project.moveRecord().values()])].filter(
     (name) =>
       missing.size === 0 &&

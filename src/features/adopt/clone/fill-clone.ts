@@ -30,6 +30,7 @@ import {
   unsetForCompose,
   warnOfFallbacks,
   warnOfOwnVariables,
+  warnOfUncopied,
   writeDotenv,
 } from './clone-files.ts'
 import { differingFrom, valuesFrom, warnOfOtherSettings } from './from-hub.ts'
@@ -113,6 +114,7 @@ export async function fillClone(given: OpenHub, options: FillOptions): Promise<F
       isUrgent: true,
     })
   if (source.checkout !== undefined) warnOfOtherSettings(source.checkout, project, observer)
+  if (source.file !== undefined && ownsFiles(hub)) warnOfUncopied(source.file, project, observer)
   const other = source.hub ?? source.checkout
   const kept = source.checkout
     ? await differingFrom(source.checkout, hub, held, options)

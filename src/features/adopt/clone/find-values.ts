@@ -14,7 +14,14 @@ import { variablesOf } from '../env/model/env-entries.ts'
 import { findRecipients } from '../env/recipients.ts'
 import type { Project } from '../project.ts'
 import { hadOtherStore } from '../upgrade/old-store.ts'
-import { containerVariables, type EnvFile, envFilesOf, isEnvCopy, processVariables } from './clone-files.ts'
+import {
+  composeVariables,
+  containerVariables,
+  type EnvFile,
+  envFilesOf,
+  isEnvCopy,
+  processVariables,
+} from './clone-files.ts'
 import { earlierVariables, listedSecret } from './clone-listed.ts'
 import { filesBeforeAdoption } from './history.ts'
 import { type Found, givenValue, type Variables } from './model/given-values.ts'
@@ -46,7 +53,18 @@ export function suppliedVariables(
       get: (one) => (one === name ? sensitive(result.text) : undefined),
     }
   })
-  return [...given, ...built.filter((one) => !one.isDefault), shell, ...files, ...built.filter((one) => one.isDefault)]
+  // If Compose still uses a moved name, the file's line of that name may be another service's.
+  const inCompose = file ? [...composeVariables(project)] : []
+  const filled = built.filter((one) => !one.isDefault)
+  const ahead = filled.filter(({ get }) => inCompose.some((name) => get(name) !== undefined))
+  return [
+    ...ahead,
+    ...given,
+    ...filled.filter((one) => !ahead.includes(one)),
+    shell,
+    ...files,
+    ...built.filter((one) => one.isDefault),
+  ]
 }
 
 /** What each service gets comes first, because two services may load different files. */

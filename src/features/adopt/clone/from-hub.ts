@@ -2,11 +2,10 @@
 import { join } from 'node:path'
 import { mapBounded } from '../../../base/concurrency/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { abridged } from '../../../base/text/plural.ts'
 import { unlessDenied } from '../../../core/apply/index.ts'
 import { isSame } from '../../../core/entries/content.ts'
 import { addressOf } from '../../../core/plan/index.ts'
-import { type Observer, type OperationOptions, warn } from '../../../core/runtime/observer.ts'
+import type { Observer, OperationOptions } from '../../../core/runtime/observer.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
 import { listEnvVars } from '../../../hub/env-var-name.ts'
@@ -16,7 +15,7 @@ import { diskFilesWith } from '../../import/index.ts'
 import { variablesOf } from '../env/model/env-entries.ts'
 import type { Project } from '../project.ts'
 import { readEntryOrNothing } from '../survey.ts'
-import { envFilesOf, fileVariables } from './clone-files.ts'
+import { fileVariables, warnOfUncopied } from './clone-files.ts'
 import { lackingVariables } from './clone-listed.ts'
 import { type Found, type Held, imported } from './model/given-values.ts'
 
@@ -67,19 +66,9 @@ export async function differingFrom(
   })
 }
 
-/** Adopt leaves ordinary settings in `.env`. They are not copied, because ports and project names must differ. */
 export function warnOfOtherSettings({ hub }: OpenHub, project: Project, observer: Observer): void {
   const file = diskFilesWith(new Map()).read(join(hub.folder, project.draft.dotenv))
   if (file === undefined) return
-  const known = [
-    ...envFilesOf(project, []).flatMap(({ names }) => names),
-    ...listEnvVars(hub.entries).map(({ name }) => name),
-  ]
-  const lacking = fileVariables(file, project.env).names.filter((name) => !known.includes(name))
-  if (lacking.length > 0)
-    warn(
-      observer,
-      `${shown(file.path)} also sets ${abridged(lacking, 5)}, which this checkout lacks`,
-      `copy the lines that you need to ${project.draft.dotenv}`,
-    )
+  const listed = new Set(listEnvVars(hub.entries).map(({ name }) => name))
+  warnOfUncopied(fileVariables(file, project.env), project, observer, (name) => !listed.has(name))
 }

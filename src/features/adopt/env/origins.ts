@@ -1,6 +1,6 @@
 /** Traces each variable to those that `${NAME}` puts into it, in compose files and env files. */
 import { append } from '../../../base/collections/groups.ts'
-import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { mentions } from '../../../base/text/mentions.ts'
 import { parseEnvTemplates } from '../../../sources/read/compose/env-file.ts'
 import { decodeText } from '../../../sources/read/index.ts'
 import { environmentOf } from '../model/compose.ts'

@@ -1,7 +1,7 @@
 /** Finds what needs a variable in its file: Compose itself, a build, or a script that runs before Airflow. */
 import { isMapping } from '../../../hub/value.ts'
 import { passthroughNames } from '../../../sources/clean-up/compose-names.ts'
-import { mentions } from '../../../sources/clean-up/dotenv-edit.ts'
+import { mentions } from '../../../base/text/mentions.ts'
 import { readingCode, withoutComments } from '../../../sources/clean-up/index.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
 import { instructionsOf } from '../../../sources/read/compose/dockerfile-lines.ts'
