@@ -92,9 +92,11 @@ export async function checkFiles({ session, roles, containers }: CheckContext): 
   )
   // Nothing reads the files before the next `plenum run`, which rewrites those that it can read.
   const isUnused = session.endpoint.connection.local !== undefined && isOnDemand(session) && !session.target.containers
-  const waits = isUnused || (results.some(({ state }) => state !== 'ok') && (await waitsForRun(session)))
+  // Another branch lists other variables, and another worktree may move the server. Neither damages a file.
+  const isOfOtherCheckout = ({ message }: Finding): boolean => /env_vars|PYTHONPATH|does not point to/.test(message)
+  const waits = findingsOf(results).some(isOfOtherCheckout) && (await waitsForRun(session))
   const findings = findingsOf(results).map((one) =>
-    waits && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
+    (isUnused || (waits && isOfOtherCheckout(one))) && one.state !== 'not-checked' && !one.message.endsWith(UNREADABLE)
       ? { ...one, state: 'note' as const, isRoutine: true }
       : one,
   )
