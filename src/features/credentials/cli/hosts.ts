@@ -1,7 +1,7 @@
-/** `plenum credentials invite` and `join`, and the renewal on a host that has joined. */
+/** `plenum credentials invite` and `join`. */
 import { resolve } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
-import { describeFailure, usageError } from '../../../base/findings/failure.ts'
+import { usageError } from '../../../base/findings/failure.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
@@ -11,10 +11,8 @@ import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, type JoinOptions, planJoin } from '../host/join.ts'
-import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/renew.ts'
-import type { InviteFlags, JoinFlags, RenewFlags } from './options.ts'
+import type { InviteFlags, JoinFlags } from './options.ts'
 import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-compose.ts'
-import { isProjectRole } from '../host/project-env.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
@@ -85,42 +83,4 @@ function printJoined(joined: Joined, screen: Screen): number {
   )
   screen.document(joined)
   return checks.some(({ state }) => state === 'problem') ? 1 : 0
-}
-
-export async function renewOnHost(
-  loginFile: string,
-  { due, olderThan, dryRun, schedule }: RenewFlags,
-  screen: Screen,
-  roles: readonly string[],
-): Promise<number> {
-  if (roles.length > 0 || (due ?? olderThan ?? dryRun ?? schedule) !== undefined)
-    throw usageError(
-      '--host-login cannot be combined with a role, --due, --older-than, --dry-run or --schedule',
-      'to replace the secret IDs of a host now, invite it again',
-    )
-  // The renewal must not depend on this check.
-  const unconnected = await findUnconnected(resolve(loginFile)).catch((error: unknown) => {
-    screen.warn(`could not check Airflow's services: ${describeFailure(error).problems[0]?.message}`)
-    return []
-  })
-  for (const unit of unconnected)
-    screen.warn(
-      `Vault's settings are missing or overridden in ${unit}`,
-      'check its start script, or invite this host again',
-    )
-  const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal, unconnected }))
-  const { expiresAt, issued, retired, waiting, denied } = renewed
-  for (const role of issued)
-    screen.say(
-      `issued a new secret ID for role ${role}${isProjectRole(role) ? '' : ': Airflow uses it after a restart'}`,
-    )
-  for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
-  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
-  for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
-  const { updated, problems } = await interruptible((signal) => refreshHostEnvs(resolve(loginFile), renewed, signal))
-  for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)
-  for (const problem of problems) screen.fail(problem, undefined, 'service-env')
-  if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
-  screen.document({ ...renewed, expiresAt: isoOrNull(expiresAt), denied: denied.map(({ role }) => role) })
-  return denied.length + problems.length === 0 ? 0 : 1
 }
