@@ -1,4 +1,4 @@
-/** Finds the entries that might share a database user, based only on plenum.yaml. Pure. */
+/** Finds where a rotation connects, and the entries that might share its database user, based only on plenum.yaml. Pure. */
 import type { DeclaredEntry, Hub } from './hub.ts'
 
 /** The Airflow options that contain the URL of Airflow's own database. */
@@ -27,6 +27,26 @@ export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEn
   const own = users.length > 0 ? users : [literal(rotated, 'login')]
   const login = literal(other, 'login')
   return login === undefined || own.some((user) => user === undefined || user === login)
+}
+
+/** Whether the declarations alone show that `other` connects to another server than a rotated database entry. */
+export function isOnOtherServer(rotated: DeclaredEntry, other: DeclaredEntry): boolean {
+  if (rotated.rotate?.by === 'snowflake') return false
+  if (!/postgres|pg|sql|maria|redshift|dbc|generic/i.test(literal(other, 'conn_type') ?? 'generic')) return true
+  const [own, host] = [rotated, other].map((one) => literal(one, 'host')?.toLowerCase())
+  return own !== undefined && host !== undefined && !host.includes(own) && !/localhost|127\.0\.0\.1|::1/.test(host)
+}
+
+/** Returns the connections with which the entry's rule logs in to a database. */
+export function targetsOf({ entries }: Hub, entry: DeclaredEntry): DeclaredEntry[] {
+  const { by = '', admin } = entry.rotate ?? {}
+  if (!['postgres', 'mysql', 'snowflake'].includes(by)) return []
+  return [entry, ...entries.filter(({ kind, id }) => kind === 'connection' && id === admin)]
+}
+
+/** Whether a connection's field decides which server gets a password, or whose password changes. */
+export function isTargetField(name: string): boolean {
+  return /^(?:uri|host|port|login|extra(?:\.(?:account|region|host\w*|port|unix_socket|ssl.*))?)$/.test(name)
 }
 
 function literal({ fields }: DeclaredEntry, name: string): string | undefined {

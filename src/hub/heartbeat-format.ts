@@ -27,11 +27,11 @@ export interface Heartbeat {
   readonly at: number
   readonly intervalMs: number
   readonly isStopped: boolean
-  /** The digest of the service's plenum.yaml. */
+  /** The digest of the service's pinned settings. */
   readonly declarations: string
   /** Null while there is no current result. */
   readonly jobs: Readonly<Partial<Record<JobName, JobResult | null>>>
-  /** The current Backup section for the web UI, in the format of the published status. */
+  /** The current Backup and Airflow sections for the web UI, in the format of the published status. */
   readonly status?: string | undefined
 }
 
@@ -44,6 +44,8 @@ const invite = (host: string): string =>
 
 /** Starts the digest of a service that runs in Kubernetes. The web UI has no other way to tell. */
 export const KUBERNETES_DIGEST = 'kubernetes:'
+/** Marks a digest of the pinned settings. The digests of earlier releases cover every entry, and cannot be compared. */
+export const PINNED_DIGEST = 'pinned:'
 export const REDEPLOY = 'run `plenum monitor manifests`, then apply the folder that it writes'
 
 const isInPod = (digest: string | undefined): boolean => digest?.startsWith(KUBERNETES_DIGEST) === true
@@ -136,8 +138,19 @@ function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number):
 }
 
 function outdatedOf({ host, declarations }: Heartbeat, { applied, checkout }: ExpectedDeclarations): StatusFinding[] {
-  if (declarations !== (applied ?? declarations))
-    return [problem(`the service on ${host} has an outdated plenum.yaml`, update(host, applied))]
+  const isComparable = (digest: string): boolean =>
+    digest.includes(PINNED_DIGEST) === declarations.includes(PINNED_DIGEST)
+  if (!declarations.includes(PINNED_DIGEST) && !isComparable(checkout ?? applied ?? '')) {
+    const message = `the service on ${host} runs an earlier release, which does not learn of new entries`
+    return [{ state: 'note', message, hint: `upgrade Plenum there, then ${update(host, checkout ?? applied)}` }]
+  }
+  if (applied !== undefined && isComparable(applied) && applied !== declarations)
+    return [
+      problem(
+        `the service on ${host} has an outdated plenum.yaml: a rule, key or setting has changed`,
+        update(host, applied),
+      ),
+    ]
   if (declarations !== (checkout ?? declarations))
     return [
       problem(

@@ -3,12 +3,12 @@
  *
  * Invariant: these rules are optional, and let no login read or write more entries. A login without them gets a warning.
  */
+import { catalogFolder } from './catalog-format.ts'
 import { heartbeatPath } from './heartbeat-format.ts'
 import type { Hub } from './hub.ts'
 import { OPTIONAL_RULE } from './index-rules.ts'
 import { ownFolder, projectFolder, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
-import { statusPath } from './status-format.ts'
 
 export function environmentPath(hub: Pick<Hub, 'name'>): string {
   return `${ownFolder(hub)}/environment`
@@ -53,7 +53,8 @@ export function monitorRecordRules(hub: Hub): PolicyRule[] {
   const why = 'whether a command is running'
   return [
     activeRevocationsRule(hub),
-    optional({ exact: dataAt(hub, statusPath(hub.name)) }, ['read'], 'the last probe of Airflow'),
+    optional({ below: dataAt(hub, catalogFolder(hub.name)) }, ['read'], 'what is applied, and the last probe'),
+    optional({ below: `${hub.vault.mount}/metadata/${catalogFolder(hub.name)}` }, ['list'], 'the applied projects'),
     optional({ exact: dataAt(hub, heartbeatPath(hub.name)) }, WRITE, "the maintenance service's heartbeat"),
     optional(
       { exact: `${hub.vault.mount}/metadata/${revocationLogPath(hub)}` },
@@ -115,5 +116,7 @@ export function pipelineRecordRules(hub: Hub, project?: string): PolicyRule[] {
     (folder) => optional({ below: `${mount}/undelete/${folder}` }, ['create', 'update'], 'recover generated values'),
   )
   const once = optional({ exact: dataAt(hub, environmentPath(hub)) }, ['create'], 'record it once')
-  return [...undeletes, ...applierRecordRules(hub, project), ...(project === undefined ? [once] : [])]
+  // An exact path takes precedence over the rule that lets the pipeline write the catalogs.
+  const heartbeat = optional({ exact: dataAt(hub, heartbeatPath(hub.name)) }, ['read'], 'only the service writes this')
+  return [...undeletes, ...applierRecordRules(hub, project), ...(project === undefined ? [once, heartbeat] : [])]
 }

@@ -43,7 +43,7 @@ export async function readPublishedStatus(env: string): Promise<Status> {
     const at = Date.now()
     const beat = parseHeartbeat(await readStored(env, heartbeatPath))
     const service = withEnvironment([maintenanceSection(beat, { applied }, at)], env).map((one) => ({ ...one, at }))
-    const all = [...parseStatus(json), ...parseStatus(beat?.status), ...service].sort((a, b) => a.at - b.at)
+    const all = [...parseStatus(json), ...parseStatus(beat?.status)].sort((a, b) => a.at - b.at).concat(service)
     return { source: 'published', sections: [...new Map(all.map((one) => [one.name, one])).values()] }
   } catch (error) {
     if (!isRequestFailure(error, 'denied')) throw error

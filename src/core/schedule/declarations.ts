@@ -1,66 +1,35 @@
 /** Tells whether a copy of the hub is still what the maintenance service needs. */
-import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { certificatesIn } from '../../airflow/ca-text.ts'
-import { KUBERNETES_DIGEST } from '../../hub/heartbeat-format.ts'
-import { accessOf } from '../../hub/index.ts'
+import { KUBERNETES_DIGEST, PINNED_DIGEST } from '../../hub/heartbeat-format.ts'
 import { podLogins } from '../../hub/job-account.ts'
 import { admissionSettings } from '../../hub/platform-login.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { deploymentOf, RESOURCES_FILE } from './deployment-place.ts'
-import { serviceSources } from './hub-copy.ts'
+import { pinnedSettings, sha256 } from './pinned.ts'
 
-/**
- * Returns a digest of what the service needs from plenum.yaml, or undefined if the environment has no service. Values and
- * comments do not count, nor does anything that differs between machines or releases.
- */
+/** Returns a digest of the service's pinned settings, or undefined if the environment has no service. */
 export function declarationsDigest(open: OpenHub): string | undefined {
-  const { hub, target } = open
-  if (target.maintenance === undefined) return undefined
-  const entries = hub.entries.map(({ path, copies = [], rotate: rule }) =>
-    JSON.stringify([
-      path,
-      copies,
-      rule && [rule.by, rule.everyMs, rule.graceMs, rule.field, rule.admin, rule.users, rule.command],
-    ]),
-  )
-  const addresses = target.kind === 'remote' ? [target.address, ...target.otherAddresses] : []
-  const roles = accessOf(hub, target).roles.map(({ name }) => name)
-  const { backup, interval, listen, skip, sync, ...rest } = target.maintenance
-  const settings = [
-    [interval, listen, skip, sync, rest.audit_logs, rest.rotate_every, rest.retire_after],
-    backup && [backup.to, backup.recipients, backup.every, backup.keep, backup.test_every],
-  ]
-  const inputs = [entries.toSorted(), roles.toSorted(), addresses, settings]
-  const digestOf = (all: unknown): string => createHash('sha256').update(JSON.stringify(all)).digest('hex')
-  return rest.kubernetes === undefined ? digestOf(inputs) : KUBERNETES_DIGEST + digestOf([inputs, podInputs(open)])
+  const { maintenance } = open.target
+  if (maintenance === undefined) return undefined
+  const inputs = Object.entries(pinnedSettings(open)).map((pair) => JSON.stringify(pair))
+  const [place, more] = maintenance.kubernetes === undefined ? ['', []] : [KUBERNETES_DIGEST, podInputs(open)]
+  return place + PINNED_DIGEST + sha256(JSON.stringify([inputs.toSorted(), more]))
 }
 
-/** What a pod takes from its copy besides: how it reaches Vault, the access that it checks for drift, keys and scripts. */
-function podInputs(open: OpenHub): unknown[] {
-  const { hub, target, files } = open
+/** How a pod reaches Vault and logs in. */
+function podInputs({ target, files }: OpenHub): unknown[] {
   if (target.kind !== 'remote') return []
-  const { keys, scripts } = serviceSources(open)
-  const textOf = (file: string) => files.read(file)?.toString().replaceAll('\r\n', '\n')
-  return [
-    Object.entries(target.maintenance?.kubernetes ?? {})
-      .map((pair) => pair.join('='))
-      .toSorted(),
-    [target.airflowAddress, target.namespace, certificatesIn(target.caCert && textOf(target.caCert))],
-    podLogins(target).map((login) => [login.mount, admissionSettings(login)]),
-    [target.confined, target.pipelines, [...hub.airflow.options]],
-    hub.entries.map(({ path, project, sharedWith }) => JSON.stringify([path, project, sharedWith])).toSorted(),
-    [...keys, ...scripts].map(textOf),
-  ]
+  const ca = target.caCert && files.read(target.caCert)?.toString().replaceAll('\r\n', '\n')
+  const logins = podLogins(target).map((login) => [login.mount, admissionSettings(login)])
+  return [target.airflowAddress, certificatesIn(ca), target.confined, logins]
 }
 
 /** Returns a message if the folder from `plenum monitor manifests` exists and is outdated. */
 export function outdatedFolder(open: OpenHub): string | undefined {
   const folder = deploymentOf(open)?.folder
   if (folder === undefined) return undefined
-  const isCurrent = open.files
-    .read(join(folder, RESOURCES_FILE))
-    ?.toString()
-    .includes(declarationsDigest(open) ?? '')
-  return isCurrent === false ? `the manifests in ${shown(folder)} are outdated` : undefined
+  const text = open.files.read(join(folder, RESOURCES_FILE))?.toString() ?? ''
+  const isOutdated = text.includes(KUBERNETES_DIGEST + PINNED_DIGEST) && !text.includes(declarationsDigest(open) ?? '')
+  return isOutdated ? `the manifests in ${shown(folder)} are outdated` : undefined
 }

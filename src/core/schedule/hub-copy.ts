@@ -1,8 +1,8 @@
 /**
  * Collects the hub files that a CronJob or the maintenance service needs, so that it can run without the hub's folder.
  */
-import { statSync } from 'node:fs'
-import { relative, resolve, sep } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, relative, resolve, sep } from 'node:path'
 import { isAgeRecipient } from '../../base/encryption/encrypt.ts'
 import { isInside } from '../../base/system/programs.ts'
 import { readStoredFile } from '../../base/text/index.ts'
@@ -10,6 +10,8 @@ import type { Hub } from '../../hub/index.ts'
 import { certificatesIn } from '../../airflow/ca-text.ts'
 import { locateVault } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { runPath } from '../runtime/run-folder.ts'
+import { DEPLOYMENT_VARIABLE } from '../../hub/job-account.ts'
 import { HUB_FOLDER } from './pod.ts'
 
 /**
@@ -36,12 +38,13 @@ export function fitsConfigMap(files: ReadonlyMap<string, Buffer>): boolean {
   return [...files.values()].reduce((sum, { length }) => sum + length, 0) <= MAX_SIZE
 }
 
+/** A hub on disk, or as of a commit. */
+export type HubSources = Pick<OpenHub, 'hub' | 'target' | 'environment' | 'files'>
+
 /** Returns the absolute paths of the files that the maintenance service reads. No file of values is among them. */
-export function serviceSources({
-  hub,
-  target,
-  environment,
-}: OpenHub): Record<'declarations' | 'keys' | 'scripts', string[]> {
+export function serviceSources(sources: HubSources): Record<'declarations' | 'keys' | 'scripts', string[]> {
+  const { hub, target, environment, files } = sources
+  const isScript = (file: string): boolean => files.read(file)?.slice(0, 2).toString() === '#!'
   const at = (path: string): string => resolve(hub.folder, path)
   const words = hub.entries.flatMap(({ rotate }) => (rotate?.by === 'command' ? rotate.command : []))
   return {
@@ -51,11 +54,11 @@ export function serviceSources({
   }
 }
 
-function isScript(file: string): boolean {
-  return (
-    statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
-    readStoredFile(file).subarray(0, 2).toString() === '#!'
-  )
+export const hostLoginFile = (hubFolder: string): string => join(runPath(hubFolder), 'host.json')
+
+/** Whether this is the copy of the hub that the maintenance service has on a host or in a pod. */
+export function isServiceCopy({ hub, env }: OpenHub): boolean {
+  return env.get(DEPLOYMENT_VARIABLE) !== undefined || existsSync(hostLoginFile(hub.folder))
 }
 
 export interface CopiedHub {

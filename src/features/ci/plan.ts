@@ -2,7 +2,9 @@
 import { join } from 'node:path'
 import { unlessDenied } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { loadHub, pipelineFile, pipelineName } from '../../hub/index.ts'
+import { loadHub, pipelineFile, pipelineName, type PipelineScope } from '../../hub/index.ts'
+import { pinnedChanges, type PinnedSettings } from '../../hub/pinned-changes.ts'
+import { pinnedSettings } from '../../core/schedule/pinned.ts'
 import { variablesOf } from './model/files.ts'
 import {
   type BranchPlan,
@@ -70,8 +72,16 @@ export async function planBranch(hub: OpenHub, options: BranchOptions): Promise<
   return {
     ...previewPlan({ hub: hub.hub.name, before, after, stored: new Map(stored), key }),
     review: reviewOf(revisions),
+    pinned: pinnedChanges(pinnedIn(base, scope), pinnedIn(hub, scope)),
     refused: certain.map((one) => blockedBy(hub.hub, one, 'refused')),
   }
+}
+
+function pinnedIn(revision: Revision | undefined, { environment, project }: PipelineScope): PinnedSettings {
+  const target = revision?.hub.environments.get(environment)
+  if (revision === undefined || target === undefined) return {}
+  const entries = revision.hub.entries.filter((one) => (project ?? one.project) === one.project)
+  return pinnedSettings({ ...revision, hub: { ...revision.hub, entries }, environment, target })
 }
 
 /** @throws {CommandError} */

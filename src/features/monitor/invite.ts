@@ -10,6 +10,7 @@ import { writeTimerRole } from '../../core/credentials/timer-login.ts'
 import { backupTimerRole, monitorRole, rotateRole } from '../../core/credentials/timer-roles.ts'
 import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
 import { declarationsDigest } from '../../core/schedule/declarations.ts'
+import { pinnedSettings } from '../../core/schedule/pinned.ts'
 import { changePublished } from '../../core/health/published.ts'
 import {
   type CreatedInvitation,
@@ -23,6 +24,7 @@ import { accessOf, roleOf } from '../../hub/index.ts'
 import { listenAddressOf } from '../../hub/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { openKeyFiles, requireWorkingShares } from '../cluster/index.ts'
+import { recordApproval, reviewSettings, type SettingsReview } from './approved-settings.ts'
 import { settingsOf } from './maintenance.ts'
 import { filesOfService } from './service-copy.ts'
 
@@ -35,17 +37,25 @@ export interface InviteOptions extends EntryOptions {
   readonly autoUnseal?:
     | { readonly shares: readonly Sensitive<string>[] | undefined; readonly identities: Identities }
     | undefined
+  /** Gets the pinned settings that differ from the last invitation's, before anything is written. */
+  readonly approve: (review: SettingsReview) => Promise<boolean>
 }
 
-/** @throws {CommandError | VaultError} */
-export async function inviteMaintenanceHost(open: OpenHub, options: InviteOptions): Promise<CreatedInvitation> {
+/** Returns undefined if the settings are declined. @throws {CommandError | VaultError} */
+export async function inviteMaintenanceHost(
+  open: OpenHub,
+  options: InviteOptions,
+): Promise<CreatedInvitation | undefined> {
   const { variables, autoUnseal } = options
   const { timers, order, delivery } = await planInvitation(open, options)
+  const pinned = pinnedSettings(open)
   return inChangeSession(open, options, async (session) => {
+    if (!(await options.approve(await reviewSettings(session, pinned)))) return undefined
     const shares = autoUnseal && (await unsealShares(session, autoUnseal))
     for (const role of timers) await writeTimerRole(open, role, session)
     const details = sensitive(JSON.parse(JSON.stringify({ ...delivery, variables: variables?.reveal(), shares })))
     const invitation = await createInvitation(session, { ...order, details })
+    await recordApproval(session, pinned)
     await changePublished(session, async () => ({ maintenance: declarationsDigest(open) }))
     return invitation
   })
@@ -57,6 +67,7 @@ export async function previewMaintenanceInvitation(open: OpenHub, options: Invit
   const changes: string[] = []
   const preview = (change: string): void => void changes.push(change)
   await inChangeSession(open, { ...options, preview }, async (session) => {
+    await options.approve(await reviewSettings(session, pinnedSettings(open)))
     for (const role of timers) await writeTimerRole(open, role, session)
   })
   const secrets = [options.variables && 'the variables', options.autoUnseal && 'the unseal shares']

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { runPath } from '../../core/runtime/run-folder.ts'
+import { hostLoginFile } from '../../core/schedule/hub-copy.ts'
 import { readInstalledServer } from '../../core/systemd/installed-server.ts'
 import { TIMER } from '../../hub/index.ts'
 import { UNSEAL_FOLDER_VARIABLE } from '../../hub/job-account.ts'
@@ -12,7 +13,7 @@ import type { JobInputs } from './model/jobs.ts'
 /** The files that `plenum monitor join` adds to the service's copy of the hub. */
 export function serviceFiles(hubFolder: string): Readonly<Record<'login' | 'ca' | 'seal' | 'shares', string>> {
   const at = (name: string): string => join(runPath(hubFolder), name)
-  return { login: at('host.json'), ca: at('ca.pem'), seal: at('seal'), shares: at('unseal.shares') }
+  return { login: hostLoginFile(hubFolder), ca: at('ca.pem'), seal: at('seal'), shares: at('unseal.shares') }
 }
 
 /** Returns the keys for restore tests that a pod has. The kubelet adds them whenever their Secret is created. */

@@ -22,6 +22,8 @@ import { type CheckName as HealthCheck, measure, resultsOf } from '../../core/he
 import { notChecked, type Outcome, problem } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
+import { readAppliedHub } from '../../core/apply/applied-hub.ts'
+import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { countProblems, GROUPS } from './model/groups.ts'
 import { checkReview, checkSync } from './own-checks.ts'
 
@@ -37,8 +39,6 @@ export interface MonitorOptions {
   /** The URL where `plenum sync` listens. If omitted, sync is not checked. */
   readonly syncUrl?: string | undefined
   readonly skip?: readonly CheckName[] | undefined
-  /** Leaves out the checks that need the credentials of Airflow and of the projects on this machine. */
-  readonly lacksRoleFiles?: boolean | undefined
   readonly signal: AbortSignal
 }
 
@@ -139,10 +139,8 @@ export class Monitor {
   }
 
   async #authenticatedChecks(): Promise<void> {
-    await this.#runCheck('hub', () => {
-      this.#hub = reopenHub(this.#hub, 'unchecked')
-      return { samples: [] }
-    })
+    const isCopy = isServiceCopy(this.#hub)
+    if (!isCopy) await this.#reload(async (open) => open.hub)
     const hub = this.#hub
     const { signal } = this.#options
     try {
@@ -151,22 +149,34 @@ export class Monitor {
         // Log in once before running the checks. Invalid credentials then cause one failed login instead of one per
         // check.
         await lookupSelf(client, signal)
-        const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
+        if (isCopy) await this.#reload((open) => readAppliedHub({ ...open, client, signal }))
+        const session = { ...this.#hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
         await this.#healthChecks(session)
         await this.#runCheck('review', () => checkReview(session))
       })
     } catch (error) {
       for (const name of [...SHARED, 'verify', 'airflow', 'review'] as const) this.#fail(name, error)
+      if (isCopy) this.#fail('hub', error)
       const findings = describeFailure(error).problems.map(({ message, hint }) => notChecked(message, hint))
       this.#outcomes = new Map(this.#selected().map((name) => [name, { findings }]))
     }
   }
 
+  /** After a failure, the checks go on with the last hub that loaded. */
+  #reload(complete: (open: OpenHub) => Promise<OpenHub['hub']>): Promise<void> {
+    return this.#runCheck('hub', async () => {
+      const open = reopenHub(this.#hub, 'unchecked')
+      this.#hub = { ...open, hub: await complete(open) }
+      return { samples: [] }
+    })
+  }
+
+  /** The service's copy of the hub has none of the credentials of Airflow and the projects. */
   #selected(): HealthCheck[] {
     return [
       ...SHARED.filter((name) => this.#results.has(name)),
       ...GROUPS.flatMap(({ name, checks }) => (this.#results.has(name) ? checks : [])),
-    ].filter((name) => this.#options.lacksRoleFiles !== true || (name !== 'role-logins' && name !== 'role-files'))
+    ].filter((name) => !isServiceCopy(this.#hub) || (name !== 'role-logins' && name !== 'role-files'))
   }
 
   async #healthChecks(session: Session): Promise<void> {

@@ -11,6 +11,9 @@ import type { Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { DATABASE_OPTIONS, fieldsOf, mayShareUser, readEnvLayers, textOf } from '../../hub/index.ts'
+import { isOnOtherServer } from '../../hub/database-users.ts'
+import { readAppliedHub } from '../../core/apply/applied-hub.ts'
+import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { readSecret } from '../../vault/index.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
@@ -93,8 +96,9 @@ async function readOthers(
   { entry: own }: Subject,
   revokedProject: string | undefined,
 ): Promise<{ others: Other[]; unread: number }> {
-  const { hub, client, mount, signal } = session
-  const inventory = await readInventory(session)
+  const { client, mount, signal } = session
+  const hub = isServiceCopy(session) ? await readAppliedHub(session) : session.hub
+  const inventory = await readInventory({ ...session, hub })
   const visible = new Set(inventory.map(({ path }) => path))
   const hidden = hub.entries.filter(({ path }) => !visible.has(path))
   const ignored = hub.teams === 'apart' && revokedProject !== own.project ? revokedProject : undefined
@@ -110,7 +114,10 @@ async function readOthers(
     const [option] = [...hub.airflow.options].find(([, id]) => entry.kind === 'secret' && id === entry.id) ?? []
     return [{ title: titleOf(entry) + (option === undefined ? '' : ` (Airflow's ${option})`), fields }]
   })
-  const needed = hidden.find((other) => own.declared !== undefined && mayShareUser(hub, own.declared, other))
+  const needed = hidden.find(
+    (other) =>
+      own.declared !== undefined && mayShareUser(hub, own.declared, other) && !isOnOtherServer(own.declared, other),
+  )
   if (needed !== undefined)
     throw new CommandError(
       'entry-denied',

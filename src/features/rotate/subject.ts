@@ -25,6 +25,8 @@ import { type Connection, databaseRotator } from './model/database.ts'
 import { suggestDeclaration, whyNoRule } from './declaration.ts'
 import { type Written, type Change, type Credential } from '../../core/rotation/record.ts'
 import { type Expiry, ProviderError, type Rotator } from './model/rotator.ts'
+import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
+import { requirePinnedTarget } from './pinned-target.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { lacksKey, snowflakeRotator } from './model/snowflake.ts'
 
@@ -130,6 +132,10 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
   if (adminEntry !== undefined && adminEntry.declared === undefined)
     throw new ProviderError('the admin connection is not declared in plenum.yaml')
   const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
+  if (isServiceCopy(session)) {
+    requirePinnedTarget(entry, textsOf(content))
+    if (adminEntry && adminFields) requirePinnedTarget(adminEntry, adminFields)
+  }
   if (by === 'snowflake') return snowflakeRotator(textsOf(content), adminFields, users[0])
   return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
 }

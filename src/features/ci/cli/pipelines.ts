@@ -73,7 +73,7 @@ export async function planCommand(options: PlanFlags, screen: Screen): Promise<n
     const plan = await planBranch(hub, how)
     screen.print(screen.calls(previewText(plan, { all: true, offline, now: Date.now() })))
     if (comment) await commentOnRequest(hub, plan, how)
-    screen.document({ ...planDocument(plan), ...plan.review, refused: plan.refused })
+    screen.document({ ...planDocument(plan), ...plan.review, pinned: plan.pinned, refused: plan.refused })
     if (plan.refused.length === 0) return 0
     screen.fail(
       'this branch has an `env`, `file` or `vault` reference that would be rejected after the merge',

@@ -37,6 +37,7 @@ import {
 } from '../../../core/plan/index.ts'
 import { fingerprint, type FingerprintKey, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { type PinnedChange, pinnedChangeText } from '../../../hub/pinned-changes.ts'
 import { type Review, reviewText } from './review.ts'
 
 /** The hub as of one commit. */
@@ -127,6 +128,7 @@ const UNPAINTED: Paint = { good: String, bad: String, warn: String, dim: String,
 
 export interface BranchPlan extends Plan {
   readonly review: Review
+  readonly pinned: readonly PinnedChange[]
   /** The `env`, `file` and `vault` references that `plenum ci apply` would reject after the merge. */
   readonly refused: readonly Blocked[]
 }
@@ -136,10 +138,11 @@ export interface BranchPlan extends Plan {
  * truncated.
  */
 export function previewText(
-  { review, refused, ...plan }: BranchPlan,
+  { review, pinned, refused, ...plan }: BranchPlan,
   how: { readonly all: boolean; readonly offline: boolean; readonly now: number },
 ): string {
-  const rows = isEmptyPlan(plan) ? 'no changes found' : renderPlan(plan, { ...how, paint: UNPAINTED })
+  const none = pinned.length === 0 ? 'no changes found' : 'no entry, policy or role changes'
+  const rows = isEmptyPlan(plan) ? none : renderPlan(plan, { ...how, paint: UNPAINTED })
   const why = how.offline
     ? `only Vault has the value of ${visible(plan.hidden.join(', '))}`
     : 'access denied to the Vault role for pull requests'
@@ -148,7 +151,13 @@ export function previewText(
   const heading = `${plural(refused.length, 'reference')} would be rejected after the merge\n\n`
   const refusals =
     refused.length === 0 ? '' : renderRows([refused.map(blockedRow)], heading, { ...how, paint: UNPAINTED })
-  return `${refusals}${reviewText(review)}${rows}${unseen}\n\ncompared with ${compared}\nvalues are compared only after the merge`
+  return `${pinnedText(pinned)}${refusals}${reviewText(review)}${rows}${unseen}\n\ncompared with ${compared}\nvalues are compared only after the merge`
+}
+
+function pinnedText(changes: readonly PinnedChange[]): string {
+  if (changes.length === 0) return ''
+  const heading = 'Changes to the maintenance service, which take effect only when an operator updates it:'
+  return [heading, ...changes.map((one) => `  ${pinnedChangeText(one)}`), '\n'].join('\n')
 }
 
 /** GitHub limits a comment to 65,536 characters. */

@@ -4,6 +4,7 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
+import { pinnedChangeText } from '../../../hub/pinned-changes.ts'
 import { confirmOrFail } from '../../../terminal/confirm.ts'
 import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { readTextFile } from '../../../terminal/input.ts'
@@ -12,6 +13,7 @@ import { readInvitation } from '../../../terminal/invitation.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { sharesFromFiles } from '../../../terminal/unseal-shares.ts'
 import { identitiesOf } from '../../cluster/cli/index.ts'
+import type { SettingsReview } from '../approved-settings.ts'
 import { inviteMaintenanceHost, previewMaintenanceInvitation } from '../invite.ts'
 import { type JoinedService, joinMaintenance, previewJoin } from '../join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
@@ -25,13 +27,19 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
   const shares = flags.shares && (await sharesFromFiles(flags.shares, identities, screen.io))
   const autoUnseal = flags.autoUnseal === true ? { shares, identities } : undefined
   const variables = flags.variables === undefined ? undefined : readTextFile(flags.variables)
-  const how = { host, lifetimeMs, autoUnseal, variables, observer: screen }
+  const approve = (review: SettingsReview) => approveSettings(review, flags, screen)
+  const how = { host, lifetimeMs, autoUnseal, variables, approve, observer: screen }
   if (flags.dryRun === true)
     return concludeDryRun(
       screen,
       await interruptible((signal) => previewMaintenanceInvitation(hub, { ...how, signal })),
     )
-  const { token, expiresAt } = await interruptible((signal) => inviteMaintenanceHost(hub, { ...how, signal }))
+  const invitation = await interruptible((signal) => inviteMaintenanceHost(hub, { ...how, signal }))
+  if (invitation === undefined) {
+    screen.say('nothing was changed')
+    return 1
+  }
+  const { token, expiresAt } = invitation
   if (autoUnseal !== undefined)
     screen.warn(
       `${host} gets the unseal shares: root there, and anyone with a copy of its disk, can decrypt Vault's data`,
@@ -40,6 +48,17 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
   screen.print(token.reveal())
   screen.document({ host, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
   return 0
+}
+
+async function approveSettings(
+  { changes, isFirst }: SettingsReview,
+  flags: InviteFlags,
+  screen: Screen,
+): Promise<boolean> {
+  if (changes.length === 0) return true
+  screen.sayAlways(isFirst ? 'the service gets these settings:' : 'these settings differ from the last invitation:')
+  for (const change of changes) screen.sayAlways(`  ${pinnedChangeText(change)}`)
+  return isFirst || flags.dryRun === true || confirmOrFail(`send these settings to ${flags.host}`, flags, screen)
 }
 
 export async function join(flags: JoinFlags, screen: Screen): Promise<number> {

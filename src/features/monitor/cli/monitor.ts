@@ -10,7 +10,6 @@ import { isLoopbackHost } from '../../../base/text/index.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { isSettled, Maintenance, settingsOf } from '../maintenance.ts'
 import { msOf } from '../model/jobs.ts'
-import { ownRenewalOf } from '../own-login.ts'
 import { isConfined, TIMER } from '../../../hub/index.ts'
 import type { Firing } from '../model/alerts.ts'
 import { readCredentials } from '../../../core/runtime/credential-files.ts'
@@ -91,7 +90,6 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
         ...(isInPod && isConfined(hub.target) ? (['members'] as const) : []),
       ],
       syncUrl: sync === 'none' ? undefined : urlOf(sync),
-      lacksRoleFiles: isInPod || ownRenewalOf(hub) !== undefined,
       signal,
     })
     const run = (): Promise<void> => jobs.run().finally(() => ended.abort())

@@ -69,6 +69,7 @@ export const INVITE_OPTIONS = {
     "DANGER: store unseal shares on the host, for restarts and restore tests; its disk then opens Vault's data",
   '--identity <file>': { help: 'private age or PGP key that decrypts a share from `cluster init`', repeat: true },
   '--shares <file>': { help: 'file with one encrypted key share, or with one plaintext share per line', repeat: true },
+  ...YES,
   ...DRY_RUN,
 } as const
 export type InviteFlags = Flags<typeof INVITE_OPTIONS>

@@ -35,7 +35,7 @@ export const MONITOR_COMMAND = defineCommand({
       name: 'invite',
       summary: 'Print a single-use invitation for the maintenance service',
       description:
-        "Creates the roles of the service's jobs and a login for the host. The invitation delivers that login and a copy of plenum.yaml. Run it again to update the copy.",
+        "Creates the roles of the service's jobs and a login for the host. The invitation delivers that login and a copy of plenum.yaml. Run it again after changing a rotation rule, a script, a backup key or another setting of the service: it shows the changes and asks.",
       options: INVITE_OPTIONS,
       examples: ['plenum monitor invite -e prod --host ops-1 | ssh root@ops-1 plenum monitor join --yes'],
       run: async (options, screen) => (await import('./maintenance.ts')).invite(options, screen),
@@ -53,7 +53,7 @@ export const MONITOR_COMMAND = defineCommand({
       name: 'manifests',
       summary: 'Write a folder that runs the maintenance service in Kubernetes',
       description:
-        "Writes a Kustomize folder from `maintenance.kubernetes` in plenum.yaml, and lets its service account log in with the jobs' roles. The folder contains no secret, and can also run the web UI. Run it again after changing plenum.yaml.",
+        "Writes a Kustomize folder from `maintenance.kubernetes` in plenum.yaml, and lets its service account log in with the jobs' roles. The folder contains no secret, and can also run the web UI. Run it again when `plenum status` says that it is outdated.",
       options: MANIFESTS_OPTIONS,
       examples: ['plenum monitor manifests -e prod'],
       run: async (options, screen) => (await import('./manifests.ts')).manifests(options, screen),
@@ -62,7 +62,7 @@ export const MONITOR_COMMAND = defineCommand({
       name: 'setup',
       summary: 'Create a Vault role and credentials for the monitor',
       description:
-        "Creates the `monitor` role, which cannot read secrets and does not expire, and saves its credentials on this machine. Requires an operator's token. Run it again after adding a project.",
+        "Creates the `monitor` role, which cannot read secrets and does not expire, and saves its credentials on this machine. Requires an operator's token.",
       options: DRY_RUN,
       examples: ['plenum monitor setup -e prod'],
       run: async (options, screen) => (await commands()).setup(options, screen),

@@ -1,0 +1,79 @@
+/**
+ * Replaces the entries and projects in the maintenance service's copy of the hub with those that were last applied.
+ *
+ * Invariant: pipelines write the catalogs, so the result decides only what is checked. No job acts on its rules.
+ */
+import { resolve } from 'node:path'
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { CommandError } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
+import type { Catalog } from '../../hub/catalog-format.ts'
+import { CatalogError, parseCatalog, trustCatalog } from '../../hub/catalog-trust.ts'
+import { catalogFolder, catalogPath, type DeclaredEntry, type Hub, isProjectName } from '../../hub/index.ts'
+import { listSecrets, readSecret, type VaultClient } from '../../vault/index.ts'
+import { unlessDenied } from './unreadable.ts'
+
+interface Access {
+  readonly hub: Hub
+  readonly client: VaultClient
+  readonly signal: AbortSignal
+}
+
+/** Returns the copy itself if Vault has no catalog. @throws {CommandError | VaultError} */
+export async function readAppliedHub(at: Access): Promise<Hub> {
+  const { hub, client, signal } = at
+  const listed = await unlessDenied(() => listSecrets(client, hub.vault.mount, catalogFolder(hub.name), signal))
+  if (listed === 'hidden') throw unreadable("the service's policy does not let it read the applied entries")
+  const names = new Set(listed.filter(isProjectName))
+  const found = await mapBounded([...names], client.pace, (name) =>
+    readProject(at, name, names).catch((error: unknown) => {
+      throw error instanceof CatalogError ? unreadable(`the catalog of project ${name} ${error.message}`) : error
+    }),
+  )
+  const catalogs = found.filter((one) => one !== undefined)
+  if (catalogs.length === 0) return hub
+  if (new Set(catalogs.map(({ project }) => project)).size < catalogs.length)
+    throw unreadable('two catalogs name the same project')
+  return {
+    ...hub,
+    projects: catalogs.map(({ project: name, vaultName, owner }) => ({ name, vaultName, owner: owner ?? undefined })),
+    entries: catalogs.flatMap((catalog) => entriesOf(hub, catalog)),
+  }
+}
+
+function unreadable(why: string): CommandError {
+  return new CommandError('job-outdated', why, { hint: 'run `plenum apply` as the operator' })
+}
+
+/** Returns undefined for a project that was removed. */
+async function readProject(
+  { hub, client, signal }: Access,
+  vaultName: string,
+  vaultNames: ReadonlySet<string>,
+): Promise<Catalog | undefined> {
+  const { vault, teams = 'together' } = hub
+  const readPart = async (part: number): Promise<string | undefined> => {
+    const read = await readSecret(client, vault.mount, catalogPath(hub.name, vaultName, part), { signal })
+    return read.kind === 'found' ? String(read.data.reveal()['json']) : undefined
+  }
+  const json = await readPart(1)
+  if (json === undefined) return undefined
+  const first = parseCatalog(json)
+  const project = String(parseRecord(json)?.['project'])
+  if (!isProjectName(project)) throw new CatalogError('is damaged')
+  const parts = [first.entries]
+  for (let part = 2; part <= first.parts; part += 1) parts.push(parseCatalog((await readPart(part)) ?? '').entries)
+  const place = { project, vaultName, vault, teams, vaultNames } as const
+  const { catalog, ignored } = trustCatalog({ ...first, entries: parts.flat() }, place)
+  if (ignored.length > 0) throw new CatalogError(`has an invalid ${ignored[0]}`)
+  return catalog
+}
+
+function entriesOf({ file, folder }: Hub, { project, entries }: Catalog): DeclaredEntry[] {
+  return entries.map((entry) => {
+    const fields = Object.entries(entry.fields).map(
+      ([name, one]) => [name, one.kind === 'file' ? { ...one, path: resolve(folder, one.path) } : one] as const,
+    )
+    return { ...entry, project, fields: new Map(fields), at: { file, line: 1, column: 1 } }
+  })
+}

@@ -1,0 +1,38 @@
+/** Remembers the pinned settings of the last invitation, in a record that no pipeline can write. */
+import * as z from 'zod'
+import { parseRecord } from '../../base/json/record.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { HEARTBEAT } from '../../core/health/maintenance.ts'
+import { changeRecord, readRecord, type VaultRecord } from '../../core/records/vault-record.ts'
+import { declarationsDigest } from '../../core/schedule/declarations.ts'
+import { ownFolder } from '../../hub/index.ts'
+import { type PinnedChange, pinnedChanges, type PinnedSettings } from '../../hub/pinned-changes.ts'
+
+export interface SettingsReview {
+  readonly changes: readonly PinnedChange[]
+  /** Whether these are the first settings to be recorded, and replace no others. */
+  readonly isFirst: boolean
+}
+
+/** One string, because OpenBao limits the number of strings in a request. */
+const APPROVED: VaultRecord<{ readonly json: string }> = {
+  pathOf: (hub) => `${ownFolder(hub)}/pinned`,
+  schema: z.object({ json: z.string() }),
+  empty: { json: '' },
+  ifDamaged: () => ({ json: '' }),
+}
+
+export async function reviewSettings(session: Session, pinned: PinnedSettings): Promise<SettingsReview> {
+  const { content, cas } = await readRecord(APPROVED, session)
+  const before = z.record(z.string(), z.string()).safeParse(parseRecord(content.json)).data
+  const changes = pinnedChanges(before ?? {}, pinned)
+  if (cas > 0) return { changes, isFirst: false }
+  // An earlier release kept no record, so only the running service can tell that nothing changes.
+  const beat = await readRecord(HEARTBEAT, session)
+  return { changes, isFirst: beat.cas === 0 || beat.content?.declarations === declarationsDigest(session) }
+}
+
+export function recordApproval(session: Session, pinned: PinnedSettings): Promise<void> {
+  const json = JSON.stringify(pinned)
+  return changeRecord(APPROVED, session, (stored) => (stored.json === json ? undefined : { json }))
+}
