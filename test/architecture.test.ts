@@ -91,7 +91,7 @@ const TABLE = parseTable({
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
     'airflow core/probe core/workloads base/system core/admin core/apply core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
-  'core/records': 'hub vault',
+  'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':
     'base/system core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',

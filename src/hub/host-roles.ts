@@ -58,17 +58,22 @@ export function inviteCommand({ purpose, host, environment }: HostName & { reado
   return `plenum ${purpose === 'airflow' ? 'credentials' : 'monitor'} invite -e ${environment} --host ${host}`
 }
 
-const recordsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/hosts`
+export const hostRecordsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/hosts`
 
 /** Returns the path at which a host records when its login expires. */
 export function hostRecordPath(hub: Pick<Hub, 'name'>, { purpose, host }: HostName): string {
-  return `${recordsFolder(hub)}/${purpose}.${host}`
+  return `${hostRecordsFolder(hub)}/${purpose}.${host}`
+}
+
+export function hostReportPath(hub: Pick<Hub, 'name'>, host: string): string {
+  return `${hostRecordPath(hub, { purpose: 'airflow', host })}/report`
 }
 
 export function hostExpiryRules(hub: Hub): PolicyRule[] {
-  const why = "when hosts' logins expire"
+  const why = "when hosts' logins expire, and what hosts report"
   return [
     { path: { startingWith: `${ROLES}/${namePrefix(hub)}host.` }, capabilities: ['list'], why },
-    { path: { below: `${hub.vault.mount}/data/${recordsFolder(hub)}` }, capabilities: ['read'], why },
+    { path: { below: `${hub.vault.mount}/data/${hostRecordsFolder(hub)}` }, capabilities: ['read'], why },
+    { path: { below: `${hub.vault.mount}/metadata/${hostRecordsFolder(hub)}` }, capabilities: ['list'], why },
   ]
 }

@@ -61,7 +61,7 @@ export function statusPath(hub: string): string {
 
 const FORMAT = 1
 
-/** After this time, a probe that passed no longer counts. A daily `plenum verify` stays within it. */
+/** After this time, a probe that passed no longer counts. */
 export const MAX_PROBE_AGE_MS: number = 36 * 3_600_000
 
 /** `maintenance` is the digest that the maintenance service's plenum.yaml must have. */

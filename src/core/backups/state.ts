@@ -32,6 +32,8 @@ export interface BackupState {
    * retirements. The restore is finished once Plenum has reapplied them.
    */
   readonly restoreUnfinished?: true | undefined
+  /** When Vault was last restored, by its own clock. */
+  readonly restoredAt?: number | undefined
 }
 
 const RECORDED = z.object({ name: z.string(), place: z.string(), takenAt: z.number(), sequence: z.int().optional() })
@@ -42,6 +44,7 @@ const RECORD: VaultRecord<BackupState> = {
     proven: RECORDED.extend({ provenAt: z.number() }).optional(),
     failed: RECORDED.extend({ code: z.string() }).optional(),
     restoreUnfinished: z.literal(true).optional(),
+    restoredAt: z.number().optional(),
   }),
   empty: {},
   ifDamaged: refuseDamagedRecord,

@@ -16,6 +16,9 @@ import { readProbeBasis, whyOutdated } from './probe-basis.ts'
 import { isObstacle, isProblem, PROBE_RUNS, type ProbeRun, probeRunOf, settle } from './probe-runs.ts'
 import { changePublished, readPublished } from './published.ts'
 import { withoutEnded } from './ended.ts'
+import { hostFindings } from './host-findings.ts'
+import { readAirflowHosts } from './host-reports.ts'
+import { readRestoredAt } from './restored.ts'
 
 const LOCAL = z.object({ runs: PROBE_RUNS })
 const NO_BASIS = { declarations: '', files: '' }
@@ -60,16 +63,27 @@ export async function saveLastProbe(
 export async function checkLastProbe(context: CheckContext): Promise<Outcome> {
   const { session } = context
   const shared = await readPublished(session).catch(ifDenied)
-  const stored = settled(session, [...readLocalRuns(session), ...(shared?.probes ?? [])])
+  const hosts = await readAirflowHosts(session)
+  const all = settled(session, [...readLocalRuns(session), ...(shared?.probes ?? [])])
+  const restoredAt = all.length + hosts.length === 0 ? 0 : await readRestoredAt(context)
+  const stored = all.filter(({ at }) => at > restoredAt)
   const runs = context.forgetsEnded ? await Promise.all(stored.map((run) => withoutEnded(context, run))) : stored
   if (runs.length === 0 && shared === undefined)
     return { findings: [notAsked('no probe has run here, and this login cannot read the shared result')] }
-  return { findings: findingsOfRuns(runs, await doubtOf(context, runs)) }
+  const verifiedAt = stored.findLast(({ scope, isComplete }) => scope === null && isComplete)?.at ?? 0
+  const ofHosts = hostFindings(hosts, { ...session, now: Date.now(), restoredAt, verifiedAt })
+  // `verify` also compares values, so no host's report can end one of its failures.
+  const ofRuns = hosts.some(({ hasReported, isRevoked }) => hasReported && !isRevoked)
+    ? findingsOfRuns(runs, undefined).filter(({ state }) => state === 'problem')
+    : findingsOfRuns(runs, await doubtOf(context, runs))
+  return { findings: [...ofHosts, ...ofRuns] }
 }
 
 /** Returns the `airflow` section to publish, or none if no probe has run. */
 export async function publishedSection(context: CheckContext, probes: readonly ProbeRun[]): Promise<DatedSection[]> {
-  const runs = settled(context.session, [...readLocalRuns(context.session), ...probes])
+  const all = settled(context.session, [...readLocalRuns(context.session), ...probes])
+  const restoredAt = all.length === 0 ? 0 : await readRestoredAt(context)
+  const runs = all.filter(({ at }) => at > restoredAt)
   if (probes.length === 0 && !runs.some(hasEvidence)) return []
   return sectionOf(context.session, runs, await doubtOf(context, runs))
 }

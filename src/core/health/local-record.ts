@@ -12,7 +12,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { isReadable } from '../runtime/role-files.ts'
 import { prepareRunFolder } from '../runtime/run-folder.ts'
 
-type Kind = 'probes' | 'answered'
+type Kind = 'probes' | 'answered' | 'restored'
 
 const pathOf = ({ run, environment }: OpenHub, kind: Kind): string => join(run.path, `${kind}.${environment}.json`)
 
@@ -24,7 +24,7 @@ export function readLocalRecord<T>(hub: OpenHub, kind: Kind, schema: z.ZodType<T
 }
 
 /** Only warns on failure, because checks also run in read-only folders. */
-export function writeLocalRecord(session: Session, kind: Kind, content: object): void {
+export function writeLocalRecord(session: OpenHub & Pick<Session, 'observer'>, kind: Kind, content: object): void {
   const path = pathOf(session, kind)
   try {
     if (!existsSync(session.run.path)) prepareRunFolder(session.run)

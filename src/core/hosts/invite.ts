@@ -22,7 +22,7 @@ import type { Endpoint } from '../runtime/endpoint.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { requireOwnServer } from '../runtime/own-server.ts'
 import { invitationText } from './invitation.ts'
-import { type HostRole, hostLoginText, type HostVault } from './login-file.ts'
+import { type HostRole, hostLoginText, type HostLookups, type HostVault } from './login-file.ts'
 import { hostMetadata, hostPolicy, hostRoleSettings, INVITED } from './policy.ts'
 import { readIssuable } from './session.ts'
 
@@ -42,6 +42,7 @@ export interface InvitationOrder extends HostName {
   readonly roles: readonly HostRole[]
   /** How long the login lasts without renewal, and the age at which the roles' secret IDs are replaced. */
   readonly lifetimeMs: number
+  readonly lookups?: HostLookups | undefined
   /** Only the host that redeems the invitation sees these. */
   readonly details: Sensitive<JsonRecord>
 }
@@ -107,7 +108,7 @@ export function describeInvitation(hub: OpenHub['hub'], order: Omit<InvitationOr
 /** An earlier login of the host keeps working until the host has joined again. @throws {CommandError | VaultError} */
 export async function createInvitation(session: InvitingSession, order: InvitationOrder): Promise<CreatedInvitation> {
   const { hub, environment, endpoint, client, signal } = session
-  const { purpose, host, lifetimeMs } = order
+  const { purpose, host, lifetimeMs, lookups } = order
   const roles = order.roles.map(({ name, short }) => ({ name, short }))
   const vault = await checkOrder(session, order)
   const identity = { hub: hub.name, environment, purpose, host }
@@ -117,7 +118,9 @@ export async function createInvitation(session: InvitingSession, order: Invitati
     .map(({ name: role, accessor }) => ({ role, accessor }))
   const name = hostRoleName(hub, order)
   const { mount } = hub.vault
-  await changePolicies(session, (edit) => edit(name, () => hostPolicy({ ...identity, mount, roles, inherited })))
+  await changePolicies(session, (edit) =>
+    edit(name, () => hostPolicy({ ...identity, mount, roles, lookups, inherited })),
+  )
   await writeRole(client, AUTH_MOUNT, name, { ...hostRoleSettings(name, lifetimeMs) }, signal)
   const roleId = await readIssuable(session, { name, short: host })
   if (roleId instanceof CommandError) throw roleId
@@ -131,7 +134,10 @@ export async function createInvitation(session: InvitingSession, order: Invitati
   const clusterId = await readClusterId(endpoint.connection)
   const login = { ...identity, vault, clusterId, mount, roles, lifetimeMs, roleId, secretId, tracked: [], inherited }
   // As text, because Vault would change large numbers.
-  const content = { login: hostLoginText(login).reveal(), details: JSON.stringify(order.details.reveal()) }
+  const content = {
+    login: hostLoginText({ ...login, lookups }).reveal(),
+    details: JSON.stringify(order.details.reveal()),
+  }
   const seconds = Math.floor(Math.min(lifetimeMs / 2, INVITATION_MS) / 1000)
   const { token, expiresAt } = await wrapData(client, sensitive<Json>(content), seconds, signal)
   return { token: invitationText({ ...identity, vault, roles, expiresAt, token }), expiresAt }

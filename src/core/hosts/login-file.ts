@@ -38,6 +38,12 @@ export interface InheritedSecretId {
   readonly replacedAt?: number | undefined
 }
 
+/** What Airflow's role reads. The host lists the folders itself, so a new entry needs no invitation. */
+export interface HostLookups {
+  readonly folders: readonly { readonly kind: 'connection' | 'variable'; readonly folder: string }[]
+  readonly listed: readonly { readonly kind: 'option' | 'env'; readonly id: string }[]
+}
+
 export interface HostLogin extends HostName {
   readonly hub: string
   readonly environment: string
@@ -46,6 +52,8 @@ export interface HostLogin extends HostName {
   /** The hub's KV mount. */
   readonly mount: string
   readonly roles: readonly HostRole[]
+  /** Absent if the host runs no Airflow, or was invited by an earlier release. */
+  readonly lookups?: HostLookups | undefined
   readonly lifetimeMs: number
   readonly roleId: string
   readonly secretId: Sensitive<string>
@@ -76,6 +84,11 @@ export const HOST_IDENTITY: z.ZodType<Pick<HostLogin, 'hub' | 'environment' | 'p
 
 export const HOST_ROLES: z.ZodType<HostRole[]> = z.array(z.object({ name: NAME, short: NAME }))
 
+const LOOKUPS = z.object({
+  folders: z.array(z.object({ kind: z.enum(['connection', 'variable']), folder: z.string() })),
+  listed: z.array(z.object({ kind: z.enum(['option', 'env']), id: z.string() })),
+})
+
 const STORED = z.intersection(
   HOST_IDENTITY,
   z.object({
@@ -84,6 +97,7 @@ const STORED = z.intersection(
     clusterId: z.string().optional(),
     mount: z.string(),
     roles: HOST_ROLES,
+    lookups: LOOKUPS.optional(),
     lifetimeMs: z.number().positive(),
     roleId: z.string(),
     secretId: SECRET,

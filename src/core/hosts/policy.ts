@@ -7,8 +7,8 @@
  * The policy omits the comment that labels a hub's policies, so that no release of `plenum apply` deletes it.
  */
 import { createHash } from 'node:crypto'
-import { mayRead, POLICIES, ROLES } from '../../hub/access-policies.ts'
-import { type HostName, hostRecordPath, hostRoleName } from '../../hub/host-roles.ts'
+import { entryRules, mayRead, POLICIES, ROLES } from '../../hub/access-policies.ts'
+import { type HostName, hostRecordPath, hostReportPath, hostRoleName } from '../../hub/host-roles.ts'
 import { type PolicyRule, policyText } from '../../hub/index.ts'
 import { type RoleSettings, roleSettings } from '../../hub/role-settings.ts'
 import { SERIAL } from '../credentials/credentials.ts'
@@ -36,7 +36,7 @@ export function hostRoleSettings(name: string, lifetimeMs: number): RoleSettings
 }
 
 export function hostPolicy(
-  login: Pick<HostLogin, 'hub' | 'purpose' | 'host' | 'mount' | 'roles' | 'inherited'>,
+  login: Pick<HostLogin, 'hub' | 'purpose' | 'host' | 'mount' | 'roles' | 'lookups' | 'inherited'>,
 ): string {
   const metadata = JSON.stringify(hostMetadata(login))
   const own = hostRoleName({ name: login.hub }, login)
@@ -81,6 +81,25 @@ export function hostPolicy(
         ...issuing(name),
       ]),
       ...inherited,
+      ...reportRules(login),
     ],
   )
+}
+
+function reportRules({
+  hub,
+  host,
+  mount,
+  lookups,
+}: Pick<HostLogin, 'hub' | 'host' | 'mount' | 'lookups'>): PolicyRule[] {
+  if (lookups === undefined) return []
+  const folders = lookups.folders.map(({ folder }) => folder)
+  return [
+    ...entryRules(mount, folders, [{ api: 'metadata', capabilities: ['read', 'list'], why: 'the IDs to look up' }]),
+    {
+      path: { exact: `${mount}/data/${hostReportPath({ name: hub }, host)}` },
+      capabilities: ['create', 'read', 'update'],
+      why: "report Airflow's lookups",
+    },
+  ]
 }

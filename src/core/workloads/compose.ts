@@ -2,12 +2,12 @@
 import { resolve } from 'node:path'
 import { realPath } from '../../base/system/programs.ts'
 import type { ComposeLocation } from '../../hub/index.ts'
-import { inspectContainers } from '../docker/inspect.ts'
+import { inspectContainers, type InspectedContainer } from '../docker/inspect.ts'
 import { isInCheckout } from '../docker/project.ts'
 import { type Docker, DOCKER_ERRORS, findDocker } from '../docker/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
-import { chooseContainers } from './containers.ts'
+import { chooseContainers, type ContainerSearch } from './containers.ts'
 import { launchEnv } from './launch-env.ts'
 import { launchedWorkload } from './launcher.ts'
 import { deployedLocation } from './location.ts'
@@ -28,13 +28,21 @@ export async function findComposeWorkloads(
   const others = [...open.hub.environments].flatMap(([name, target]) =>
     name === open.environment ? [] : (deployedLocation(target)?.compose ?? []),
   )
-  const { chosen, obstacles } = chooseContainers(containers, {
+  return chosenWorkloads(docker, containers, {
     owner: ownerOf(open),
     location: withRealPaths(open, location),
     others: others.map((one) => withRealPaths(open, one)),
     isInCheckout: (folder) => isInCheckout(open.hub, folder),
     team: project,
   })
+}
+
+export function chosenWorkloads(
+  docker: Docker,
+  containers: readonly InspectedContainer[],
+  search: ContainerSearch,
+): FoundWorkloads {
+  const { chosen, obstacles } = chooseContainers(containers, search)
   const starts = new Map(containers.map(({ id, entrypoint, command }) => [id, `${entrypoint} ${command}`]))
   const workloads = chosen.map(({ id, ...identity }) =>
     containerWorkload(docker, identity, {

@@ -24,7 +24,7 @@ import { declarationsDigest } from '../../core/schedule/declarations.ts'
 import type { Heartbeat, JobName, JobResult } from '../../hub/heartbeat-format.ts'
 import { DEPLOYMENT_VARIABLE } from '../../hub/job-account.ts'
 import type { MaintenanceSettings } from '../../hub/maintenance-schema.ts'
-import { statusText, withEnvironment } from '../../hub/status-format.ts'
+import { type StatusSection, statusText, withEnvironment } from '../../hub/status-format.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { findJobInputs } from './job-inputs.ts'
 import { readTriggers } from './job-triggers.ts'
@@ -47,6 +47,8 @@ export interface MaintenanceOptions {
   readonly program: readonly string[]
   /** Global options for every job. */
   readonly flags: readonly string[]
+  /** What the heartbeat shows the web UI besides the backups. */
+  readonly sections: () => readonly StatusSection[]
   readonly log: (line: string) => void
   readonly signal: AbortSignal
 }
@@ -164,7 +166,7 @@ export class Maintenance {
         return Date.now() - stored.at > 2 * stored.intervalMs
           ? `waiting to take over from ${stored.host}`
           : `${stored.host} runs the jobs`
-      const [triggers, status] = [await readTriggers(session), await backupStatus(session)]
+      const [triggers, status] = [await readTriggers(session), await statusOf(session, this.#options.sections())]
       const jobs = jobsOf(hub.hub, settings, findJobInputs(hub), triggers)
       const earlier = stored?.instance === this.#instance ? this.#state.jobs : inheritedResults(stored, declarations)
       const results = Object.fromEntries(
@@ -268,11 +270,11 @@ export class Maintenance {
   }
 }
 
-async function backupStatus(session: Session): Promise<string> {
+async function statusOf(session: Session, more: readonly StatusSection[]): Promise<string> {
   const outcomes = await measure(session, { checks: ['backup'] })
   const at = Date.now()
   const sections = sectionsOf(outcomes, at).filter(({ name }) => name === 'backup')
-  return statusText(withEnvironment(sections, session.environment).map((one) => ({ ...one, at })))
+  return statusText(withEnvironment([...sections, ...more], session.environment).map((one) => ({ ...one, at })))
 }
 
 /** Changes when one of the program's files is replaced or moved. */

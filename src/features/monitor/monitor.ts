@@ -25,6 +25,9 @@ import type { CheckResult } from '../../hub/check-result.ts'
 import { readAppliedHub } from '../../core/apply/applied-hub.ts'
 import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { countProblems, GROUPS } from './model/groups.ts'
+import { HOSTS_EVIDENCE } from '../../core/health/host-findings.ts'
+import type { StatusSection } from '../../hub/status-format.ts'
+import { sectionsOf } from './model/sections.ts'
 import { checkReview, checkSync } from './own-checks.ts'
 
 /** All durations are in milliseconds. */
@@ -119,6 +122,12 @@ export class Monitor {
     }
     // The lookups of `role-logins` cover these.
     return resultsOf(outcomes, outcomes.has('role-logins') ? ['login', 'entries', 'values'] : [])
+  }
+
+  /** Returns the Airflow section for the web UI, which cannot read the hosts' reports. Empty if there are no hosts. */
+  hostSections(): StatusSection[] {
+    const hasHosts = this.#outcomes.get('airflow')?.findings.some(({ evidence }) => evidence === HOSTS_EVIDENCE)
+    return hasHosts ? sectionsOf(this.#outcomes, Date.now()).filter(({ name }) => name === 'airflow') : []
   }
 
   #samples(): Sample[] {

@@ -1,11 +1,12 @@
 /** `plenum credentials renew --host-login`, which the timer of a joined host runs. */
 import { resolve } from 'node:path'
 import { describeFailure, usageError } from '../../../base/findings/failure.ts'
+import { abridged } from '../../../base/text/plural.ts'
 import { isoOrNull, isoSecond } from '../../../base/text/time.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
-import { isProjectRole } from '../host/project-env.ts'
 import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/renew.ts'
+import { reportLookups } from '../host/report.ts'
 import type { RenewFlags } from './options.ts'
 
 export async function renewOnHost(
@@ -22,26 +23,46 @@ export async function renewOnHost(
   // The renewal must not depend on this check.
   const unconnected = await findUnconnected(resolve(loginFile)).catch((error: unknown) => {
     screen.warn(`could not check Airflow's services: ${describeFailure(error).problems[0]?.message}`)
-    return []
+    return undefined
   })
-  for (const unit of unconnected)
+  for (const unit of unconnected ?? [])
     screen.warn(
       `Vault's settings are missing or overridden in ${unit}`,
       'check its start script, or invite this host again',
     )
-  const renewed = await interruptible((signal) => renewAirflowHost(resolve(loginFile), { signal, unconnected }))
-  const { expiresAt, issued, retired, waiting, denied } = renewed
-  for (const role of issued)
-    screen.say(
-      `issued a new secret ID for role ${role}${isProjectRole(role) ? '' : ': Airflow uses it after a restart'}`,
-    )
-  for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
-  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
+  return interruptible((signal) => renewAndReport(resolve(loginFile), { signal, unconnected }, screen))
+}
+
+async function renewAndReport(
+  loginFile: string,
+  how: { readonly signal: AbortSignal; readonly unconnected: readonly string[] | undefined },
+  screen: Screen,
+): Promise<number> {
+  const renewed = await renewAirflowHost(loginFile, how)
+  const { expiresAt, issued, denied } = renewed
+  for (const role of issued) screen.say(`issued a new secret ID for role ${role}`)
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
-  const { updated, problems } = await interruptible((signal) => refreshHostEnvs(resolve(loginFile), renewed, signal))
+  const { updated, problems } = await refreshHostEnvs(loginFile, renewed, how.signal)
   for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)
   for (const problem of problems) screen.fail(problem, undefined, 'service-env')
+
+  const reloadedAt = Date.now()
+  const report = await reportLookups(loginFile, renewed, how.signal)
+  if (report?.findings.length === 0) screen.say("Airflow's lookups succeeded")
+  for (const { message, hint, subjects } of report?.findings ?? [])
+    screen.warn(subjects === undefined ? message : `${message} (${abridged(subjects, 3)})`, hint)
+  const mayRetire = renewed.waiting.length > 0 && report?.reloads === true && how.unconnected?.length === 0
+  const last = mayRetire ? await renewAirflowHost(loginFile, { ...how, reloadedAt }) : renewed
+  const [retired, waiting] = [[...new Set([...renewed.retired, ...last.retired])], last.waiting]
+  for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
+  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
   if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
-  screen.document({ ...renewed, expiresAt: isoOrNull(expiresAt), denied: denied.map(({ role }) => role) })
+  screen.document({
+    ...renewed,
+    retired,
+    waiting,
+    expiresAt: isoOrNull(expiresAt),
+    denied: denied.map(({ role }) => role),
+  })
   return denied.length + problems.length === 0 ? 0 : 1
 }

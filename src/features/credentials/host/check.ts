@@ -9,7 +9,9 @@ import { EFFECTS } from '../../../core/probe/verdict.ts'
 import { SYSTEM_PATH } from '../../../core/systemd/host.ts'
 import { componentOfCommand } from '../../../core/workloads/components.ts'
 import { launchedWorkload } from '../../../core/workloads/launcher.ts'
-import { type Launch, launchArguments } from './services.ts'
+import type { Workload } from '../../../core/workloads/workload.ts'
+import type { Account } from './account.ts'
+import { type Launch, launchArguments, pythonOf } from './services.ts'
 
 export interface CheckTarget extends Launch {
   /** A unit, or the user if there is no service. */
@@ -25,10 +27,16 @@ export interface HostCheck {
   readonly hint?: string | undefined
 }
 
-const PASS_PYTHON = "join again with --python and Airflow's interpreter, or run `plenum verify`"
+interface Fault {
+  readonly state: 'problem' | 'not-checked'
+  readonly message: string
+  readonly hint: string
+}
+
+export const PASS_PYTHON = "join again with --python and Airflow's interpreter, or run `plenum verify`"
 
 /** Makes Airflow log in even if the hub declares nothing. */
-const LOGIN_TEST: ProbedId = { kind: 'variable', id: 'plenum-login-test' }
+export const LOGIN_TEST: ProbedId = { kind: 'variable', id: 'plenum-login-test' }
 
 /** Stops at the first Airflow that cannot use Vault, so that it fails one login at most. @throws {CommandError} */
 export async function checkAirflow(
@@ -38,47 +46,67 @@ export async function checkAirflow(
 ): Promise<HostCheck[]> {
   const checks: HostCheck[] = []
   for (const target of targets) {
-    const { name, command, python } = target
-    if (python === undefined) {
+    const { name } = target
+    const workload = serviceWorkload(target)
+    if (workload === undefined) {
       checks.push({ name, state: 'not-checked', message: "Airflow's Python was not found", hint: PASS_PYTHON })
       continue
     }
-    const workload = launchedWorkload(
-      { name, component: componentOfCommand(command) ?? 'all', project: undefined },
-      {
-        program: 'systemd-run',
-        args: launchArguments(target, python, '-'),
-        env: { PATH: SYSTEM_PATH },
-        hint: PASS_PYTHON,
-      },
-    )
     const order = { key: fingerprintKey(), lookups: lookups.length === 0 ? [LOGIN_TEST] : lookups }
-    checks.push({ name, ...judgeAnswer(await runProbe(workload, order, { signal }), lookups) })
+    const answer = await runProbe(workload, order, { signal })
+    const fault = faultOf(answer)
+    if (fault?.state === 'problem')
+      throw new CommandError('install-failed', fault.message, {
+        hint: `${fault.hint}\nthen join with a new invitation, because this one is used up`,
+      })
+    if (fault !== undefined) checks.push({ name, ...fault })
+    else if (answer.kind === 'answered') checks.push({ name, ...judgeLookups(answer, lookups) })
   }
   return checks
 }
 
-/** Pure. @throws {CommandError} if Airflow cannot use Vault at all with the new settings */
-function judgeAnswer(answer: ProbeAnswer, lookups: readonly ProbedId[]): Omit<HostCheck, 'name'> {
-  if (answer.kind === 'unasked')
-    return { state: 'not-checked', message: answer.obstacle.message, hint: answer.obstacle.hint }
-  if (answer.kind === 'answered') return judgeLookups(answer, lookups)
-  const cause = explainFailure(answer.failure, answer.kwargsFrom)
-  // These may be faults of the way in, such as another interpreter than Airflow's.
-  if (['no-airflow', 'startup'].includes(answer.failure.cause))
-    return { state: 'not-checked', message: cause.text, hint: PASS_PYTHON }
-  throw unusable(cause)
+/** For an Airflow that no service starts. `file` has its settings. */
+export function userTarget(account: Account, file: string, python: string | undefined): CheckTarget {
+  const properties = [`User=${account.name}`, `EnvironmentFile=${file}`]
+  return { name: `user ${account.name}`, command: '', properties, python: python ?? pythonOf(account, undefined) }
 }
 
-function judgeLookups({ airflow, backend, results }: Answered, lookups: readonly ProbedId[]): Omit<HostCheck, 'name'> {
+export function serviceWorkload(target: CheckTarget): Workload | undefined {
+  const { name, command, python } = target
+  if (python === undefined) return undefined
+  return launchedWorkload(
+    { name, component: componentOfCommand(command) ?? 'all', project: undefined },
+    {
+      program: 'systemd-run',
+      args: launchArguments(target, python, '-'),
+      env: { PATH: SYSTEM_PATH },
+      hint: PASS_PYTHON,
+    },
+  )
+}
+
+/** Returns why Airflow could not be asked, or cannot use Vault at all with the host's settings. Pure. */
+export function faultOf(answer: ProbeAnswer): Fault | undefined {
+  if (answer.kind === 'unasked')
+    return { state: 'not-checked', message: answer.obstacle.message, hint: answer.obstacle.hint }
+  if (answer.kind === 'broken') {
+    const cause = explainFailure(answer.failure, answer.kwargsFrom)
+    // These may be faults of the way in, such as another interpreter than Airflow's.
+    const isUnasked = ['no-airflow', 'startup'].includes(answer.failure.cause)
+    return isUnasked ? { state: 'not-checked', message: cause.text, hint: PASS_PYTHON } : unusable(cause)
+  }
+  const { backend, results } = answer
   const [setting] = causesOf(backend, 'the settings that `join` writes')
-  if (!backend.isVault && setting !== undefined) throw unusable(setting)
+  if (!backend.isVault && setting !== undefined) return unusable(setting)
   if (!/^AIRFLOW__\w+_KWARGS_CMD$/.test(backend.kwargsFrom ?? ''))
-    throw unusable({ text: `${backend.kwargsFrom} overrides the new settings`, hint: 'remove that setting' })
-  const all = [...results]
-  const failure = all.find(([, result]) => result.failure !== undefined)?.[1].failure
-  if (failure !== undefined && all.every(([, { source }]) => source !== 'vault'))
-    throw unusable(explainFailure(failure, backend.kwargsFrom))
+    return unusable({ text: `${backend.kwargsFrom} overrides the new settings`, hint: 'remove that setting' })
+  const all = [...results.values()]
+  const failure = all.find((one) => one.failure !== undefined)?.failure
+  const isTotal = failure !== undefined && all.every(({ source }) => source !== 'vault')
+  return isTotal ? unusable(explainFailure(failure, backend.kwargsFrom)) : undefined
+}
+
+function judgeLookups({ airflow, results }: Answered, lookups: readonly ProbedId[]): Omit<HostCheck, 'name'> {
   const missed = lookups.map(subjectOf).flatMap((subject) => {
     const { source = 'none', delivery } = results.get(subject) ?? {}
     return source === 'vault' || delivery === 'skipped' ? [] : `${subject} (${EFFECTS[source]})`
@@ -89,15 +117,13 @@ function judgeLookups({ airflow, backend, results }: Answered, lookups: readonly
       message: `Airflow ${airflow} does not get these from Vault: ${abridged(missed, 5)}`,
       hint: 'run `plenum verify` in the hub to see why',
     }
-  const count = all.filter(([, { source }]) => source === 'vault').length
+  const count = [...results].filter(([, { source }]) => source === 'vault').length
   return {
     state: 'ok',
     message: `Airflow ${airflow} logs in and reads ${plural(count, 'entry', 'entries')} from Vault`,
   }
 }
 
-function unusable({ text, hint }: { readonly text: string; readonly hint: string }): CommandError {
-  return new CommandError('install-failed', `Airflow cannot read from Vault: ${text}`, {
-    hint: `${hint}\nthen join with a new invitation, because this one is used up`,
-  })
+function unusable({ text, hint }: { readonly text: string; readonly hint: string }): Fault {
+  return { state: 'problem', message: `Airflow cannot read from Vault: ${text}`, hint }
 }

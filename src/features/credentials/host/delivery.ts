@@ -2,7 +2,7 @@
  * The files that Airflow reads on a host. They are computed where plenum.yaml is, without credentials, and the host
  * fills in its own.
  */
-import { chmodSync, chownSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { CommandError } from '../../../base/findings/failure.ts'
@@ -51,6 +51,8 @@ export interface Delivery {
   readonly uid: number
   readonly files: readonly FileTemplate[]
   readonly compose?: { readonly envFolder: string; readonly envs: readonly HostEnv[] } | undefined
+  /** Without Compose: when Airflow's settings last changed in Unix ms, a file that has them, and `--python`. */
+  readonly launch?: { readonly since: number; readonly file: string; readonly python?: string | undefined } | undefined
   readonly writer?: Pick<Delivery, 'folder' | 'files'> | undefined
 }
 
@@ -81,6 +83,7 @@ const DELIVERY = z.object({
   uid: z.int(),
   files: FILES,
   compose: z.object({ envFolder: z.string().startsWith('/'), envs: ENVS }).optional(),
+  launch: z.object({ since: z.number(), file: z.string(), python: z.string().optional() }).optional(),
   writer: z.object({ folder: z.string().startsWith('/'), files: FILES }).optional(),
 })
 
@@ -110,6 +113,14 @@ export function readDelivery(loginFile: string): Delivery {
   throw new CommandError('host-login', `${file} is damaged or was written by a newer version of Plenum`, {
     hint: 'upgrade Plenum, or invite this host again',
   })
+}
+
+/** Returns undefined for a missing or damaged file, which `join` replaces. */
+export function settingsSince(loginFile: string): number | undefined {
+  const file = deliveryFile(loginFile)
+  return existsSync(file)
+    ? DELIVERY.safeParse(parseRecord(readStoredFile(file).toString())).data?.launch?.since
+    : undefined
 }
 
 export function withCredentials(template: string, { roleId, secretId }: Credentials): Sensitive<string> {

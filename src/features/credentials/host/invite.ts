@@ -15,12 +15,22 @@ import {
   previewInvitation,
   requireInvitable,
 } from '../../../core/hosts/invite.ts'
+import type { HostLookups } from '../../../core/hosts/login-file.ts'
 import { writerSettings } from '../../../core/credentials/plugin-files.ts'
 import { credentialFiles, MOUNTED, WRITER } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, warn } from '../../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../../core/runtime/open-hub.ts'
 import { lookupsOf } from '../../../core/verify/lookup.ts'
-import { accessOf, centralReader, type HubRole, readersOf, roleOf, shortRoleName } from '../../../hub/index.ts'
+import {
+  accessOf,
+  centralReader,
+  type HubRole,
+  lookupFoldersOf,
+  OBJECT_KINDS,
+  readersOf,
+  roleOf,
+  shortRoleName,
+} from '../../../hub/index.ts'
 import { type ComposeDetails, type FileTemplate, PLACEHOLDER } from './delivery.ts'
 import { layoutOf } from './layout.ts'
 import { isInside } from '../../../base/system/programs.ts'
@@ -71,7 +81,17 @@ function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = D
   const roles = [reader, page ?? [], writer ?? [], [...new Set(projects)].map((one) => roleOfProject(hub, one))]
     .flat()
     .map((role) => ({ name: role.name, short: shortRoleName(role) }))
-  return { reader, page, writer, order: { purpose: 'airflow', host, roles, lifetimeMs } as const }
+  const lookups = lookupsOnHost(hub, reader)
+  return { reader, page, writer, order: { purpose: 'airflow', host, roles, lookups, lifetimeMs } as const }
+}
+
+function lookupsOnHost({ hub }: OpenHub, reader: HubRole): HostLookups {
+  return {
+    folders: OBJECT_KINDS.flatMap((kind) =>
+      lookupFoldersOf(hub, reader.purpose, kind).map((folder) => ({ kind, folder })),
+    ),
+    listed: lookupsOf(hub, reader).flatMap(({ kind, id }) => (kind === 'option' || kind === 'env' ? { kind, id } : [])),
+  }
 }
 
 function roleOfProject({ hub, target }: OpenHub, project: string): HubRole {

@@ -15,11 +15,11 @@ import { readHostLogin } from '../../../core/hosts/login-file.ts'
 import { credentialFiles, WRITER } from '../../../core/runtime/credential-files.ts'
 import { type OperationOptions, withStep } from '../../../core/runtime/observer.ts'
 import { requireSystemdHost } from '../../../core/systemd/host.ts'
-import { install, type Installation, type SystemFile } from '../../../core/systemd/installation.ts'
+import { changeOf, install, type Installation, type SystemFile } from '../../../core/systemd/installation.ts'
 import { backendConfig } from '../../../core/workloads/local-settings.ts'
 import { type Account, requireAccount } from './account.ts'
-import { checkAirflow, type CheckTarget, type HostCheck } from './check.ts'
-import { type AirflowDetails, SECRET_MODE, withCredentials } from './delivery.ts'
+import { checkAirflow, type CheckTarget, type HostCheck, userTarget } from './check.ts'
+import { type AirflowDetails, SECRET_MODE, settingsSince, withCredentials } from './delivery.ts'
 import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './install.ts'
 import { dropIn, dropInPath, type HostLayout, layoutOf } from './layout.ts'
 import { isProjectRole } from './project-env.ts'
@@ -138,7 +138,7 @@ export function joinHost(plan: JoinPlan, options: JoinOptions): Promise<Joined> 
   const { layout } = plan
   return joinWith(plan.invitation, options, async (redeemed) => {
     const { details } = redeemed
-    const checks = await install(installationOf(plan, redeemed), () =>
+    const checks = await install(installationOf(plan, redeemed, options), () =>
       withStep(observer, 'ask Airflow', async () =>
         checkAirflow(await targetsOf(plan, details, options), details.lookups, signal),
       ),
@@ -188,7 +188,11 @@ function serviceSettingsFile({ airflowFolder }: HostLayout, details: AirflowDeta
 
 const hasPython = ({ files }: AirflowDetails): boolean => files.some(({ name, text }) => name.endsWith('.py') && text)
 
-function installationOf({ layout, account, services }: JoinPlan, redeemed: Redeemed): Installation {
+function installationOf(
+  { layout, account, services }: JoinPlan,
+  redeemed: Redeemed,
+  { python }: JoinOptions,
+): Installation {
   const { airflowFolder } = layout
   const { details, issued } = redeemed
   const forAirflow = details.files.flatMap(({ name, text, role = '' }): SystemFile[] => {
@@ -201,7 +205,7 @@ function installationOf({ layout, account, services }: JoinPlan, redeemed: Redee
     hostFile(
       dropInPath(service.unit),
       0o644,
-      dropIn(serviceSettingsFile(layout, details, index), settingsOf(layout, details)),
+      dropIn(layout, serviceSettingsFile(layout, details, index), settingsOf(layout, details)),
     ),
   )
   // Without a service, the check still runs through systemd.
@@ -209,7 +213,11 @@ function installationOf({ layout, account, services }: JoinPlan, redeemed: Redee
   const forServices = (hasPython(details) ? ownPaths : []).map((own, index) =>
     hostFile(serviceSettingsFile(layout, details, index), 0o644, serviceSettings(layout, details, own)),
   )
-  const delivery = { folder: airflowFolder, uid: account.uid, files: details.files }
+  const settings = hostFile(credentialFiles(airflowFolder).settings, 0o644, settingsOf(layout, details))
+  const isSame = [settings, ...connecting].every((file) => changeOf(file) === 'keep')
+  const since = (isSame ? settingsSince(layout.loginFile) : undefined) ?? Date.now()
+  const launch = { since, python, file: serviceSettingsFile(layout, details, 0) }
+  const delivery = { folder: airflowFolder, uid: account.uid, files: details.files, launch }
   return withLogins(layout, redeemed, delivery, [...forAirflow, ...forServices, ...connecting])
 }
 
@@ -220,10 +228,7 @@ async function targetsOf(
   { python }: JoinOptions,
 ): Promise<CheckTarget[]> {
   const { kwargs } = credentialFiles(layout.airflowFolder)
-  if (planned.length === 0) {
-    const properties = [`User=${account.name}`, `EnvironmentFile=${serviceSettingsFile(layout, details, 0)}`]
-    return [{ name: `user ${account.name}`, command: '', properties, python: python ?? pythonOf(account, undefined) }]
-  }
+  if (planned.length === 0) return [userTarget(account, serviceSettingsFile(layout, details, 0), python)]
   const targets: CheckTarget[] = []
   for (const service of await servicesOf(account)) {
     const env = await environmentOf(service)

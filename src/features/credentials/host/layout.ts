@@ -49,7 +49,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 ExecStart=${SYSTEM_PROGRAM.join(' ')} credentials renew --host-login ${loginFile}
-TimeoutStartSec=5min
+TimeoutStartSec=20min
 UMask=0077
 LimitCORE=0
 MemorySwapMax=0
@@ -91,9 +91,14 @@ const BACKEND_VARIABLES = ['SECRETS__BACKEND', 'WORKERS__SECRETS_BACKEND'].flatM
 )
 
 /** Unsets the backend's other variables, because Airflow prefers inline kwargs to a command. */
-export function dropIn(environmentFile: string, settings: string): string {
+export function dropIn({ unit }: HostLayout, environmentFile: string, settings: string): string {
   const unset = BACKEND_VARIABLES.filter((name) => !settings.includes(`\n${name}=`))
   return `# Written by \`plenum credentials join\`.
+[Unit]
+# The host reports its lookups as soon as Airflow has started.
+Wants=${unit}.service
+Before=${unit}.service
+
 [Service]
 EnvironmentFile=${environmentFile}
 UnsetEnvironment=${unset.join(' ')}

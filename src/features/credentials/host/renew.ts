@@ -21,8 +21,11 @@ export async function renewAirflowHost(
     signal,
     pids,
     unconnected,
+    reloadedAt = 0,
   }: Pick<RenewHostOptions, 'unconnected'> & {
     readonly signal: AbortSignal
+    /** When Airflow was seen to reread its secret IDs, in Unix ms. */
+    readonly reloadedAt?: number
     readonly pids?: readonly number[] | undefined
   },
 ): Promise<RenewedHost> {
@@ -35,9 +38,10 @@ export async function renewAirflowHost(
       folderOf,
       unconnected,
       deliver: () => deliver(readDelivery(loginFile), (role) => readCredentials(credentialFiles(folderOf(role)))),
-      // A running Airflow keeps the secret ID that it started with. Only this timer uses a project's.
+      // The provider's backend keeps the secret ID that it started with. Only this timer uses a project's.
       mayRetire: (replacedAt, role) =>
         isProjectRole(role.slice(`plenum-${hub}-`.length)) ||
+        replacedAt <= reloadedAt ||
         (seesAllProcesses() && airflowProcesses(pids).every(({ startedAt }) => startedAt > replacedAt)),
     },
     signal,

@@ -3,12 +3,14 @@
  *
  * Invariant: systemd sets the environment, after it has switched users. Root never runs with a service's variables.
  */
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
+import { closeSync, constants, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { BACKEND_VARIABLE } from '../../../airflow/settings.ts'
 import { CommandError } from '../../../base/findings/failure.ts'
 import { readProcFile } from '../../../base/system/proc.ts'
 import { isExecutable } from '../../../base/system/programs.ts'
+import { readStoredFile } from '../../../base/text/index.ts'
+import { credentialFiles } from '../../../core/runtime/credential-files.ts'
 import { runSystem, SYSTEM_PATH, trySystem } from '../../../core/systemd/host.ts'
 import { airflowProcesses } from '../processes.ts'
 import type { Account } from './account.ts'
@@ -97,7 +99,10 @@ export async function otherBackendVariables(
   // As Airflow's user, because root would need CAP_SYS_PTRACE. The output is empty if the process has just ended.
   const { stdout } = await trySystem('systemd-run', ...launchArguments(service, 'cat', `/proc/${first.pid}/environ`))
   const variables = [...variablesIn(stdout)]
-  const isOwn = (value: string): boolean => value.endsWith('.VaultBackend') || value.includes(`${folder}/`)
+  const file = credentialFiles(folder).settings
+  const settings = existsSync(file) ? readStoredFile(file).toString() : ''
+  const isOwn = (value: string): boolean =>
+    (value.endsWith('.VaultBackend') && settings.includes(value)) || value.includes(`${folder}/`)
   return new Map(variables.filter(([name, value]) => BACKEND_VARIABLE.test(name) && !isOwn(value)))
 }
 

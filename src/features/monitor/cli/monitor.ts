@@ -77,8 +77,6 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
     setMaxListeners(0, signal)
     const log = (line: string): void => screen.sayAlways(`${new Date().toISOString()} ${visible(line)}`)
     const flags = options.trust === true ? ['--trust'] : []
-    const jobs = new Maintenance(hub, { program: process.argv.slice(0, 2), flags, log, signal })
-    await jobs.renew()
     const watch = new Monitor(hub, {
       ...options,
       interval: msOf(settings.interval),
@@ -92,6 +90,9 @@ function maintain(hub: OpenHub, options: MonitorFlags, screen: Screen): Promise<
       syncUrl: sync === 'none' ? undefined : urlOf(sync),
       signal,
     })
+    const sections = () => watch.hostSections()
+    const jobs = new Maintenance(hub, { program: process.argv.slice(0, 2), flags, sections, log, signal })
+    await jobs.renew()
     const run = (): Promise<void> => jobs.run().finally(() => ended.abort())
     return serve(watch, listen ?? 'none', { run, state: () => jobs.state() }, signal, screen)
   })

@@ -1,0 +1,118 @@
+/**
+ * Decides what the reports of Airflow's hosts say about the hub. Pure.
+ *
+ * Invariant: once a host's Airflow has answered, a lack of answers is a problem until the host is revoked and replaced.
+ */
+import { abridged } from '../../base/text/plural.ts'
+import { spanText } from '../../base/text/span.ts'
+import { NOT_ASKED, VERDICT } from '../../hub/check-result.ts'
+import { inviteCommand } from '../../hub/host-roles.ts'
+import { accessOf, isRoleInUse, readersOf, shortRoleName } from '../../hub/index.ts'
+import { subjectOf } from '../probe/answer.ts'
+import type { HostReport } from '../records/host-report.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import { hostUnitName } from '../systemd/unit-name.ts'
+import { lookupsOf } from '../verify/lookup.ts'
+import { type Finding, note, notChecked, problem } from './outcome.ts'
+
+export interface KnownHost {
+  readonly host: string
+  /** Undefined if there is none, or if it is damaged. */
+  readonly report: HostReport | undefined
+  readonly hasReported: boolean
+  readonly isRevoked: boolean
+}
+
+/** Times are in Unix ms, and 0 for never. */
+interface Situation extends Pick<OpenHub, 'hub' | 'target' | 'environment'> {
+  readonly now: number
+  readonly restoredAt: number
+  /** When `plenum verify` last asked all of Airflow. */
+  readonly verifiedAt: number
+}
+
+export const HOSTS_EVIDENCE = "Airflow's hosts"
+
+const MISSED_REPORTS = 3
+/** For the lookups themselves, and for clocks that differ. */
+const SLACK_MS = 300_000
+
+export function hostFindings(hosts: readonly KnownHost[], at: Situation): Finding[] {
+  const current = hosts.filter(({ isRevoked }) => !isRevoked)
+  const reports = current.flatMap(({ report }) => report ?? [])
+  const findings = [...current.flatMap((one) => ofHost(one, at)), ...ofRoles(hosts, reports, at)]
+  if (reports.length > 0 && findings.every(({ state }) => state === 'note')) {
+    const names = current.flatMap(({ host, report }) => (report ? host : []))
+    const checkedAt = new Date(Math.min(...reports.map((one) => one.at))).toISOString()
+    findings.unshift(note(`lookups succeeded on ${abridged(names, 2)}`, undefined, { code: VERDICT, checkedAt }))
+  }
+  return findings.map((one) => ({ ...one, evidence: HOSTS_EVIDENCE }))
+}
+
+function joinAgain(host: string, { environment }: Situation): string {
+  return `run \`${inviteCommand({ purpose: 'airflow', host, environment })}\`, and join with that invitation`
+}
+
+function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Finding[] {
+  const { hub, environment, now, restoredAt } = at
+  const journal = `run \`journalctl -u ${hostUnitName('airflow', hub.name, environment)}\` there`
+  if (!hasReported)
+    return [note(`host ${host} has never reported its lookups`, `upgrade Plenum there, then ${joinAgain(host, at)}`)]
+  if (report === undefined)
+    return [problem(`the report of host ${host} cannot be read`, `upgrade Plenum, or ${journal}`)]
+  if (report.at > now + SLACK_MS)
+    return [problem(`the report of host ${host} is dated in the future`, "compare this machine's clock with Vault's")]
+  const isLongAgo = (time: number): boolean => now - time > MISSED_REPORTS * report.everyMs + SLACK_MS
+  if (isLongAgo(report.at))
+    return [
+      problem(
+        `host ${host} has not reported for ${spanText((now - report.at) / 1000)}: it is down or cannot reach Vault`,
+        `${journal}; if the host is gone, run \`plenum revoke host:${host}\``,
+      ),
+    ]
+  if (report.at <= restoredAt) return [notChecked(`${NOT_ASKED}: host ${host} has not reported since the restore`)]
+  const checkedAt = new Date(report.at).toISOString()
+  return ofReport(host, report, at).map((one) => ({
+    ...one,
+    state: one.state === 'not-checked' && isLongAgo(report.answeredAt ?? now) ? 'problem' : one.state,
+    message: `on ${host}, ${one.message}`,
+    checkedAt,
+  }))
+}
+
+/** A host looks up whatever is in its role's folders, but only declared entries have to arrive. */
+function ofReport(host: string, { role: name, listed, findings }: HostReport, at: Situation): Finding[] {
+  const role = readersOf(accessOf(at.hub, at.target)).find((one) => one.name === name)
+  if (role === undefined)
+    return [problem(`Airflow uses role ${name}, which the hub no longer has`, joinAgain(host, at))]
+  const declared = new Set(lookupsOf(at.hub, role).map(subjectOf))
+  const unlisted = [...declared].filter((one) => /^(?:env|option):/.test(one) && !listed.includes(one))
+  const hint = `${joinAgain(host, at)}, then restart Airflow`
+  return [
+    ...(unlisted.length === 0 ? [] : [problem(`Airflow is not set up to get ${abridged(unlisted, 3)}`, hint)]),
+    ...findings.flatMap(({ subjects, ...one }) => {
+      const own = subjects?.filter((subject) => declared.has(subject))
+      if (own === undefined) return one
+      return own.length === 0 ? [] : { ...one, message: `${one.message} (${abridged(own, 3)})` }
+    }),
+  ]
+}
+
+/** Finds the roles for which no host reports. */
+function ofRoles(hosts: readonly KnownHost[], reports: readonly HostReport[], at: Situation): Finding[] {
+  const { hub, target, verifiedAt } = at
+  return readersOf(accessOf(hub, target))
+    .filter((role) => isRoleInUse(hub, role) && !reports.some((one) => one.role === role.name))
+    .flatMap((role) => {
+      const none = `no host reports for role ${shortRoleName(role)}`
+      const lost = hosts.filter(({ report }) => report?.role === role.name && report.at > verifiedAt)
+      if (lost.length === 0) return reports.length === 0 ? [] : notChecked(`${NOT_ASKED}: ${none}`)
+      return problem(
+        `${none} since the revocation of ${abridged(
+          lost.map(({ host }) => host),
+          3,
+        )}`,
+        `${joinAgain('HOST', at)}; if Airflow now logs in another way, run \`plenum verify\``,
+      )
+    })
+}
