@@ -78,7 +78,7 @@ export function projectRules(hub: Hub, project: string): PolicyRule[] {
 /**
  * Returns the policy rules that CI needs to run `plenum plan` and `plenum apply`. CI cannot enable engines, issue
  * credentials, or change the `ci` and `operator` policies. The `operator` role is therefore needed for the first apply,
- * and again after a project is added or removed.
+ * and again when a new project needs its own role.
  *
  * `writable` lists the policies that CI may write: Airflow's policy and each declared project's policy. CI may also
  * configure the AppRoles with the same names. It cannot set a role_id or turn off `bind_secret_id`, which would let it

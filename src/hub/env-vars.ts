@@ -6,7 +6,7 @@
  */
 import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import { findProject } from './layout.ts'
-import { pathForReader } from './readers.ts'
+import { isRoleInUse, pathForReader } from './readers.ts'
 import type { RolePurpose } from './role.ts'
 import { entriesWithEnvVars } from './entry-groups.ts'
 
@@ -67,4 +67,11 @@ function reaches(hub: Hub, entry: DeclaredEntry, purpose: RolePurpose): boolean 
 
 export function reachesAllTeams({ projects }: Hub, { project, sharedWith }: DeclaredEntry): boolean {
   return sharedWith === 'all' && findProject(projects, project)?.file === undefined
+}
+
+/** Whether the role is of a team or project, and delivers neither an entry nor a variable. */
+export function isRoleIdle(hub: Hub, role: { readonly purpose: RolePurpose }): boolean {
+  const { purpose } = role
+  if (!('project' in purpose) || isRoleInUse(hub, role)) return false
+  return purpose.kind !== 'project' || envVarsOf(hub, purpose).length === 0
 }

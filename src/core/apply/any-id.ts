@@ -39,8 +39,7 @@ export async function allowsAnyId(hub: Hub, { client, target, signal }: AnyIdOpt
     }
     // A project's members may not list policies. They cannot write any either.
     const policies = await unlessDenied(() => listPolicies(client, signal))
-    const start = roleName(hub, { kind: 'project', project: '' })
-    return policies === 'hidden' || policies.filter((name) => name.startsWith(start)).length <= 1
+    return policies === 'hidden' || countProjects(hub, policies) <= 1
   })
   return isAlone === true
 }
@@ -49,9 +48,10 @@ export async function allowsAnyId(hub: Hub, { client, target, signal }: AnyIdOpt
 export async function withdrawAnyId(hub: Hub, { client, target, signal }: AnyIdOptions): Promise<void> {
   if (hub.projects.length < 2 || isConfined(target)) return
   const listed = await unlessDenied(() => listPolicies(client, signal))
-  const names = listed === 'hidden' ? [] : listed.filter((name) => isGrantPolicy(hub, name))
-  // With one project, each role has two policies: the hub's and the project's.
-  if (names.length > 2 * PERSON_ROLES.length) return
+  if (listed === 'hidden') return
+  const names = listed.filter((name) => isGrantPolicy(hub, name))
+  // With one project, each role has two policies: the hub's and the project's. A pipeline leaves a removed project's.
+  if (names.length > 2 * PERSON_ROLES.length && countProjects(hub, listed) > 1) return
   await changePolicies({ client, hub, signal }, async (edit) => {
     for (const name of names) {
       if (!(await unlessDenied(() => readPolicy(client, name, signal)))?.includes(ANY_ID)) continue
@@ -65,4 +65,8 @@ export async function withdrawAnyId(hub: Hub, { client, target, signal }: AnyIdO
         )
     }
   })
+}
+
+function countProjects(hub: Hub, policies: readonly string[]): number {
+  return policies.filter((name) => name.startsWith(roleName(hub, { kind: 'project', project: '' }))).length
 }

@@ -27,6 +27,7 @@ import {
   deleteSecret,
   listAllSecrets,
   listPolicies,
+  readPolicy,
   readSecret,
   type VaultClient,
   VaultError,
@@ -34,8 +35,10 @@ import {
 } from '../../vault/index.ts'
 import { readOccupied } from './occupied.ts'
 import { isMarkedPolicy } from './read-access.ts'
-import { unlessDenied } from './unreadable.ts'
+import { capabilitiesOn, unlessDenied } from './unreadable.ts'
 import { changePolicies } from './write-policy.ts'
+import { markedPolicy } from '../../hub/access.ts'
+import { POLICIES } from '../../hub/access-policies.ts'
 
 interface CatalogOptions {
   /** If set, only this project's catalog is written. */
@@ -108,7 +111,7 @@ export async function publishCatalogs(
  * Writes the policies for users. An existing policy that Plenum does not manage is skipped. A denied write does not
  * stop the other writes.
  *
- * Returns `hidden` if Vault denied any write. Otherwise, returns the names of the skipped policies.
+ * Returns `hidden` if the token may not make a write. Otherwise, returns the names of the skipped policies.
  * @throws {VaultError}
  */
 export async function publishPolicies(
@@ -124,14 +127,28 @@ export async function publishPolicies(
     project === undefined && !keepsUndeclared ? isGrantPolicy(hub, name) : wanted.has(name),
   )
   const names = [...new Set([...wanted.keys(), ...listed])]
+  const may = await capabilitiesOn(
+    client,
+    names.map((name) => `${POLICIES}/${name}`),
+    signal,
+  )
+  // A pipeline may not delete a removed project's policies, so it empties them.
+  const emptied = markedPolicy(hub, 'a removed project: no access', [])
   const taken = await changePolicies({ client, hub, signal }, (edit) =>
     mapBounded(names, client.pace, async (name, index) => {
       onProgress?.(index, names.length)
       const grant = wanted.get(name)
       // Build each text only when it is needed. Together, they can take hundreds of megabytes.
       const text = grant && grantPolicyText(granting, grant, undefined, anyId)
+      if (may(`${POLICIES}/${name}`, 'create', 'update', 'delete') === false) {
+        // Nobody has a role in a project whose policies do not exist yet.
+        if (grant?.project !== undefined && !listed.includes(name)) return []
+        const there = await unlessDenied(() => readPolicy(client, name, signal))
+        return there?.trimEnd() === (text ?? emptied).trimEnd() ? [] : 'hidden'
+      }
+      const next = text ?? (may(`${POLICIES}/${name}`, 'delete') === false ? emptied : undefined)
       const now = await unlessDenied(() =>
-        edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? text : there)),
+        edit(name, (there) => (there === undefined || isMarkedPolicy(hub, there) ? next : there)),
       )
       if (now === 'hidden') return now
       return text === undefined || now === text ? [] : [name]

@@ -4,7 +4,7 @@
  */
 import { unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, locationOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
+import { AUTH_MOUNT, type HubRole, locationOfRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
 import { listSecretIds, readRole, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
 import { isExpiring } from '../cluster/certificate-lifetime.ts'
 import { acceptedCertificate } from '../cluster/served-certificate.ts'
@@ -21,6 +21,8 @@ import { readRecord } from '../runtime/issue-record.ts'
 import { timerRoles } from './timer-roles.ts'
 import { type Issuer, issuerIn } from './issuer.ts'
 import { readUses, type Uses } from './uses.ts'
+import { watchedRoles } from './watched-roles.ts'
+import { isRoleIdle } from '../../hub/env-vars.ts'
 
 /** A role, secret ID or certificate. Times are in Unix ms, and are absent if they do not apply or are unknown. */
 export interface ListedCredential extends Partial<Issuer> {
@@ -69,10 +71,8 @@ export interface ListCredentialsOptions extends CredentialOptions {
 interface Role extends Pick<HubRole, 'name' | 'login'> {
   readonly short: string
   readonly owner: string
-  /**
-   * True if the role is for a scheduled job, such as backups or renewal. `plenum cluster harden` creates these roles.
-   */
-  readonly isTimer?: boolean
+  /** The role need not exist: it is for a scheduled job, or for a project that does not use it. */
+  readonly isOptional?: boolean
 }
 
 interface InventoryContext {
@@ -117,12 +117,13 @@ export async function credentialsIn(
   const { signal, now = Date.now() } = options
   const owner = hub.hub.name
   const roles: Role[] = [
-    ...accessOf(hub.hub, hub.target).roles.map((one) => ({
+    ...(await watchedRoles(hub, client, signal)).map((one) => ({
       ...one,
       short: shortRoleName(one),
       owner: projectOfRole(one) ?? owner,
+      isOptional: isRoleIdle(hub.hub, one),
     })),
-    ...timerRoles(hub).map((one) => ({ ...one, owner, isTimer: true })),
+    ...timerRoles(hub).map((one) => ({ ...one, owner, isOptional: true })),
   ]
   const held = new Map((await readHoldings(hub, endpoint, client, options)).map((one) => [one.name, one]))
   const found = await mapBounded(roles, ROLES_AT_ONCE, (role) =>
@@ -148,7 +149,7 @@ async function ofRole(
   const { mount, name } = locationOfRole(role)
   const own = { name: role.short, owner: role.owner }
   const settings = await unlessDenied(() => readRole(client, mount, name, signal).catch(unlessRoleGone))
-  if (role.isTimer === true && held === undefined && typeof settings !== 'object')
+  if (role.isOptional === true && held === undefined && typeof settings !== 'object')
     return { credentials: [], hidden: [] }
   const all =
     role.login !== undefined || settings === undefined

@@ -7,7 +7,7 @@ import { admissionSettings } from '../../hub/platform-login.ts'
 import { CommandError, ProblemsError } from '../../base/findings/failure.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
 import { deleteRole, readPolicy, readRole, readRoleId, type VaultClient, writeRole } from '../../vault/index.ts'
-import { unlessDenied } from '../apply/index.ts'
+import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { sameSettings } from '../plan/index.ts'
 import type { Endpoint } from '../runtime/endpoint.ts'
 import { withoutIndexRules } from '../../hub/index-rules.ts'
@@ -175,5 +175,7 @@ export async function refreshTimerPolicy(hub: Hub, role: TimerRole, access: Acce
   const present = await unlessDenied(() => readPolicy(access.client, role.name, access.signal))
   if (present === 'hidden' || present === undefined || hasDenial(present) || present.trim() === role.policy.trim())
     return true
+  const path = `sys/policies/acl/${role.name}`
+  if ((await capabilitiesOn(access.client, [path], access.signal))(path, 'update') === false) return false
   return (await unlessDenied(() => putPolicy(hub, role, present, access))) !== 'hidden'
 }

@@ -19,6 +19,7 @@ import { addressOfEntry, type EntryStates } from './entry-states.ts'
 import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
 import { type Finding, listed, note, notChecked, type Outcome, problem } from './outcome.ts'
 import { pendingFindings } from './pending.ts'
+import { watchedRoles } from '../credentials/watched-roles.ts'
 
 const OVERWRITE = 'run `plenum apply --overwrite`, which shows the change and asks before undoing it'
 
@@ -121,14 +122,18 @@ async function planAll(
     overwrite: false,
     endpoint,
     atOnce: true,
+    isCheck: true,
     onValue: (path, data) => values.set(path, data),
   })
 }
 
 /** Plans the changes to mounts, policies and roles only. No entry values are needed for this plan. */
-export function planSettings(session: Session): Promise<Plan> {
-  const access = accessOf(session.hub, session.target)
-  return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true })
+export async function planSettings(session: Session): Promise<Plan> {
+  const access = {
+    ...accessOf(session.hub, session.target),
+    roles: await watchedRoles(session, session.client, session.signal),
+  }
+  return compareWithVault(session, { ...session, access, resolved: [], overwrite: false, partial: true, isCheck: true })
 }
 
 function measureDrift(hub: Hub, plan: Plan, { missing, changed, expiring, hidden }: EntryStates): Checked {

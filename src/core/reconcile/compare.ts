@@ -41,15 +41,15 @@ import { withoutRevoked } from '../credentials/revocation-guards.ts'
 import { handedOver, warnOfSameIds } from './same-id.ts'
 import { requireLayoutApplied, requireNoInterruption, requireSameIsolation } from './team-guards.ts'
 import { warnOfMalformedValues } from './value-warnings.ts'
-import type { ExecuteOptions } from './execute-plan.ts'
 import { warnOfPending } from '../credentials/pending-revocations.ts'
 import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/lost-revocations.ts'
 import type { ReadActualOptions } from '../apply/read-options.ts'
 import { withoutDeletions, withUndeclaredParts } from '../plan/other-branches.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
+import { type ProjectAccessOptions, withoutIdleAccess } from './project-access.ts'
 
 export interface ComparisonOptions
-  extends ExecuteOptions,
+  extends ProjectAccessOptions,
     Pick<StorePlace, 'endpoint'>,
     Pick<ReadActualOptions, 'onValue'>,
     Pick<ConfinedOptions, 'adding'>,
@@ -163,7 +163,9 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
       await warnOfPending({ hub: hub.hub, target: hub.target, client, signal }, observer)
     if (isConfined(hub.target))
       return leaveToAdministrator(hub, plan, { desired, actual, isWhole: !partial && project === undefined }, options)
-    return withCaution(hub, await withoutOperatorsPart(hub.hub, plan, actual, options))
+    if (hub.target.kind === 'remote' && project === undefined)
+      plan = await withoutIdleAccess(hub, plan, actual, options)
+    return withCaution(hub, await withoutOperatorsPart(hub, plan, actual, options))
   })
 }
 

@@ -6,6 +6,7 @@
  */
 import { publishCatalogs, publishPolicies, capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import {
+  accessOf,
   type Hub,
   type HubAccess,
   isConfined,
@@ -30,6 +31,7 @@ import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
 import { readUnappliedAccess } from './unapplied-access.ts'
 import { allowsAnyId, withdrawAnyId } from '../apply/any-id.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
+import { storedPolicy, withOperatorsProjects } from './project-access.ts'
 
 export interface PublishOptions extends OperationOptions, StorePlace, Pick<Plan, 'keepsUndeclared'> {
   readonly client: VaultClient
@@ -142,7 +144,7 @@ async function publishOutdated(
  * - the rules for shared entries that a team copies values from
  */
 export async function withoutOperatorsPart(
-  hub: Hub,
+  { hub, target }: { readonly hub: Hub; readonly target: VaultTarget },
   plan: Plan,
   actual: readonly Actual[],
   { access, client, observer, signal }: Omit<PublishOptions, 'target'> & { readonly access: HubAccess },
@@ -151,9 +153,8 @@ export async function withoutOperatorsPart(
   const grown = plan.changes.filter(({ kind, address }) => {
     const whole = kind === 'policy' ? access.policies.get(idOf(address)) : undefined
     if (whole === undefined) return false
-    const there = actual.find((one) => one.address === address)
-    const stored = there?.kind === 'policy' ? there.settings['rules'] : undefined
-    if (typeof stored !== 'string') return false
+    const stored = storedPolicy(actual, idOf(address))
+    if (stored === undefined) return false
     const [wanted, rules] = [withoutIndexRules(whole), withoutIndexRules(stored)]
     if (wanted === rules) return true
     const older = withoutRevokedRules(wanted)
@@ -162,15 +163,17 @@ export async function withoutOperatorsPart(
       if (hasOriginals) return [wanted, older].some((text) => withoutSharedSources(hub, text).rest === rest)
       return older.trimEnd() === rules.trimEnd()
     }
-    return [wanted, older]
+    const earlier = withoutIndexRules(
+      accessOf(withOperatorsProjects(hub, actual), target).policies.get(idOf(address)) ?? '',
+    )
+    return [wanted, older, earlier, withoutRevokedRules(earlier)]
       .flatMap((text) => [text, withoutReadRole(hub, text)])
       .some((text) => text.startsWith(rules.trimEnd()))
   })
   // A team's pipeline on an earlier release fails once its policy has optional rules, so the operator chooses when.
   const upgraded = new Set<string>(
     access.roles.flatMap(({ name, purpose }) => {
-      const there = purpose.kind === 'team-ci' ? actual.find(({ address }) => address === `policy:${name}`) : undefined
-      const stored = there?.kind === 'policy' ? there.settings['rules'] : undefined
+      const stored = purpose.kind === 'team-ci' ? storedPolicy(actual, name) : undefined
       return typeof stored === 'string' && !stored.includes(OPTIONAL_RULE) ? `policy:${name}` : []
     }),
   )

@@ -1,0 +1,79 @@
+/** Projects come and go through the hub's pipeline, which cannot create their roles. */
+import { expect, it, vi } from 'vitest'
+import { ANY_ID } from '../../../src/hub/people-policies.ts'
+import { readPolicy, writePolicy } from '../../../src/vault/index.ts'
+import { fails, pipelineHub, project, succeeds } from './pipeline.helper.ts'
+
+vi.setConfig({ testTimeout: 180_000 })
+
+const [cranes, tugs, barges] = ['cranes', 'tugs', 'barges'].map(project)
+
+it('adds and removes projects with no denied request, problem or alert', async () => {
+  const hub = await pipelineHub(cranes)
+  const policy = (name: string) => readPolicy(hub.target.client, hub.prefix + name)
+  const rights = await policy('ci')
+  expect(await policy('edit-cranes')).toContain(ANY_ID)
+  for (const projects of [{ ...cranes, ...tugs }, { ...barges, ...cranes, ...tugs }, { ...barges, ...tugs }, barges]) {
+    hub.commit(projects)
+    expect(succeeds(await hub.job())).toMatchObject({ denied: [], text: expect.stringContaining('not needed yet') })
+    expect(await policy('edit-cranes')).not.toContain(ANY_ID)
+    succeeds(await hub.operator('status'))
+    expect(succeeds(await hub.monitor()).denied.join()).not.toContain('project-')
+  }
+  for (const line of ['verify', 'credentials']) succeeds(await hub.operator(line))
+  expect([await policy('ci'), await policy('project-cranes')]).toEqual([rights, undefined])
+  expect(await policy('edit-cranes')).not.toContain('path')
+  succeeds(await hub.operator('apply --yes'))
+  expect(await policy('edit-cranes')).toBeUndefined()
+  expect(succeeds(await hub.job()).text).not.toContain('operator')
+})
+
+it("narrows the only project's policies before it writes a new project's entries, despite leftovers", async () => {
+  const hub = await pipelineHub({ ...cranes, tugs: {} })
+  hub.commit(cranes)
+  succeeds(await hub.job())
+  expect(await readPolicy(hub.target.client, `${hub.prefix}edit-cranes`)).toContain(ANY_ID)
+  hub.commit({ ...cranes, ...barges })
+  succeeds(await hub.job())
+  expect(hub.requests.find((one) => /(?:PUT|POST).*(?:edit-cranes|barges_day)/.test(one))).toContain('edit-cranes')
+})
+
+it.each([
+  ['a service secret', {}, { tugs: { secrets: { api: { key: { generate: {} } } } } }],
+  ['isolated workers', { teams: 'apart' }, tugs],
+])("names the operator's command for %s", async (_, settings, added) => {
+  const hub = await pipelineHub(cranes, settings)
+  hub.commit({ ...cranes, ...added })
+  const ran = await hub.job()
+  fails(ran, /operator to run `plenum up/)
+  expect(ran.denied).toEqual([])
+  fails(await hub.operator('status'), /-tugs/)
+  fails(await hub.monitor(), /PlenumDrift/)
+  succeeds(await hub.operator('up --yes'))
+  succeeds(await hub.job())
+  succeeds(await hub.operator('status'))
+})
+
+it('still reports a policy that was tampered with', async () => {
+  const hub = await pipelineHub(cranes)
+  const [{ client }, name] = [hub.target, `${hub.prefix}ci`]
+  await writePolicy(client, name, `${await readPolicy(client, name)}\npath "other/*" { capabilities = ["read"] }\n`)
+  hub.commit({ ...cranes, ...tugs })
+  fails(await hub.job(), /-ci/)
+  fails(await hub.operator('status'), /not applied: policy:\S+-ci/)
+  fails(await hub.monitor(), /PlenumDrift/)
+})
+
+it('reports a user policy that it cannot narrow, if that covers a live entry', async () => {
+  const hub = await pipelineHub(cranes)
+  hub.commit({ ...cranes, ...tugs })
+  succeeds(await hub.job())
+  succeeds(await hub.operator('people add ada --read tugs --yes'))
+  succeeds(await hub.job())
+  hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } } })
+  fails(await hub.job(), /still gives users access to tugs_day/)
+  fails(await hub.operator('status'), /blocked: policy:\S+-tugs/)
+  hub.commit(cranes)
+  expect(succeeds(await hub.job()).denied).toEqual([])
+  succeeds(await hub.operator('status'))
+})
