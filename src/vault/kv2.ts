@@ -87,6 +87,8 @@ export interface SecretVersion {
 export interface SecretVersions extends SecretMetadata {
   /** The secret's versions, oldest first. */
   readonly versions: readonly SecretVersion[]
+  /** When the secret was created, in Unix ms. Set only once Vault has dropped version 1. */
+  readonly createdAt?: number | undefined
   /** The settings that override the mount's defaults. Omitted if the secret overrides none. */
   readonly settings?: SecretSettings
 }
@@ -287,7 +289,9 @@ export function decodeWritten(data: Field): KvWritten {
 export function decodeVersions(data: Field): SecretVersions {
   const versions = data.at('versions')
   const decoded = Object.keys(versions.record()).map((name) => decodeVersion(name, versions.at(name)))
-  return { ...decodeMetadata(data), ...ownSettings(data), versions: decoded.sort((a, b) => a.version - b.version) }
+  decoded.sort((a, b) => a.version - b.version)
+  const created = (decoded[0]?.version ?? 1) > 1 && { createdAt: data.at('created_time').optional()?.time() }
+  return { ...decodeMetadata(data), ...ownSettings(data), ...created, versions: decoded }
 }
 
 /** Returns the direct children of a folder, or of the mount if `prefix` is empty. Folder names end with `/`. */

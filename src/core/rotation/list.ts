@@ -97,7 +97,8 @@ export function rotationOf(entry: Entry, rule: RotationRule, record: RotationRec
   const { by, everyMs } = rule
   const rotatedAt = record.open?.written[0]?.at ?? record.rotatedAt
   const oldest = stored?.versions[0]
-  const since = isLive(stored) ? (rotatedAt ?? (stored && oldest && firstWrite(stored, oldest).at)) : undefined
+  const createdAt = stored && oldest && Math.min(firstWrite(stored, oldest).at, stored.createdAt ?? Infinity)
+  const since = isLive(stored) ? (rotatedAt ?? createdAt) : undefined
   const dueAt = since === undefined || everyMs === undefined ? null : since + everyMs
   const isDue = dueAt !== null && dueAt <= Date.now()
   const expiry = expiresAt(stored)

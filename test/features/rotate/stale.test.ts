@@ -3,7 +3,7 @@
  * stopped.
  */
 import { hostname } from 'node:os'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { inSession } from '../../../src/core/entries/find.ts'
 import { firingOf } from '../../../src/features/monitor/model/alerts.ts'
 import { checkRotations as sampleRotations } from '../../../src/core/health/rotations.ts'
@@ -155,4 +155,16 @@ it('reports a stopped rotation at each stage, without waiting for the lease', as
     await hub.target.request('POST', recordOf(hub), { body: { data: { format: 1, rotatedAt: null, open, holder } } })
     expect(await alerts(hub), stage).toEqual(alert === undefined ? [] : [`PlenumRotation${alert} connection:api`])
   }
+})
+
+it('reports an entry that was never rotated as overdue, also after Vault has dropped its first version', async () => {
+  const hub = await start({ ...COMMAND, every: '30d' })
+  const dueAt = async () => Date.parse((await hub.run(listRotations))[0]?.dueAt ?? '')
+  const first = await dueAt()
+  for (let edit = 0; edit < 11; edit += 1) await hub.set('api', 'host', `host-${edit}`)
+  expect(await dueAt()).toBeLessThanOrEqual(first)
+  expect(await alerts(hub)).toEqual([])
+  vi.useFakeTimers({ toFake: ['Date'], now: first + 2 * 86_400_000 + 1000 })
+  onTestFinished(() => void vi.useRealTimers())
+  expect(await alerts(hub)).toEqual(['PlenumRotationOverdue connection:api'])
 })

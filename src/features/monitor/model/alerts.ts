@@ -92,7 +92,8 @@ export const ALERTS: readonly Alert[] = [
   warning(
     'PlenumRotationOverdue',
     ['plenum_rotation_left_seconds', '<', LIMITS.rotationLeft],
-    0,
+    // A new rule makes an old entry overdue at once, so the job gets time for its first run.
+    30,
     'a rotation is more than 2 days overdue',
   ),
   warning(
