@@ -2,6 +2,7 @@
 import type { HubRole } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
 import { type BackupStatus, readBackupStatus } from '../backups/status.ts'
+import { credentialsIn } from '../credentials/inventory.ts'
 import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import type { Survey } from '../entries/inventory.ts'
@@ -42,6 +43,7 @@ export interface CheckContext extends CheckOptions {
   readonly values: Map<string, SecretData>
   readonly states: () => Promise<EntryStates>
   readonly rotations: () => Promise<Rotation[]>
+  readonly credentials: () => ReturnType<typeof credentialsIn>
   readonly backup: () => Promise<BackupStatus>
   /** What a service's env file should have. */
   readonly envContent: (env: ListedEnv) => Promise<EnvContent>
@@ -56,6 +58,7 @@ export function createContext(session: Session, options: CheckOptions): CheckCon
     values: new Map(),
     states: once(() => readEntryStates(session, options, options.survey)),
     rotations: once(() => rotationsIn(session)),
+    credentials: once(() => credentialsIn(session, session.endpoint, session.client, session)),
     envContent(env) {
       const content = contents.get(env.file) ?? readContainerEnv(session, env)
       contents.set(env.file, content)

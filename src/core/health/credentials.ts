@@ -4,7 +4,7 @@ import { abridged, plural } from '../../base/text/plural.ts'
 import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
 import { type HostName, hostOfShortRole, inviteCommand, shortHostRole } from '../../hub/host-roles.ts'
 import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
-import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
+import type { ListedCredential } from '../credentials/inventory.ts'
 import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
 import { managedChanges } from '../credentials/managed-files.ts'
 import type { CheckContext } from './context.ts'
@@ -21,8 +21,12 @@ import { isOnDemand } from '../runtime/on-demand.ts'
 
 const RENEW = 'run `plenum credentials renew`'
 
-export async function checkCredentials({ session, isStopped = false }: CheckContext): Promise<Outcome> {
-  const { credentials, hidden } = await credentialsIn(session, session.endpoint, session.client, session)
+export async function checkCredentials({
+  session,
+  credentials: list,
+  isStopped = false,
+}: CheckContext): Promise<Outcome> {
+  const { credentials, hidden } = await list()
   const named = (kind: ListedCredential['kind']) => {
     const all = credentials.filter((one) => one.kind === kind && one.state !== 'hidden')
     return [...new Set(all.map(({ name }) => name))].map((name) => ({
