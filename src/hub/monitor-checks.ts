@@ -13,6 +13,7 @@ export const MONITOR_CHECKS = [
   'sync',
   'audit',
   'maintenance',
+  'disks',
 ] as const
 
 export type MonitorCheck = (typeof MONITOR_CHECKS)[number]

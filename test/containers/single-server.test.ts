@@ -106,6 +106,27 @@ it('starts every unit and unseals itself after Node has moved and the server has
   for (const host of [server, airflow]) expect((await host.run('systemctl --failed --no-legend')).stdout).toBe('')
 })
 
+it.for(['/var/lib/plenum', '/var/log/plenum', '/var/backups/plenum'])(
+  'names a nearly full disk at %s until space is freed',
+  async (folder) => {
+    await server.run(`systemctl stop ${MAINTENANCE} plenum
+    kept=$(mktemp -d) && cp -a ${folder}/. $kept
+    mount -t tmpfs -o size=128m tmpfs ${folder} && cp -a $kept/. ${folder}
+    systemctl start plenum ${MAINTENANCE}`)
+    const metrics = async () => (await server.attempt('curl --silent http://127.0.0.1:9466/metrics')).stdout
+    const low = (count: number) => new RegExp(`^plenum_disks_low.*host="${server.name}"} ${count}$`, 'm')
+    await expect.poll(metrics, PATIENT).toMatch(low(0))
+    await server.run(`[ $(stat -f -c %T ${folder}) = tmpfs ]
+    fallocate -l $(($(df -m --output=avail ${folder} | tail -1) - 12))M ${folder}/filler`)
+    const text = expect.stringContaining(`on ${server.name}, the disk of ${folder} is nearly full`)
+    await expect.poll(() => statusOn(laptop), PATIENT).toEqual({ status: 1, text })
+    await expect.poll(metrics, PATIENT).toMatch(low(1))
+    await server.run(`rm ${folder}/filler`)
+    await expectGreen()
+    await expect.poll(metrics, PATIENT).toMatch(low(0))
+  },
+)
+
 it("turns `status` red on the operator's machine while the service is stopped or hangs", async () => {
   const red = { status: 1, text: expect.stringMatching(/no\s+job\s+runs/) }
   await server.run(`systemctl stop ${MAINTENANCE}`)

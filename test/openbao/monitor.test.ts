@@ -17,6 +17,8 @@ import * as plenum from '../../src/features/index.ts'
 import { Monitor, type MonitorOptions } from '../../src/features/monitor/monitor.ts'
 import { readStatus } from '../../src/features/monitor/status.ts'
 import { writeMonitoringFiles } from '../../src/features/monitor/setup.ts'
+import { statfs } from 'node:fs/promises'
+import { DEPLOYMENT_VARIABLE } from '../../src/hub/job-account.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
 import * as vault from '../../src/vault/index.ts'
@@ -27,6 +29,8 @@ import { endAll, SyncHub } from '../support/sync-place.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
+
+vi.mock('node:fs/promises', { spy: true })
 
 const DAY = 86_400_000
 const CANARY = 'planted-in-a-watched-hub'
@@ -264,11 +268,11 @@ it('detects that sync is unavailable', async () => {
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
-function declareMaintenance(): plenum.OpenHub {
+function declareMaintenance(settings = {}): plenum.OpenHub {
   const text = readFileSync(hub.hub.file, 'utf8')
   onTestFinished(() => writeFileSync(hub.hub.file, text))
   const document = parseDocument(text)
-  document.setIn(['environments', 'prod', 'maintenance'], {})
+  document.setIn(['environments', 'prod', 'maintenance'], settings)
   writeFileSync(hub.hub.file, String(document))
   return plenum.openHub({ hub: hub.hub.file, environment: 'prod' }, plenum.silent)
 }
@@ -276,6 +280,20 @@ function declareMaintenance(): plenum.OpenHub {
 it('detects that no maintenance service runs', async () => {
   const options = { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal }
   expect(await look(new Monitor(declareMaintenance(), { ...options, skip: ['audit'] }))).toEqual(['MaintenanceFailing'])
+})
+
+it.for([
+  { size: 20, free: 2, alerts: ['DiskLow pod'] },
+  { size: 20, free: 4, alerts: [] },
+  { size: 1000, free: 6, alerts: [] },
+])('judges a disk with $free of $size GiB free', async ({ size, free, alerts }) => {
+  vi.stubEnv(DEPLOYMENT_VARIABLE, 'pod')
+  onTestFinished(() => void vi.stubEnv(DEPLOYMENT_VARIABLE, undefined))
+  const disk = { ...(await statfs(c.at('.'))), bsize: 1024 ** 3, blocks: size, bavail: free }
+  vi.mocked(statfs).mockResolvedValueOnce(disk)
+  const skip = MONITOR_CHECKS.filter((name) => name !== 'disks')
+  const options = { interval: 1000, fullEvery: 1000, window: DAY, skip, signal: new AbortController().signal }
+  expect(await look(new Monitor(declareMaintenance({ audit_logs: [c.at('.')] }), options))).toEqual(alerts)
 })
 
 it('is scraped by Prometheus, which fires an alert, fills every panel, and notices when it stops', async ({ skip }) => {

@@ -44,6 +44,8 @@ export interface ListedCredential extends Partial<Issuer> {
   readonly expiresAt?: number | undefined
   /** For a host's login: the services of Airflow's user that lack Vault's settings. */
   readonly unconnected?: readonly string[] | undefined
+  /** For a host's login: the folders whose disks are nearly full. */
+  readonly lowDisks?: readonly string[] | undefined
 }
 
 export interface CredentialList {

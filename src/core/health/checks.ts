@@ -12,6 +12,7 @@ import { checkBackup } from './backup.ts'
 import { type CheckContext, type CheckOptions, createContext } from './context.ts'
 import { checkCredentials, checkFiles, checkLiveSecretIds, checkManagedSettings } from './credentials.ts'
 import { isDenied } from './denied.ts'
+import { checkDisks } from './disks.ts'
 import { checkDrift } from './drift.ts'
 import { checkDagIds, checkEntries } from './entries.ts'
 import { checkLastProbe, isPassedProbe } from './last-probe.ts'
@@ -54,6 +55,7 @@ export type CheckName =
   | 'rotations'
   | 'backup'
   | 'maintenance'
+  | 'disks'
   | 'review'
   | 'sync'
   | 'audit'
@@ -115,6 +117,12 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     title: 'the maintenance service',
     run: checkMaintenance,
     appliesTo: ({ target }) => !!target.maintenance,
+  },
+  disks: {
+    title: 'disk space',
+    run: checkDisks,
+    needsOperator: true,
+    appliesTo: ({ target }) => target.maintenance?.skip.includes('disks') === false,
   },
   review: { title: 'access reviews', command: 'monitor --once' },
   sync: { title: 'sync', command: 'sync status' },

@@ -35,6 +35,8 @@ export interface RenewHostOptions {
   deliver?(): void
   /** Reported to Vault, for `plenum status`. */
   readonly unconnected?: readonly string[] | undefined
+  /** Reported likewise. Default: what was last reported. */
+  readonly lowDisks?: readonly string[] | undefined
 }
 
 /** The lists have short role names. */
@@ -156,13 +158,18 @@ async function renewLogin(at: Renewal): Promise<SecretIdInfo | undefined> {
   return info
 }
 
-function recordExpiry({ login, client, signal, unconnected = [] }: Renewal, info: SecretIdInfo): Promise<void> {
+function recordExpiry(
+  { login, client, signal, unconnected = [], lowDisks }: Renewal,
+  info: SecretIdInfo,
+): Promise<void> {
   const { accessor, createdAt, expiresAt = 0 } = info
   const hub = { name: login.hub, vault: { mount: login.mount } }
   return changeVaultRecord(hostExpiry(login), { client, hub, signal }, (stored) =>
-    stored.accessor === accessor && String(stored.unconnected ?? []) === String(unconnected)
+    stored.accessor === accessor &&
+    String(stored.unconnected ?? []) === String(unconnected) &&
+    (lowDisks === undefined || String(stored.lowDisks ?? []) === String(lowDisks))
       ? undefined
-      : { accessor, createdAt, expiresAt, unconnected },
+      : { accessor, createdAt, expiresAt, unconnected, lowDisks: lowDisks ?? stored.lowDisks },
   )
 }
 

@@ -12,6 +12,8 @@ export interface HostExpiry {
   readonly expiresAt: number
   /** The services of Airflow's user that lack the settings from `plenum credentials join`. */
   readonly unconnected?: readonly string[] | undefined
+  /** The folders of a maintenance host whose disks are nearly full. */
+  readonly lowDisks?: readonly string[] | undefined
 }
 
 const UNKNOWN: HostExpiry = { accessor: '', createdAt: 0, expiresAt: 0 }
@@ -20,9 +22,17 @@ export function hostExpiry(host: HostName): VaultRecord<HostExpiry> {
   return {
     pathOf: (hub) => hostRecordPath(hub, host),
     schema: {
-      safeParse: ({ accessor, createdAt, expiresAt, unconnected }) =>
+      safeParse: ({ accessor, createdAt, expiresAt, unconnected, lowDisks }) =>
         typeof accessor === 'string' && isTime(createdAt) && isTime(expiresAt)
-          ? { data: { accessor, createdAt, expiresAt, ...namesIn(unconnected) } }
+          ? {
+              data: {
+                accessor,
+                createdAt,
+                expiresAt,
+                ...namesIn('unconnected', unconnected),
+                ...namesIn('lowDisks', lowDisks),
+              },
+            }
           : {},
     },
     empty: UNKNOWN,
@@ -30,9 +40,9 @@ export function hostExpiry(host: HostName): VaultRecord<HostExpiry> {
   }
 }
 
-function namesIn(stored: unknown): Pick<HostExpiry, 'unconnected'> {
+function namesIn(key: 'unconnected' | 'lowDisks', stored: unknown): Pick<HostExpiry, typeof key> {
   const names = Array.isArray(stored) ? stored.filter((one) => typeof one === 'string') : []
-  return names.length === 0 ? {} : { unconnected: names }
+  return names.length === 0 ? {} : { [key]: names }
 }
 
 function isTime(value: unknown): value is number {

@@ -1,5 +1,5 @@
 /**
- * Runs the monitor's checks, once or until stopped. The checks run in three concurrent loops, so that a slow check does
+ * Runs the monitor's checks, once or until stopped. The checks run in concurrent loops, so that a slow check does
  * not delay the alert for a sealed Vault. Vault's address and the credentials are looked up again in each round.
  *
  * Invariant: `plenum_check_ok` is 0 for a check that fails, hangs or has not run yet. The check's previous samples are
@@ -24,6 +24,7 @@ import { checkServer } from '../../core/health/server.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
 import { countProblems, GROUPS } from './model/groups.ts'
 import { checkReview, checkSync } from './own-checks.ts'
+import { diskCheck } from './own-disks.ts'
 
 /** All durations are in milliseconds. */
 export interface MonitorOptions {
@@ -53,6 +54,8 @@ export class Monitor {
   readonly #audit: ReturnType<typeof auditCheck>
   /** The latest result of each enabled check. `at` is a monotonic timestamp, absent until the first result. */
   readonly #results: Map<CheckName, Checked & { readonly at?: number }>
+  readonly #measureDisks = diskCheck()
+  #reportedDisks: readonly Sample[] = []
   readonly #watched = new Set<string>()
   #outcomes: ReadonlyMap<HealthCheck, Outcome> = new Map()
 
@@ -63,6 +66,7 @@ export class Monitor {
     this.#staleMs = Math.max(interval, fullEvery) + MAX_ROUND_MS
     this.#audit = auditCheck({ auditLog, windowMs, silenceMs: this.#staleMs })
     const unused = [...skip, syncUrl === undefined && 'sync', hub.target.maintenance === undefined && 'maintenance']
+    if (hub.target.maintenance === undefined) unused.push('disks')
     const wanted = MONITOR_CHECKS.filter((name) => !unused.includes(name))
     this.#results = new Map(wanted.map((name) => [name, { gaps: ['the check has not run yet'] }]))
   }
@@ -73,6 +77,7 @@ export class Monitor {
    */
   async once(): Promise<Firing[]> {
     await Promise.all([this.#unauthenticatedChecks(), this.#authenticatedChecks()])
+    await this.#disks()
     await this.#logs()
     return firingOf(this.#samples())
   }
@@ -97,6 +102,7 @@ export class Monitor {
       repeat(interval, () => this.#unauthenticatedChecks()),
       repeat(fullEvery, () => this.#authenticatedChecks()),
       repeat(interval, () => this.#logs()),
+      repeat(interval, () => this.#disks()),
     ])
   }
 
@@ -134,6 +140,10 @@ export class Monitor {
     if (syncUrl !== undefined) await this.#runCheck('sync', () => checkSync(syncUrl))
   }
 
+  #disks(): Promise<void> {
+    return this.#runCheck('disks', () => this.#measureDisks(this.#hub, this.#reportedDisks, this.#options.signal))
+  }
+
   #logs(): Promise<void> {
     return this.#runCheck('audit', () => this.#audit(this.#hub, this.#options.signal))
   }
@@ -164,13 +174,14 @@ export class Monitor {
 
   #selected(): HealthCheck[] {
     return [
-      ...SHARED.filter((name) => this.#results.has(name)),
+      ...[...SHARED, 'disks' as const].filter((name) => this.#results.has(name)),
       ...GROUPS.flatMap(({ name, checks }) => (this.#results.has(name) ? checks : [])),
     ].filter((name) => this.#options.lacksRoleFiles !== true || (name !== 'role-logins' && name !== 'role-files'))
   }
 
   async #healthChecks(session: Session): Promise<void> {
     this.#outcomes = await measure(session, { checks: this.#selected(), watched: this.#watched })
+    this.#reportedDisks = this.#outcomes.get('disks')?.samples ?? this.#reportedDisks
     for (const name of SHARED) {
       const { failure, samples = [], gaps = [] } = this.#outcomes.get(name) ?? {}
       if (failure === undefined) this.#saveResult(name, { samples, gaps })

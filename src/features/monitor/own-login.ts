@@ -9,7 +9,7 @@ export interface OwnRenewal {
   readonly host: string
   readonly everyMs: number
   /** @throws {CommandError | VaultError} */
-  readonly run: (signal: AbortSignal) => Promise<void>
+  readonly run: (signal: AbortSignal, lowDisks?: readonly string[]) => Promise<void>
 }
 
 /** A job reads its credentials at each login, so it needs a replaced secret ID only for a moment. */
@@ -25,8 +25,8 @@ export function ownRenewalOf({ hub, run, environment }: OpenHub): OwnRenewal | u
   return {
     host,
     everyMs: renewalPeriodMs(lifetimeMs),
-    async run(signal) {
-      const [denied] = (await renewHost({ loginFile, folderOf, mayRetire }, signal)).denied
+    async run(signal, lowDisks) {
+      const [denied] = (await renewHost({ loginFile, folderOf, mayRetire, lowDisks }, signal)).denied
       if (denied !== undefined) throw denied.error
     },
   }

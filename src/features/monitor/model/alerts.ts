@@ -68,6 +68,7 @@ export const ALERTS: readonly Alert[] = [
   ),
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),
+  warning('PlenumDiskLow', ['plenum_disks_low', '>', 0], 2, 'a disk is nearly full, so logins or backups may fail'),
   warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault is rejecting logins'),
   warning(
     'PlenumDatabaseFallback',
