@@ -68,6 +68,7 @@ export const ALERTS: readonly Alert[] = [
   ),
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),
+  warning('PlenumDiskLow', ['plenum_disks_low', '>', 0], 2, 'a disk is nearly full, so logins or backups may fail'),
   warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault is rejecting logins'),
   warning(
     'PlenumDatabaseFallback',
@@ -92,7 +93,8 @@ export const ALERTS: readonly Alert[] = [
   warning(
     'PlenumRotationOverdue',
     ['plenum_rotation_left_seconds', '<', LIMITS.rotationLeft],
-    0,
+    // A new rule makes an old entry overdue at once, so the job gets time for its first run.
+    30,
     'a rotation is more than 2 days overdue',
   ),
   warning(
