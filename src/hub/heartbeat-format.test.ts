@@ -39,3 +39,9 @@ it.each([
   const { findings } = maintenanceSection(beat, { applied: 'kubernetes:d1' }, 1_000_000)
   expect(findings[0]).toMatchObject({ state: 'problem', hint: expect.stringContaining(advice) })
 })
+
+it('does not compare the digests of a service and a pipeline of different releases', () => {
+  expect(stateOf({ declarations: 'pinned:a' })).toBe('ok')
+  expect(stateOf({}, 1_000_000, 'pinned:a')).toMatch(/^note: .*earlier release/)
+  expect(stateOf({ declarations: 'pinned:a' }, 1_000_000, 'pinned:b')).toMatch(/^problem: .*outdated/)
+})

@@ -55,6 +55,8 @@ const ROLES = {
   openbao: 'ln -s /opt/programs/bao /usr/bin/bao',
   /** The folder /mnt/backups, which all hosts with this role share. */
   backups: 'mountpoint --quiet /mnt/backups',
+  /** Root can use the tests' own engine. */
+  docker: 'ln -s /opt/docker.sock /run/docker.sock',
   /** Enabled with Debian's configuration, as after `apt-get install`. */
   haproxy: 'systemctl enable --now haproxy',
   postgres: `echo "listen_addresses = '*'" >>/etc/postgresql/15/main/postgresql.conf
@@ -139,6 +141,7 @@ export function newSite(id: string = `plenum-site-${randomBytes(4).toString('hex
       ...[...addresses].map(([other, address]) => `--add-host=${other}:${address}`),
       `--volume=${installed}:/usr/local/lib/node_modules/plenum:ro`,
       ...(roles.includes('backups') ? [`--volume=${join(folder, '.backups')}:/mnt/backups`] : []),
+      ...(roles.includes('docker') ? engineVolumes() : []),
       IMAGE,
     ])
     await booted(host)
@@ -158,6 +161,12 @@ export function newSite(id: string = `plenum-site-${randomBytes(4).toString('hex
       if (status !== 0) throw new Error(`cannot remove the containers, the network or the folder of ${id}`)
     },
   }
+}
+
+function engineVolumes(): string[] {
+  const script = 'command -v docker; docker context inspect --format {{.Endpoints.docker.Host}}'
+  const [program, socket] = execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).split('\n')
+  return [`--volume=${program}:/usr/bin/docker:ro`, `--volume=${socket.replace('unix://', '')}:/opt/docker.sock`]
 }
 
 const IN_AIRFLOW_SERVICE = `mapfile -d '' settings </proc/"$(systemctl show --value -p MainPID airflow)"/environ

@@ -1,8 +1,15 @@
 /** `plenum credentials join` under systemd, with a real Airflow: what it refuses, undoes and waits for. */
 import { expect, it, onTestFinished } from 'vitest'
-import { newSite, NO_HOSTS } from './hosts.helper.ts'
+import { type Host, newSite, NO_HOSTS } from './hosts.helper.ts'
 
 const UNIT = 'plenum-credentials-demo-dev'
+
+const TIMER = `systemctl restart ${UNIT}.service`
+const PATIENT = { timeout: 180_000, interval: 2000 }
+
+async function statusOn(host: Host): Promise<string> {
+  return JSON.stringify(JSON.parse((await host.attempt('plenum status --json')).stdout).sections)
+}
 
 const SET_UP = `plenum server install --host airflow.example.com --yes
 mkdir ~/hub && cd ~/hub && age-keygen -o ~/key && echo made-up-admin-password >~/password
@@ -23,7 +30,9 @@ plenum cluster harden --identity ~/key --password-file ~/password --yes
 plenum up --yes
 echo 'AIRFLOW__SECRETS__BACKEND_KWARGS={}' >/etc/default/airflow`
 
-it('joins only if Airflow can read, and revokes an old secret ID only after a restart', async ({ skip }) => {
+it('joins only if Airflow can read, reports its lookups, and needs one restart to revoke old secret IDs', async ({
+  skip,
+}) => {
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()
   onTestFinished(site.remove)
@@ -58,10 +67,21 @@ it('joins only if Airflow can read, and revokes an old secret ID only after a re
   expect(await join(again, '--user nobody')).toMatchObject(failure('one user and one role'))
   expect((await join(again)).status).toBe(0)
   expect(await issued()).toBe(2)
-  await host.run(`systemctl restart airflow && systemctl restart ${UNIT}.service`)
-  expect(await issued()).toBe(1)
+  const status = () => statusOn(host)
+  expect(await status()).toContain('Airflow has not restarted since')
+  await host.run('systemctl restart airflow')
+  await expect.poll(status, PATIENT).toContain('lookups succeeded on airflow.example.com')
+  await expect.poll(issued, PATIENT).toBe(1)
+  expect((await join(await invite())).status).toBe(0)
+  await expect.poll(issued, PATIENT).toBe(1)
 
-  const status = async () => JSON.stringify(JSON.parse((await host.attempt('plenum status --json')).stdout).sections)
+  // The host reaches Vault, but Airflow does not.
+  await host.run(`echo HTTPS_PROXY=http://127.0.0.1:1 >>/etc/default/airflow; ${TIMER}`)
+  expect(await status()).toMatch(/"problem","message":"on airflow.example.com, airflow.service: Airflow cannot read/)
+  await host.run(`sed -i /PROXY/d /etc/default/airflow; sed -i 's/day: monday/night: dark/' plenum.yaml
+    plenum apply --yes; ${TIMER}`)
+  expect(await status()).toContain('lookups succeeded')
+  await host.run('grep variables/night /var/log/plenum/*.log | grep plenum_monitor')
   expect(await status()).not.toContain('missing or overridden')
   await host.run(
     `rm -r /etc/systemd/system/airflow.service.d; systemctl daemon-reload; systemctl restart ${UNIT}.service`,
@@ -157,4 +177,45 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await inClone('cat .plenum/compose/api-server*')).stdout).not.toContain('volumes')
   expect(await envOf('till@shop')).not.toContain('API_KEY')
   expect((await host.run('plenum credentials')).stdout).not.toMatch(/^project-shop .* host:/m)
+})
+
+it("reports the lookups in the clone's containers, and revokes their old secret ID while they run", async ({
+  skip,
+}) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: ['docker', 'backups'] })
+  const join =
+    'plenum credentials invite airflow --host airflow.example.com | plenum credentials join --yes --compose /srv/hub'
+  // The engine is outside the host, so the folder to mount is kept on a volume that both see.
+  await host.run(`${SET_UP}\n${CLONE}\nmkdir /var/lib/${UNIT}; mount --bind /mnt/backups /var/lib/${UNIT}\n${join}`)
+  expect(await statusOn(host)).toContain('no Airflow container found')
+
+  const name = `${host.container}-scheduler`
+  const start = (backend: string, network: string) =>
+    host.run(`docker rm --force ${name}
+      of() { docker inspect --format "$1" ${host.container}; }
+      docker run --detach --name ${name} --network ${network} --label plenum-test-site=$(of '{{index .Config.Labels "plenum-test-site"}}') \\
+        --label=com.docker.compose.{project=hub,project.working_dir=/srv/hub,service=airflow-scheduler,container-number=1} \\
+        --volume "$(of '{{range .Mounts}}{{if eq .Destination "/mnt/backups"}}{{.Source}}{{end}}{{end}}')/container:/run/plenum:ro" \\
+        --env PYTHONPATH=/run/plenum --env AIRFLOW__SECRETS__BACKEND=${backend}.VaultBackend \\
+        --env AIRFLOW__SECRETS__BACKEND_KWARGS_CMD='cat /run/plenum/backend_kwargs.json' \\
+        --entrypoint sleep apache/airflow:3.3.2 infinity
+      ${TIMER}`)
+  await start('plenum_airflow.backend', 'none')
+  expect(await statusOn(host)).toMatch(/"problem","message":"on \S+ container airflow-scheduler: Airflow cannot read/)
+  await start('plenum_airflow.backend', `container:${host.container}`)
+  expect(await statusOn(host)).toContain('lookups succeeded on airflow.example.com')
+
+  // Stands for the container's process, which a real host would see.
+  await host.run('systemd-run python3 -c "import time; time.sleep(900)" airflow scheduler')
+  const issuedAfterJoin = async () =>
+    (await host.run(`${join}; ${TIMER}; plenum credentials`)).stdout.match(/^airflow .* host:/gm)?.length
+  expect(await issuedAfterJoin()).toBe(1)
+  await start('airflow.providers.hashicorp.secrets.vault', `container:${host.container}`)
+  expect(await issuedAfterJoin()).toBe(2)
+
+  await host.run('plenum revoke host:airflow.example.com --yes')
+  expect(await statusOn(host)).toContain('"problem","message":"no host reports for role airflow')
 })

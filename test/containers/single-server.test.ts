@@ -73,7 +73,9 @@ it('reports an outdated service, and updates it with an invitation that works on
   })
   await laptop.run('plenum apply -e prod --yes')
   expect(await statusOn(laptop)).toEqual({ status: 1, text: expect.stringContaining('outdated plenum.yaml') })
-  const invitation = { stdin: (await laptop.run('plenum monitor invite -e prod --host vault.example.com')).stdout }
+  const invitation = {
+    stdin: (await laptop.run('plenum monitor invite -e prod --host vault.example.com --yes')).stdout,
+  }
   await server.run('plenum monitor join --yes', invitation)
   const state = async () => (await server.run(`systemctl show ${MAINTENANCE} -p InvocationID -p ActiveState`)).stdout
   const before = await state()
@@ -87,7 +89,7 @@ it('rotates the password in PostgreSQL, and Airflow gets the new one', async () 
   // Back to a long period, so that the password holds still.
   await declare(laptop, { projects: { shop: { connections: { shop_db: { rotate: { every: '90d' } } } } } })
   await laptop.run(`plenum apply -e prod --yes
-    plenum monitor invite -e prod --host vault.example.com | ssh root@vault.example.com plenum monitor join --yes`)
+    plenum monitor invite -e prod --host vault.example.com --yes | ssh root@vault.example.com plenum monitor join --yes`)
   rotated = await lookUpLogin(airflow)
   expect(await isAccepted(database, rotated)).toBe(true)
 })

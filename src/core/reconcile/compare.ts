@@ -46,7 +46,7 @@ import { checkEnforcement, warnOfUncheckedRevocations } from '../credentials/los
 import type { ReadActualOptions } from '../apply/read-options.ts'
 import { withoutDeletions, withUndeclaredParts } from '../plan/other-branches.ts'
 import { isPrivateStore, type StorePlace } from './private-store.ts'
-import { type ProjectAccessOptions, withoutIdleAccess } from './project-access.ts'
+import { type ProjectAccessOptions, withoutIdleAccess, withoutReordered } from './project-access.ts'
 
 export interface ComparisonOptions
   extends ProjectAccessOptions,
@@ -157,6 +157,7 @@ async function compare(hub: OpenHub, options: ComparisonOptions): Promise<Plan> 
     else if (!partial && project === undefined && options.atOnce !== true) requireNoInterruption(hub.hub, plan)
     plan = { ...withRemovalsHeld(plan, held), ...checkout }
     if (!partial) plan = withArrivals(plan, related, resolved)
+    if (partial && options.isCheck) plan = withoutReordered(plan, actual, options.access)
     plan = withoutRevoked(plan, actual, observer)
     plan = await withLostRevocations(hub, plan, options)
     if (!partial && !plan.changes.some(({ kind, action }) => kind === 'mount' && action === 'create'))

@@ -37,6 +37,14 @@ export function storedPolicy(actual: readonly Actual[], name: string): string | 
   return typeof rules === 'string' ? rules : undefined
 }
 
+/** The maintenance service cannot know the order of the projects in plenum.yaml, and Vault ignores the order of rules. */
+export function withoutReordered(plan: Plan, actual: readonly Actual[], { policies }: HubAccess): Plan {
+  const sorted = (text = ''): string => text.trimEnd().split('\n\n').sort().join('\n\n')
+  const isReordered = ({ kind, address }: Change): boolean =>
+    kind === 'policy' && sorted(storedPolicy(actual, idOf(address))) === sorted(policies.get(idOf(address)))
+  return { ...plan, changes: plan.changes.filter((one) => !isReordered(one)) }
+}
+
 /** Returns the hub with the projects of the operator's last apply, which the stored `ci` policy lists. */
 export function withOperatorsProjects(hub: Hub, actual: readonly Actual[]): Hub {
   const stored = storedPolicy(actual, roleName(hub, { kind: 'ci' }))

@@ -25,7 +25,7 @@ import { abridged } from '../../base/text/plural.ts'
 import { recordCommits } from './applied-commits.ts'
 import { settleArrivals } from './arrivals.ts'
 import { refreshTimerPolicy } from '../credentials/timer-login.ts'
-import { rotateRole } from '../credentials/timer-roles.ts'
+import { monitorRole, rotateRole } from '../credentials/timer-roles.ts'
 import { type Observer, type OperationOptions, warn, withStep } from '../runtime/observer.ts'
 import { restoreLostRevocations } from '../credentials/lost-revocations.ts'
 import { readUnappliedAccess } from './unapplied-access.ts'
@@ -74,6 +74,9 @@ async function publish(hub: Hub, options: PublishOptions): Promise<void> {
         )
   const isTimerLeft =
     writesPolicies && project === undefined && !(await refreshTimerPolicy(hub, rotateRole(hub), { client, signal }))
+  // The monitor says so itself if it needs the rules that a pipeline cannot write.
+  if (writesPolicies && project === undefined)
+    await refreshTimerPolicy(hub, monitorRole({ hub, target: options.target }), { client, signal })
   const left = [
     ...(catalogs === 'hidden' ? ['the catalog for the web UI'] : []),
     ...(taken === 'hidden' ? ['the user policies'] : []),

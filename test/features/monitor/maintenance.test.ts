@@ -44,7 +44,7 @@ async function section(name: string) {
   return `${state}: ${findings.length === 0 ? summary : findings.map(({ message, hint }) => `${message} > ${hint}`).join('\n')}`
 }
 
-function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false } = {}) {
+function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false, more = {} } = {}) {
   const maintenance = {
     backup: { to, recipients: ['backup.pub'], every: '1h' },
     interval: '1s',
@@ -53,7 +53,7 @@ function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false } = 
     sync,
   }
   const token = { key: { generate: {} }, rotate: { by: 'generate', every: '2s', grace: '0s' } }
-  const projects = { cranes: { variables: { shift: { env: 'CANARY' } }, secrets: { token } } }
+  const projects = { cranes: { variables: { shift: { env: 'CANARY' } }, secrets: { token } }, ...more }
   const hub = { version: 1, hub: 'harbour', airflow: { version: '3.3', provider: '4.8' }, projects }
   writeFileSync(
     at('hub/plenum.yaml'),
@@ -63,7 +63,7 @@ function declare({ listen = '127.0.0.1:9', to = at('backups'), sync = false } = 
 
 /** Invites a host, and returns a function that starts its service. */
 async function enroll(host: string, ...flags: string[]) {
-  const invited = await plenum('monitor', 'invite', '--host', host, ...flags)
+  const invited = await plenum('monitor', 'invite', '--host', host, '--yes', ...flags)
   expect(invited).toMatchObject({ status: 0 })
   expect(Buffer.from(invited.stdout.split('.')[1], 'base64url').toString()).not.toContain(share)
   const { login, details } = await redeemInvitation(
@@ -79,7 +79,7 @@ async function enroll(host: string, ...flags: string[]) {
   const start = (variables = {}) => {
     // The jobs must not use this token.
     const env = { HOME: at(host), VAULT_TOKEN: 'not-a-token', ...variables }
-    const service = startPlenum(['monitor', '--jobs', '--trust', '-e', 'prod'], { cwd, env })
+    const service = startPlenum(['monitor', '--jobs', '--full-every=1s', '--trust', '-e', 'prod'], { cwd, env })
     started.push(service)
     return service
   }
@@ -211,14 +211,60 @@ it('copies a revocation next to the backups at once, and replaces a backup that 
   expect(service.stderr()).not.toContain('PlenumMaintenanceFailing')
 })
 
-it('notices a new entry in plenum.yaml, but not a new comment', async () => {
-  const text = readFileSync(at('hub/plenum.yaml'), 'utf8')
-  writeFileSync(at('hub/plenum.yaml'), `# A comment\n${text}`)
-  expect(await section('maintenance')).not.toContain('plenum.yaml')
-  writeFileSync(at('hub/plenum.yaml'), text.replace('variables:\n', 'variables:\n      berth: north\n'))
+it('watches the entries and projects that a pipeline applies, which cannot write the heartbeat', async () => {
+  const listen = `127.0.0.1:${await freePort()}`
+  // Not in the order in which Vault lists them.
+  const barges = { variables: { draught: 'low' } }
+  declare({ listen, more: { barges } })
+  await plenum('up', '--yes')
+  const service = (await enroll('one')).start()
+  const { client_token: ci } = (await (await api('auth/token/create', { policies: ['plenum-harbour-ci'] })).json()).auth
+  const commit = async (more: object) => {
+    declare({ listen, more })
+    const env = { HOME: at('home'), VAULT_TOKEN: ci, CANARY }
+    // A rotation may hold the lease.
+    await eventually(async () =>
+      expect(await runPlenum(['apply', '-e', 'prod', '--yes'], { cwd: at('hub'), env })).toMatchObject({ status: 0 }),
+    )
+  }
+  const metrics = async () => (await fetch(`http://${listen}/metrics`)).text()
+  const expectQuiet = (projects: string[]) =>
+    eventually(async () => {
+      const text = await metrics()
+      expect(text.match(/(?<=^plenum_drift.*project=")\w+/gm)).toEqual(projects)
+      expect(text, service.stderr()).not.toMatch(
+        /^plenum_(?:drift|maintenance_problems)\S+ [1-9]|^plenum_check_ok\S+ 0/m,
+      )
+    })
+  await expectQuiet(['barges', 'cranes'])
+  await commit({ tugs: { variables: { berth: 'north' } }, barges })
+  await expectQuiet(['barges', 'cranes', 'tugs'])
+  expect(await section('maintenance')).toMatch(/^ok/)
+  await api('secret/delete/airflow/variables/berth', { versions: [1] })
+  await eventually(() => expect(service.stderr()).toMatch(/PlenumDrift project=tugs.*\s+variable:berth/))
+  await commit({})
+  await expectQuiet(['cranes'])
+
+  const catalog = 'secret/data/plenum/harbour/catalog'
+  expect((await api(`${catalog}/_hub/maintenance`, { data: { version: 1 } }, ci)).status).toBe(403)
+  expect((await api(`${catalog}/cranes`, { data: { json: '{' } }, ci)).status).toBe(200)
+  await eventually(() => expect(service.stderr()).toMatch(/check=hub.*\s+the catalog of project cranes is damaged/))
+  await stop(service)
+})
+
+it('sends another backup key only after it was shown and confirmed', async () => {
+  const invite = (...flags: string[]) => plenum('monitor', 'invite', '--host', 'one', ...flags)
+  expect(await invite()).toMatchObject({ status: 0, stderr: expect.not.stringContaining('settings') })
+  writeFileSync(at('hub/backup.pub'), `${await identityToRecipient(await generateIdentity())}\n`)
   expect(await section('maintenance')).toContain("differs from this checkout's")
   await plenum('apply', '--yes')
   expect(await section('maintenance')).toContain('has an outdated plenum.yaml')
+  const stderr = expect.stringContaining('~ backup key backup.pub = ')
+  expect(await invite('--dry-run')).toMatchObject({ stderr })
+  expect(await invite()).toMatchObject({ status: 2, stdout: '', stderr })
+  expect(await invite('--yes', '-q')).toMatchObject({ status: 0, stderr })
+  const stored = await (await api('secret/data/plenum/harbour/pinned')).json()
+  expect(stored.data.data).toEqual({ version: 1, json: expect.stringContaining('"backup key backup.pub":"sha256:') })
 })
 
 it('refuses to unseal automatically with too few or wrong shares, or to send a file from outside the hub', async () => {
