@@ -114,7 +114,7 @@ const TABLE = parseTable({
   'features/backup': 'features/adopt features/cluster features/people features/revoke features/rotate',
   'features/backup/cli': 'features/cluster/cli',
   'features/backup/model': 'core/backups vault',
-  'features/ci': 'features/lifecycle',
+  'features/ci': 'features/lifecycle features/rotate',
   'features/ci/model': 'core/plan hub node:path yaml',
   'features/cluster': 'features/credentials',
   'features/cluster/cli': 'features/credentials/cli features/login/cli',

@@ -29,14 +29,6 @@ export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEn
   return login === undefined || own.some((user) => user === undefined || user === login)
 }
 
-/** Whether the declarations alone show that `other` connects to another server than a rotated database entry. */
-export function isOnOtherServer(rotated: DeclaredEntry, other: DeclaredEntry): boolean {
-  if (rotated.rotate?.by === 'snowflake') return false
-  if (!/postgres|pg|sql|maria|redshift|dbc|generic/i.test(literal(other, 'conn_type') ?? 'generic')) return true
-  const [own, host] = [rotated, other].map((one) => literal(one, 'host')?.toLowerCase())
-  return own !== undefined && host !== undefined && !host.includes(own) && !/localhost|127\.0\.0\.1|::1/.test(host)
-}
-
 /** Returns the connections with which the entry's rule logs in to a database. */
 export function targetsOf({ entries }: Hub, entry: DeclaredEntry): DeclaredEntry[] {
   const { by = '', admin } = entry.rotate ?? {}

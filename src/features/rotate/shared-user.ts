@@ -11,10 +11,10 @@ import type { Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { DATABASE_OPTIONS, fieldsOf, mayShareUser, readEnvLayers, textOf } from '../../hub/index.ts'
-import { isOnOtherServer } from '../../hub/database-users.ts'
 import { readAppliedHub } from '../../core/apply/applied-hub.ts'
 import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { readSecret } from '../../vault/index.ts'
+import { readComparedPaths } from './compared-entries.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
 import { compareLogins, type Login, loginsIn, defaultDatabasePort } from './model/same-user.ts'
@@ -114,9 +114,9 @@ async function readOthers(
     const [option] = [...hub.airflow.options].find(([, id]) => entry.kind === 'secret' && id === entry.id) ?? []
     return [{ title: titleOf(entry) + (option === undefined ? '' : ` (Airflow's ${option})`), fields }]
   })
+  const compared = new Set(isServiceCopy(session) ? await readComparedPaths(session) : [])
   const needed = hidden.find(
-    (other) =>
-      own.declared !== undefined && mayShareUser(hub, own.declared, other) && !isOnOtherServer(own.declared, other),
+    (other) => own.declared !== undefined && mayShareUser(hub, own.declared, other) && !compared.has(other.path),
   )
   if (needed !== undefined)
     throw new CommandError(

@@ -14,10 +14,11 @@ import { connect } from '../../core/runtime/connect.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import { isConfined, type PlatformLogin } from '../../hub/index.ts'
+import { isConfined, mayShareUser, type PlatformLogin } from '../../hub/index.ts'
 import { VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { rotationsIn } from '../../core/rotation/list.ts'
+import { recordCompared } from './compared-entries.ts'
 import { ProviderError } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { readSubject } from './subject.ts'
@@ -72,13 +73,15 @@ async function refreshOtherTimers(session: Session & PreviewOptions): Promise<vo
  * cannot read every entry. The check therefore runs when the schedule is set up, and after `plenum apply` changes
  * entries.
  */
-export async function warnOfSharedUsers(session: Session): Promise<void> {
-  for (const entry of session.hub.entries.filter(({ rotate }) =>
-    ['postgres', 'mysql', 'snowflake'].includes(rotate?.by ?? ''),
-  )) {
+export async function warnOfSharedUsers(session: Session & PreviewOptions): Promise<void> {
+  const { hub, target, preview } = session
+  const rotated = hub.entries.filter(({ rotate }) => ['postgres', 'mysql', 'snowflake'].includes(rotate?.by ?? ''))
+  let unrelated = hub.entries.filter((other) => rotated.some((one) => mayShareUser(hub, one, other)))
+  for (const entry of rotated) {
     try {
       await requireOwnUser(session, await readSubject(session, `connection:${entry.id}`))
     } catch (error) {
+      unrelated = []
       if (error instanceof ProviderError)
         warn(
           session.observer,
@@ -93,4 +96,5 @@ export async function warnOfSharedUsers(session: Session): Promise<void> {
       else throw error
     }
   }
+  if (target.maintenance !== undefined && preview === undefined) await recordCompared(session, unrelated)
 }

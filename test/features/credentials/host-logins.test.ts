@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import { monitorRole } from '../../../src/core/credentials/timer-roles.ts'
 import { inSession } from '../../../src/core/entries/find.ts'
+import { shareRestore } from '../../../src/core/health/restored.ts'
 import { parseInvitation, redeemInvitation } from '../../../src/core/hosts/invitation.ts'
 import { createInvitation } from '../../../src/core/hosts/invite.ts'
 import { type HostLogin, hostLoginText, readHostLogin } from '../../../src/core/hosts/login-file.ts'
@@ -105,6 +106,21 @@ it("prints an invitation that works once, with the `operator` role's policy", as
   expect(await logIn(hub, login.roleId, login.secretId.reveal())).toBeUndefined()
   expect(await hub.plan()).toMatchObject({ changes: [], unmanaged: [] })
   expect((await plenum(hub, 'revoke a.example.com --yes', { token })).status).toBe(0)
+})
+
+it('counts a report that only its host can write, until Vault is restored', async () => {
+  const hub = await newHub()
+  const [own, other] = [await joined(hub, 'a'), await joined(hub, 'b')]
+  const [role, path] = [`plenum-${hub.name}-airflow`, `${hub.name}/data/plenum/${hub.name}/hosts/airflow.a/report`]
+  const listed = readHostLogin(own.loginFile).lookups.listed.map(({ kind, id }) => `${kind}:${id}`)
+  const data = { version: 1, at: Date.now() - 2000, everyMs: 600_000, role, listed, cursor: '', findings: [] }
+  const write = async (token: string) => (await hub.target.request('POST', path, { token, body: { data } })).status
+  const tokens = [await other.token(), await hub.tokenOf('ci'), await hub.tokenOf('airflow'), await own.token()]
+  expect(await Promise.all(tokens.map(write))).toEqual([403, 403, 403, 200])
+  const status = async () => (await plenum(hub, 'status --json --trust')).stdout
+  expect(await status()).toMatch(/lookups succeeded on a [^]*host b has never reported/)
+  await inSession(hub.open(), how, 'change', shareRestore)
+  expect(await status()).toContain('host a has not reported since the restore')
 })
 
 it('rejects bad input without repeating it', async () => {
@@ -264,7 +280,7 @@ it('shows only a host whose renewal has stopped, also to the monitor', async () 
   await hub.target.request('POST', own, { body: { secret_id_ttl: '3m' } })
   await host.age()
   await host.renew()
-  expect((await plenum(hub, 'status')).text).not.toMatch(/host[ .]a/)
+  expect((await plenum(hub, 'status')).text).not.toMatch(/host[ .]a(?! has never reported)/)
   const body = { secret_id: readHostLogin(host.loginFile).secretId.reveal() }
   await hub.target.request('POST', `${own}/secret-id/destroy`, { body })
   expect(await plenum(hub, 'status')).toMatchObject({ status: 1, text: expect.stringContaining('host a has stopped') })

@@ -1,7 +1,9 @@
 /** Tests that the rotation timer logs in with its own role, and that no timer is written if it could not log in. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, assert, beforeAll, expect, it } from 'vitest'
+import { parseDocument } from 'yaml'
+import { field } from '../../support/target.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { accepts, FIRST, type Provider, RotatingHub, startProvider } from '../../support/rotation.helper.ts'
 import { changesOf } from '../../support/preview.helper.ts'
@@ -121,4 +123,33 @@ it('warns when apply adds a login of the rotated user that the timer may not rea
     status: 0,
     stderr: expect.stringMatching(/db must not be rotated.*variable dsn/),
   })
+})
+
+it("in the service's copy, respects the entries that a pipeline adds, and follows no target that it changes", async () => {
+  const [file, login] = [join(hub.folder, 'plenum.yaml'), join(hub.folder, '.plenum/host.json')]
+  const declare = (more: object, host = provider.host) => {
+    const [trading, platform] = JSON.parse(JSON.stringify(projects()).replaceAll(provider.host, host))
+    hub.declare({
+      projects: JSON.stringify({ trading, platform: { connections: { ...platform.connections, ...more } } }),
+    })
+    const written = parseDocument(readFileSync(file, 'utf8'))
+    written.setIn(['environments', 'dev', 'maintenance'], {})
+    writeFileSync(file, written.toString())
+  }
+  const rotateAfter = async (more: object, host?: string) => {
+    rmSync(login, { force: true })
+    declare(more, host)
+    expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({ status: 0 })
+    declare({})
+    writeFileSync(login, '{}')
+    const { stdout, stderr } = await plenum(TIMER)
+    return stdout + stderr
+  }
+  const place = { conn_type: 'postgres', host: provider.host, port: provider.port }
+  expect(await rotateAfter({ opaque: { ...place, login: { generate: {} } } })).toContain('db was rotated')
+  const stored = await hub.target.request('GET', `${hub.name}/data/plenum/${hub.name}/catalog/_hub/compared`)
+  expect(field(stored, 'data', 'data')).toEqual({ version: 1, paths: expect.stringContaining('platform/opaque') })
+  expect(await rotateAfter({}, 'localhost')).toMatch(/the host of connection db in Vault is not what/)
+  writeFileSync(join(hub.folder, 'user'), 'solo')
+  expect(await rotateAfter({ twin: { ...place, login: { file: 'user' } } })).toMatch(/twin, which may use the same/)
 })

@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest'
+import { loaded, project } from '../../hub/hub-text.helper.ts'
+import { hostReport } from '../records/host-report.ts'
+import { hostFindings } from './host-findings.ts'
+
+/** Version 1, as stored in Vault. */
+const STORED = JSON.parse(
+  '{"version":1,"at":9000000,"everyMs":600000,"answeredAt":9000000,"role":"plenum-example-hub-airflow","listed":["env:DAY"],"cursor":"variable:day","findings":[]}',
+)
+const MINUTE = 60_000
+const hub = loaded(project('variables: { day: monday }\nenv_vars: { DAY: { variable: day } }'))
+const host = (name, changes = {}, more = {}) => ({
+  host: name,
+  report: hostReport(name).schema.safeParse({ ...STORED, ...changes }).data,
+  hasReported: true,
+  isRevoked: false,
+  ...more,
+})
+const judged = (hosts, more = {}) =>
+  hostFindings(hosts, { hub, target: {}, environment: 'prod', now: STORED.at, restoredAt: 0, verifiedAt: 0, ...more })
+    .map(({ state, message }) => `${state}: ${message}`)
+    .join('\n')
+const PASSED = 'note: lookups succeeded on a'
+
+it('passes until three reports are missing, and one silent host is enough to fail', () => {
+  expect(judged([host('a')], { now: STORED.at + 35 * MINUTE })).toBe(PASSED)
+  expect(judged([host('a'), host('b', { at: STORED.at - 36 * MINUTE })])).toMatch(
+    /^problem: host b has not reported for 36 minutes.*$/,
+  )
+})
+
+it('only notes a host that never reported', () => {
+  expect(judged([host('a', {}, { report: undefined, hasReported: false })])).toMatch(/^note: host a has never.*$/)
+})
+
+it('forgets a revoked host, unless it was the last one and Airflow was not verified since', () => {
+  const gone = host('b', { at: 1 }, { isRevoked: true })
+  expect(judged([host('a'), gone])).toBe(PASSED)
+  expect(judged([gone])).toBe('problem: no host reports for role airflow since the revocation of b')
+  expect(judged([gone], { verifiedAt: 2 })).toBe('')
+})
+
+it('counts no report from before a restore', () => {
+  expect(judged([host('a')], { restoredAt: STORED.at + 1 })).toMatch(/^not-checked: .*since the restore$/)
+})
+
+const missed = (...subjects) => ({ findings: [{ state: 'problem', message: 'no value', hint: '', subjects }] })
+const unasked = { findings: [{ state: 'not-checked', message: 'stopped', hint: '' }] }
+
+it.each([
+  [missed('variable:undeclared'), PASSED],
+  [missed('variable:undeclared', 'variable:day'), 'problem: on a, no value (variable:day)'],
+  [unasked, 'not-checked: on a, stopped'],
+  [{ ...unasked, answeredAt: undefined }, 'not-checked: on a, stopped'],
+  [{ ...unasked, answeredAt: 1 }, 'problem: on a, stopped'],
+  [{ listed: [] }, 'problem: on a, Airflow is not set up to get env:DAY'],
+  [{ at: 2 * STORED.at }, 'problem: the report of host a is dated in the future'],
+  [{ findings: 7 }, 'problem: the report of host a cannot be read'],
+])('judges the report %j', (changes, expected) => {
+  expect(judged([host('a', changes)])).toBe(expected)
+})
