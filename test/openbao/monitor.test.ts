@@ -229,6 +229,7 @@ it('detects a changed value, and lookups that miss, are denied or cannot log in'
   await c.ask((client) => vault.deleteSecretVersion(client, 'secret', KEY, 2))
   expect(await look(watch())).toEqual(['VerifyFailing shop', 'Drift shop'])
   await lookUp(KEY)
+  expect(await look(watch())).toContain('LookupsFailing shop missing')
   await lookUp('airflow/connections/only_in_the_database')
   await apply()
   const policy = (await c.ask((client) => vault.readPolicy(client, 'plenum-keys-airflow'))) ?? ''
@@ -236,13 +237,11 @@ it('detects a changed value, and lookups that miss, are denied or cannot log in'
   expect(await look()).toEqual(['VerifyFailing', 'VerifyFailing shop', 'Drift'])
   await expect(lookUp(KEY)).rejects.toMatchObject({ code: 'vault-denied' })
   await expect(lookUp(KEY, as('airflow', 'wrong'))).rejects.toThrow('invalid')
+  const monitor = watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'audit') })
+  expect(await look(monitor)).toEqual(['LookupsFailing shop denied', 'LoginsFailing', 'DatabaseFallback connection'])
   await apply()
-  expect(await look(watch())).toEqual([
-    'LookupsFailing shop missing',
-    'LookupsFailing shop denied',
-    'LoginsFailing',
-    'DatabaseFallback connection',
-  ])
+  await lookUp(KEY)
+  expect(await look(monitor)).toEqual(['DatabaseFallback connection'])
 })
 
 it('detects an entry that Vault will delete', async () => {
@@ -322,7 +321,7 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and notic
     '2s',
   ]
   const monitor = launch(process.execPath, ...call)
-  await expect.poll(() => monitor.said(), PATIENT).toContain('PlenumLookupsFailing')
+  await expect.poll(() => monitor.said(), PATIENT).toContain('PlenumDatabaseFallback')
   const second = launch(process.execPath, ...call)
   await expect.poll(() => second.said(), PATIENT).toContain('listen-port-taken')
   const input = await (await fetch(`http://${target}/metrics`)).text()
@@ -336,10 +335,11 @@ it('is scraped by Prometheus, which fires an alert, fills every panel, and notic
     return ((await answer.json()) as { data: { result: unknown[] } }).data.result.length
   }
   const firing = (labels: Record<string, string>) => count(`ALERTS${labelsText({ ...labels, alertstate: 'firing' })}`)
-  await expect.poll(() => firing({ alertname: 'PlenumLookupsFailing', project: 'shop' }), PATIENT).toBe(2)
+  await expect.poll(() => firing({ alertname: 'PlenumDatabaseFallback', kind: 'connection' }), PATIENT).toBe(1)
   const dashboard = readFileSync(c.at('monitoring/prod/dashboard.json'), 'utf8')
   const { panels } = JSON.parse(dashboard) as { panels: { targets: { expr: string }[] }[] }
-  for (const { expr } of panels.flatMap(({ targets }) => targets))
+  // No host has joined, so no disk is measured.
+  for (const { expr } of panels.flatMap(({ targets }) => targets).filter((one) => !one.expr.includes('disks')))
     await expect.poll(() => count(expr), { ...PATIENT, message: expr }).toBeGreaterThan(0)
   const down = () => firing({ alertname: 'PlenumMonitorDown', hub: 'keys', environment: 'prod' })
   await expect.poll(down, PATIENT).toBe(0)

@@ -36,6 +36,8 @@ export interface AuditRecord {
   /** The accessor of the request's mount. Older servers do not log it. */
   readonly mountAccessor?: string
   readonly isLogin: boolean
+  /** For a login request: the log's hash of the role or role ID. Absent in a raw log. */
+  readonly roleHash?: string
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
   /**
@@ -95,6 +97,8 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
   const isLogin = fields(response['auth']) !== NONE && !text(path).startsWith('auth/token/')
   const version = fields(data['metadata'])['version'] ?? data['version']
   const port = fields(entry['request'])['remote_port']
+  const sent = fields(fields(entry['request'])['data'])
+  const role = text(sent['role_id'] ?? sent['role'])
   return {
     time,
     who: callerOf(fields(isLogin ? response['auth'] : entry['auth']), text(address)),
@@ -104,11 +108,12 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
     outcome: outcomeOf(text(entry['error']), operation, response),
     mountAccessor: text(mount),
     isLogin,
+    ...(role.startsWith('hmac-') ? { roleHash: role } : {}),
     ...(typeof port === 'number' ? { clientPort: port } : {}),
     ...(entry['error'] === 'invalid request' && LOGIN.test(text(path)) ? { mayBeForwarded: true } : {}),
-    ...(PROBE in fields(fields(entry['request'])['data']) ? { isProbe: true } : {}),
-    ...(CHECK in fields(fields(entry['request'])['data']) ? { isCheck: true } : {}),
-    ...(USER.test(text(path)) && 'password' in fields(fields(entry['request'])['data']) ? { setsPassword: true } : {}),
+    ...(PROBE in sent ? { isProbe: true } : {}),
+    ...(CHECK in sent ? { isCheck: true } : {}),
+    ...(USER.test(text(path)) && 'password' in sent ? { setsPassword: true } : {}),
     version: typeof version === 'number' ? version : undefined,
   }
 }

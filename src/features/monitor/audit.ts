@@ -10,12 +10,13 @@ import {
 } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { ForwardedLogins } from './model/forwarded-logins.ts'
-import { createLookupClassifier, Tally } from './model/lookups.ts'
+import { createLookupClassifier } from './model/lookups.ts'
+import { addTo, Tally } from './model/tally.ts'
 import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { isHeartbeat } from '../../core/audit-log/writers.ts'
 import { locateVault } from '../../core/runtime/endpoint.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
-import type { Checked } from '../../core/health/metrics.ts'
+import type { Checked, Sample } from '../../core/health/metrics.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 interface AuditCheckOptions {
@@ -33,12 +34,13 @@ export function auditCheck({
   windowMs,
   silenceMs,
 }: AuditCheckOptions): (hub: OpenHub, signal: AbortSignal) => Promise<Checked> {
-  const tally = new Tally(windowMs)
+  const tally = new Tally()
   const timeline = new Timeline(silenceMs)
   const logins = new ForwardedLogins()
   let from: AuditPosition = {}
   let newest = 0
-  let damage = { at: 0, gaps: [] as string[] }
+  /** The unreadable lines of each log. They count until the log is rotated, or all its new lines are readable. */
+  const damage = new Map<string, string[]>()
   return async (hub, signal) => {
     const namespace = hub.target.kind === 'remote' ? await servedNamespace(await locateVault(hub)) : undefined
     const { logs, writers } = await openAuditLogs(hub, auditLog, signal)
@@ -50,9 +52,11 @@ export function auditCheck({
     const classify = createLookupClassifier(hub.hub, accessOf(hub.hub, hub.target))
     // Count the new records separately, and add them to the total only after all logs have been read. Otherwise, a
     // retry after a failed read would count some records twice.
-    const pass = new Tally(windowMs)
+    const pass = new Map<string, Sample>()
     const count = (record: AuditRecord): void => {
-      for (const one of classify(record)) pass.add(one, record.time)
+      const seen = classify(record)
+      tally.add(record, seen)
+      if (seen.total !== undefined) addTo(pass, seen.total)
     }
     const hasStandbyLogs = !writers.isActiveOnly && logs.length > 1
     let last: number | undefined
@@ -67,24 +71,25 @@ export function auditCheck({
         timeline.add(log.name, record)
         visit(record)
       }
-      readings.push(await readAuditLogs([log], see, { from, signal }))
+      const reading = await readAuditLogs([log], see, { from, signal })
+      readings.push(reading)
+      // Report unreadable lines, but not missing rotated files. A missing file's date is unknown, and is most likely
+      // before the monitor's time window.
+      const isRotated = Object.keys(reading.position).some((file) => !(file in from))
+      if (isRotated || reading.records + reading.damaged.length > 0) damage.set(log.name, lossesOf([], reading.damaged))
     }
-    const damaged = readings.flatMap((one) => one.damaged)
     const now = Date.now()
     for (const record of logins.refused(now)) count(record)
-    tally.absorb(pass)
+    tally.addTotals(pass.values())
     from = Object.fromEntries(readings.flatMap(({ position }) => Object.entries(position)))
     newest = last ?? newest
-    // Report unreadable lines, but not missing rotated files. A missing file's date is unknown, and is most likely
-    // before the monitor's time window.
-    if (damaged.length > 0) damage = { at: now, gaps: lossesOf([], damaged) }
-    const gaps = damage.at >= since ? [...damage.gaps] : []
+    const gaps = logs.flatMap(({ name }) => damage.get(name) ?? [])
     if (writers.isActiveOnly) gaps.push(...timeline.gaps(writers, since).map(({ text }) => text))
     if (!writers.isActiveOnly && writers.missing > 0)
       gaps.push(
         `audit logs are available for only ${logs.length} of ${writers.nodes} nodes: specify every node's log with --audit-log`,
       )
     else if (newest < now - silenceMs) gaps.push("the audit logs do not contain the monitor's own recent requests")
-    return { samples: tally.samples(now), gaps }
+    return { samples: tally.samples(hub.hub, classify, since, now), gaps }
   }
 }

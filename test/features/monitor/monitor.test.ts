@@ -8,9 +8,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { findLogs, readAuditLogs } from '../../../src/core/audit-log/index.ts'
+import { type AuditRecord, findLogs, readAuditLogs } from '../../../src/core/audit-log/index.ts'
 import { MONITOR_CHECKS } from '../../../src/hub/monitor-checks.ts'
 import { openHub, silent } from '../../../src/features/index.ts'
+import { accessOf } from '../../../src/hub/index.ts'
+import { createLookupClassifier } from '../../../src/features/monitor/model/lookups.ts'
+import { Tally } from '../../../src/features/monitor/model/tally.ts'
 import { Monitor } from '../../../src/features/monitor/monitor.ts'
 import { deleteSecretVersion, readSecret, VaultClient } from '../../../src/vault/index.ts'
 import { hubFolder } from '../../airflow/hub.helper.ts'
@@ -92,7 +95,9 @@ it('counts each lookup once across a log rotation, and creates no series for ent
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 1_000_000 })
   onTestFinished(() => void vi.useRealTimers())
   expect(await monitor.once()).toMatchObject([
+    { name: 'PlenumLookupsFailing', notes: ['connection broker'] },
     { name: 'PlenumCheckFailed', notes: [expect.stringContaining('do not contain')] },
+    { name: 'PlenumDatabaseFallback', notes: ['connection broker'] },
   ])
 })
 
@@ -109,6 +114,9 @@ it('alerts on a log that is missing, damaged or unreadable', async () => {
   expect(await said()).toContain('no audit log found')
   fs.writeFileSync(log, 'no record\n')
   expect(await said()).toContain('has unreadable lines')
+  expect(await said()).toContain('has unreadable lines')
+  fs.appendFileSync(log, fs.readFileSync(open().run.auditLog))
+  expect(await said()).not.toContain('has unreadable lines')
   fs.chmodSync(place.folder, 0o755)
   fs.chmodSync(log, 0)
   // Root can read any file, so switch to an unprivileged user.
@@ -117,6 +125,78 @@ it('alerts on a log that is missing, damaged or unreadable', async () => {
     onTestFinished(() => process.seteuid?.(0))
   }
   expect(await said()).toMatch(/PlenumCheckFailed.*EACCES/)
+})
+
+it('ends the alerts when the entry is restored and the rejected role logs in', async () => {
+  const operator = place.operator()
+  onTestFinished(() => operator.close())
+  const logIn = (role: string, secret = read(`.plenum/credentials/dev/${role}/secret_id`)) =>
+    fetch(`${operator.address}/v1/auth/approle/login`, {
+      method: 'POST',
+      body: JSON.stringify({ role_id: read(`.plenum/credentials/dev/${role}/role_id`), secret_id: secret }),
+    })
+  const monitor = following(open().run.auditLog)
+  const said = async () => JSON.stringify(await monitor.once())
+  await logIn('team-trading', 'retired')
+  await logIn('team-analytics')
+  expect(await said()).toMatch(/PlenumLookupsFailing.*PlenumLoginsFailing/)
+  await operator.request('POST', `secret/undelete/${BROKER}`, { body: { versions: [1] } })
+  await logIn('team-trading')
+  expect(await said()).not.toMatch(/Failing|broker/)
+  await logIn('team-trading', 'retired')
+  await logIn('team-trading')
+  expect(await said()).toContain('PlenumLoginsFailing')
+})
+
+/** Feeds made-up lookups of a team's role to a tally. Times are in minutes. */
+function tallying() {
+  const { hub, target } = open()
+  const without = { ...hub, entries: hub.entries.filter(({ id }) => id !== 'broker') }
+  const classifierOf = (one: typeof hub) => createLookupClassifier(one, accessOf(one, target))
+  const [tally, classify] = [new Tally(), classifierOf(hub)]
+  const see = (minute: number, outcome: string, more = {}) => {
+    const who = { policies: ['plenum-watched-team-trading'] }
+    const path = 'secret/data/airflow/connections/shared/broker'
+    const record = { time: minute * 60_000, who, operation: 'read', path, outcome, ...more } as unknown as AuditRecord
+    tally.add(record, classify(record))
+  }
+  const failures = (minute: number, one = hub) =>
+    tally
+      .samples(one, classifierOf(one), (minute - 15) * 60_000, minute * 60_000)
+      .reduce((sum, { metric, value }) => sum + (metric === 'plenum_recent_fallbacks' ? value : 0), 0)
+  return { see, failures, without }
+}
+
+it.for(['empty', 'denied', 'failed'])(
+  'keeps a lookup that was %s until a later one of that entry succeeds',
+  (outcome) => {
+    const { see, failures } = tallying()
+    see(2, outcome)
+    see(1, 'ok')
+    see(3, 'ok', { path: `secret/data/${BROKER}_2` })
+    expect([failures(4), failures(9000)]).toEqual([1, 1])
+    see(9001, 'ok', { path: `secret/data/${BROKER}` })
+    expect([failures(9002), failures(9100), failures(9200)]).toEqual([0, 0, 0])
+  },
+)
+
+it("forgets a lookup that raced with an entry's removal or addition, but not a later one", () => {
+  const { see, failures, without } = tallying()
+  see(1, 'empty')
+  expect([failures(2), failures(3, without)]).toEqual([1, 0])
+  see(3.5, 'empty')
+  expect(failures(4, without)).toBe(0)
+  see(10, 'empty')
+  expect(failures(11, without)).toBe(1)
+  see(12, 'ok', { operation: 'create', path: `secret/data/${BROKER}` })
+  expect([failures(13, without), failures(14)]).toEqual([0, 0])
+})
+
+it('keeps a limited number of undeclared IDs, for a limited time', () => {
+  const { see, failures } = tallying()
+  for (let id = 0; id < 5000; id += 1) see(1, 'empty', { path: `secret/data/airflow/connections/shared/${id}` })
+  see(1, 'empty')
+  expect([failures(2), failures(20)]).toEqual([1002, 1])
 })
 
 it('writes its config files, and replaces them only with --force', async () => {

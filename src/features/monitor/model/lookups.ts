@@ -1,5 +1,5 @@
 /**
- * Counts Airflow's lookups in audit records. Pure.
+ * Finds Airflow's lookups and logins in audit records. Pure.
  *
  * Airflow ignores any Vault failure and falls back to its environment variables and database. Every lookup that gets no
  * value from Vault therefore counts as a possible fallback. Such a lookup normally counts as a failure too. A "not
@@ -19,8 +19,24 @@ import {
 import { NONEXISTENT_ENTRY } from '../../../core/verify/checks.ts'
 import { type Sample, sample } from '../../../core/health/metrics.ts'
 
-/** Returns a function that maps an audit record to the metric samples that it increments. */
-export function createLookupClassifier(hub: Hub, access: HubAccess): (record: AuditRecord) => Sample[] {
+/** What one audit record shows. A fact is a key, such as "this role has read this entry". */
+export interface Observation {
+  readonly total?: Sample
+  readonly facts?: readonly string[]
+  readonly failure?: Failure
+}
+
+interface Failure {
+  /** The same for every repetition. */
+  readonly key: string
+  readonly of: 'login' | 'declared' | 'undeclared'
+  readonly samples: readonly Sample[]
+  /** Any of these facts ends the failure. */
+  readonly endedBy: readonly string[]
+}
+
+export function createLookupClassifier(hub: Hub, access: HubAccess): (record: AuditRecord) => Observation {
+  const { mount } = hub.vault
   const readers = readersOf(access)
   const logins = new Set(readers.map((role) => `auth/${locationOfRole(role).mount}/login`))
   const declared = new Map(hub.entries.map((entry) => [`${entry.kind}:${entry.id}`, entry]))
@@ -30,90 +46,64 @@ export function createLookupClassifier(hub: Hub, access: HubAccess): (record: Au
       OBJECT_KINDS.flatMap((kind) =>
         lookupFoldersOf(hub, role.purpose, kind).map((folder, index, all) => ({
           kind,
+          role: role.name,
           purpose: role.purpose,
+          all,
           team: projectOfRole(role),
-          start: `${hub.vault.mount}/data/${folder}/`,
+          start: `${mount}/data/${folder}/`,
           isLast: index === all.length - 1,
         })),
       ),
     ]),
   )
-  return ({ who, path, operation, outcome, isProbe }) => {
-    if (isProbe === true) return []
-    if (logins.has(path) && outcome !== 'ok')
-      return [sample('plenum_recent_login_failures', 1, {}, [`most recent attempt from ${who.address}`])]
-    if (operation !== 'read') return []
+  return (record) => {
+    const { who, path, operation, outcome, isProbe, isCheck } = record
+    if (logins.has(path)) return observeLogin(record)
+    if (operation !== 'read') return observeWrite(record, mount)
     const folder = who.policies.flatMap((name) => folders.get(name) ?? []).find(({ start }) => path.startsWith(start))
     // Ignore a miss in a team's folder, because Airflow tries the shared folder next.
-    if (folder === undefined || (outcome === 'empty' && !folder.isLast)) return []
-    const { kind, team, start, purpose } = folder
+    if (folder === undefined || (outcome === 'empty' && !folder.isLast)) return {}
+    const { kind, team, start, purpose, role, all } = folder
     const id = path.slice(start.length)
-    if (id === NONEXISTENT_ENTRY) return []
     const entry = declared.get(`${kind}:${id}`)
+    const isExpected = entry !== undefined && isMeantFor(purpose, entry)
+    const lookup = `${role} ${kind} ${id}`
+    // All undeclared IDs share one fact, because clients can make up any number of them.
+    const answered = `answered ${isExpected ? lookup : `${role} ${kind}`}`
+    const facts = { ok: [answered, `found ${lookup}`], empty: [answered], denied: [], failed: [] }[outcome]
     // If a team looks up another team's entry and finds nothing, team isolation is working as intended. `plenum verify`
-    // also makes such lookups.
-    if (outcome === 'empty' && entry !== undefined && !isMeantFor(purpose, entry)) return []
-    const owner = entry?.project
-    const project = team ?? owner ?? ''
-    const reason = outcome !== 'empty' ? outcome : owner === undefined ? 'undeclared' : 'missing'
+    // also makes such lookups, and may ask for an entry that was just removed.
+    const isHarmless = outcome === 'empty' && !isExpected && (entry !== undefined || isCheck)
+    if (isProbe || isHarmless || id === NONEXISTENT_ENTRY) return { facts }
+    const project = team ?? entry?.project ?? ''
+    const reason = outcome !== 'empty' ? outcome : isExpected ? 'missing' : 'undeclared'
     const total = sample('plenum_lookups_total', 1, { project, outcome: reason })
-    if (reason === 'ok') return [total]
-    const notes = [`most recent: ${kind} ${id.slice(0, 250)}`]
+    if (reason === 'ok') return { total, facts }
+    const notes = [`${kind} ${id.slice(0, 250)}`]
     const failed =
       reason === 'undeclared' ? [] : [sample('plenum_recent_lookup_failures', 1, { project, reason }, notes)]
-    return [total, sample('plenum_recent_fallbacks', 1, { project, kind }, notes), ...failed]
-  }
-}
-
-/** Initial samples, so that a healthy hub reports zeros instead of missing series. */
-const ZEROS = [
-  sample('plenum_lookups_total', 0, { project: '', outcome: 'ok' }),
-  sample('plenum_recent_lookup_failures', 0, { project: '', reason: 'failed' }),
-  sample('plenum_recent_fallbacks', 0, { project: '', kind: 'connection' }),
-  sample('plenum_recent_login_failures', 0),
-]
-const SLICES = 60
-
-/**
- * Totals the metric samples. Counters grow forever, while gauges cover only a sliding time window. The window is
- * divided into a fixed number of time slices, so memory use does not grow with traffic.
- */
-export class Tally {
-  readonly #windowMs: number
-  /** The samples of each time slice, keyed by the time at which the slice leaves the sliding window. */
-  readonly #slices = new Map<number, Map<string, Sample>>()
-
-  constructor(windowMs: number) {
-    this.#windowMs = windowMs
-  }
-
-  add(one: Sample, time: number): void {
-    const step = this.#windowMs / SLICES
-    addTo(this.#slice(one.metric.endsWith('_total') ? Infinity : Math.ceil(time / step) * step + this.#windowMs), one)
-  }
-
-  absorb(other: Tally): void {
-    for (const [until, slice] of other.#slices) for (const one of slice.values()) addTo(this.#slice(until), one)
-  }
-
-  samples(now: number): Sample[] {
-    const sums = new Map<string, Sample>()
-    for (const one of ZEROS) addTo(sums, one)
-    for (const [until, slice] of this.#slices) {
-      if (until < now) this.#slices.delete(until)
-      else for (const one of slice.values()) addTo(sums, one)
+    const repairs = outcome === 'empty' ? [`found ${lookup}`, ...all.map((one) => `written ${one}/${id}`)] : [answered]
+    const failure: Failure = {
+      key: `${outcome} ${lookup}`,
+      of: isExpected ? 'declared' : 'undeclared',
+      samples: [sample('plenum_recent_fallbacks', 1, { project, kind }, notes), ...failed],
+      // A lookup from the time when the entry was still declared ends with its removal.
+      endedBy: entry === undefined ? [...repairs, `declared ${kind}:${id}`] : repairs,
     }
-    return [...sums.values()]
-  }
-
-  #slice(until: number): Map<string, Sample> {
-    const slice = this.#slices.get(until) ?? new Map<string, Sample>()
-    this.#slices.set(until, slice)
-    return slice
+    return { total, facts, failure }
   }
 }
 
-function addTo(sums: Map<string, Sample>, one: Sample): void {
-  const key = [one.metric, ...Object.values(one.labels)].join(' ')
-  sums.set(key, { ...one, value: one.value + (sums.get(key)?.value ?? 0) })
+function observeLogin({ who, path, outcome, roleHash, isProbe }: AuditRecord): Observation {
+  if (isProbe) return {}
+  const key = `login ${path} ${who.address} ${roleHash}`
+  if (outcome === 'ok') return roleHash === undefined ? {} : { facts: [key] }
+  const samples = [sample('plenum_recent_login_failures', 1, {}, [`a login from ${who.address}`])]
+  return { failure: { key, of: 'login', samples, endedBy: [key] } }
+}
+
+function observeWrite({ path, operation, outcome }: AuditRecord, mount: string): Observation {
+  const start = [`${mount}/data/`, `${mount}/undelete/`].find((one) => path.startsWith(one))
+  const isWrite = start !== undefined && outcome === 'ok' && ['create', 'update'].includes(operation)
+  return isWrite ? { facts: [`written ${path.slice(start.length)}`] } : {}
 }
