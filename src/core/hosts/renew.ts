@@ -189,7 +189,12 @@ async function renewRole(at: Renewal, role: HostRole): Promise<'issued' | 'kept'
   if (roleId instanceof CommandError) return roleId
   const held = heldBy(at, name)
   const info = held && (await lookUp(at, name, held.secretId))
-  const isDue = info === undefined || (at.now - info.createdAt > at.login.lifetimeMs && !isWaiting(at.login, name))
+  // A pipeline's secret IDs expire.
+  const keptMs = Math.min(
+    at.login.lifetimeMs,
+    info?.expiresAt === undefined ? Infinity : (info.expiresAt - info.createdAt) / 3,
+  )
+  const isDue = info === undefined || (at.now - info.createdAt > keptMs && !isWaiting(at.login, name))
   const files = credentialFiles(at.folderOf(short))
   makePrivateFolder(files.folder)
   if (isDue) {
