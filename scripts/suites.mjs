@@ -20,7 +20,7 @@ export function suiteOf(file) {
 export const AIRFLOW_ON_VAULT = ['test/airflow/team-tasks.test.ts', 'test/airflow/shared-vault.test.ts']
 
 /** The container tests that run Plenum only inside their own containers. */
-export const SELF_CONTAINED = ['image', 'join', 'server-install', 'single-server'].map(
+export const SELF_CONTAINED = ['image', 'join', 'runner', 'server-install', 'single-server'].map(
   (name) => `test/containers/${name}.test.ts`,
 )
 

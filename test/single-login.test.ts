@@ -24,7 +24,8 @@ const LOGINS = {
   'core/hosts/session.ts': "has a host's login and no hub, and uses only the invitation's addresses and CA",
   'core/runtime/connect.ts': 'is `connect`',
   'features/agent/model/login.ts': 'has a credential folder and no hub, and ignores VAULT_ADDR',
-  'features/ci/sign-in.ts': "logs in once with the job's own variables, after `requireOwnServer`",
+  'features/ci/sign-in.ts':
+    "logs in once with the job's own variables after `requireOwnServer`, or at a runner's invited address",
   'features/credentials/host/project-env.ts': 'a host has no hub, and uses the Vault of its invitation',
   'testing/roles.ts': 'logs in to the test server that has just issued the credentials',
   'vault/credentials.ts': 'is the published client, whose caller supplies address and credentials',

@@ -4,7 +4,7 @@ import type { Hub } from './hub.ts'
 import { ownFolder } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 
-export const HOST_PURPOSES = ['airflow', 'maintenance'] as const
+export const HOST_PURPOSES = ['airflow', 'maintenance', 'ci'] as const
 
 export type HostPurpose = (typeof HOST_PURPOSES)[number]
 
@@ -20,6 +20,7 @@ export const HOST_NAME: RegExp = /^[a-z0-9](?:[a-z0-9.-]{0,98}[a-z0-9])?$/
 const OBTAINABLE: Readonly<Record<HostPurpose, RegExp>> = {
   airflow: /^(?:airflow|airflow-shared|airflow-page|airflow-writer|(?:team|project)-.+)$/,
   maintenance: /^(?:backup|monitor|rotate|sync)$/,
+  ci: /^ci(?:-.+)?$/,
 }
 
 /** Returns undefined if no host may obtain the role. */
@@ -53,9 +54,16 @@ export function hostOfIssuer(issuer: string | undefined): string | undefined {
   return HOST_NAME.test(host) ? host : undefined
 }
 
+type Invited = { readonly environment: string; readonly roles?: readonly { readonly short: string }[] }
+
 /** Returns the command that gives a host a new login. */
-export function inviteCommand({ purpose, host, environment }: HostName & { readonly environment: string }): string {
-  return `plenum ${purpose === 'airflow' ? 'credentials' : 'monitor'} invite -e ${environment} --host ${host}`
+export function inviteCommand({ purpose, host, environment, roles }: HostName & Invited): string {
+  const command = {
+    airflow: 'credentials invite',
+    maintenance: 'monitor invite',
+    ci: `credentials invite ${roles?.[0]?.short ?? 'CI_ROLE'}`,
+  }[purpose]
+  return `plenum ${command} -e ${environment} --host ${host}`
 }
 
 const recordsFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/hosts`

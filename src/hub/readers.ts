@@ -15,6 +15,11 @@ export function readersOf({ roles }: { readonly roles: readonly HubRole[] }): Hu
   return roles.filter(({ purpose }) => isReader(purpose))
 }
 
+/** Returns the AppRole roles of the hub's and the teams' pipelines. */
+export function pipelinesIn({ roles }: { readonly roles: readonly HubRole[] }): HubRole[] {
+  return roles.filter(({ purpose }) => purpose.kind === 'ci' || purpose.kind === 'team-ci')
+}
+
 /** Returns the Vault role of Airflow's API server and scheduler. */
 export function centralReader({ teams }: Pick<Hub, 'teams'>): RolePurpose {
   return { kind: teams === 'apart' ? 'shared' : 'airflow' }

@@ -47,7 +47,7 @@ export function invitationText(invitation: Invitation): Sensitive<string> {
 
 /** Sends no request, and never repeats the text, which may be another secret. @throws {CommandError} */
 export function parseInvitation(text: string, purpose: HostPurpose): Invitation {
-  const family = (of: HostPurpose): string => `plenum ${of === 'airflow' ? 'credentials' : 'monitor'}`
+  const family = (of: HostPurpose): string => `plenum ${of === 'maintenance' ? 'monitor' : 'credentials'}`
   const invalid = (why: string, hint = `pipe the output of \`${family(purpose)} invite\` into this command`) =>
     new CommandError('invitation-invalid', `${why}; nothing was changed`, { hint })
   const line = text.replaceAll(/\s/g, '')
@@ -58,7 +58,7 @@ export function parseInvitation(text: string, purpose: HostPurpose): Invitation 
       : invalid('the input is not an invitation')
   const { data } = CONTENT.safeParse(parseRecord(Buffer.from(line.slice(PREFIX.length), 'base64url').toString()))
   if (data === undefined) throw invalid('the invitation is incomplete or damaged')
-  if (data.purpose === purpose) return data
+  if (family(data.purpose) === family(purpose)) return data
   throw invalid(`this invitation is for \`${family(data.purpose)} join\``, 'pass it to that command')
 }
 

@@ -17,6 +17,7 @@ export function timerName(wanted: string): string {
 
 /** Returns the name, without a suffix, of the unit that `join` installs on a host. */
 export function hostUnitName(purpose: HostPurpose, hub: string, environment: string): string {
+  if (purpose === 'ci') return `plenum-runner-${hub}-${environment}`
   return purpose === 'airflow'
     ? `plenum-credentials-${hub}-${environment}`
     : timerName(`plenum-maintenance-${hub}-${environment}`)

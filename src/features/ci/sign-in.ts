@@ -13,18 +13,22 @@ import { APPROLE_VARIABLES } from './model/files.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { loginAppRole, noToken, revokeSelf, staticToken, type VaultClient, VaultError } from '../../vault/index.ts'
 import { loginPlatform } from '../../vault/login.ts'
-import { endpointOf, openClient } from '../../core/runtime/endpoint.ts'
+import { type Endpoint, endpointOf, openClient } from '../../core/runtime/endpoint.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { type Observer, type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { identityToken, jobVariable, refuseFork } from './runner.ts'
 import { requireOwnServer } from '../../core/runtime/own-server.ts'
 import { withClient } from '../../vault/with-client.ts'
+import type { HostVault } from '../../core/hosts/login-file.ts'
+import { readRunnerLogin } from '../../core/hosts/runner.ts'
+import { hostConnection } from '../../core/hosts/session.ts'
+import type { Credentials } from '../../core/runtime/credential-files.ts'
 
 export interface JobOptions extends OperationOptions {
   /** Default: the whole hub. */
   readonly project?: string | undefined
-  /** Log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID. Default: use the job's OIDC token. */
+  /** Log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID, or else as a joined runner. Default: use the job's OIDC token. */
   readonly approle?: boolean | undefined
 }
 
@@ -43,10 +47,14 @@ export async function signedIn<T>(
   work: (enter: () => VaultClient) => Promise<T>,
 ): Promise<T> {
   refuseFork(hub.env)
-  const endpoint = await endpointOf(hub)
+  const usesHost = options.approle === true && APPROLE_VARIABLES.every((name) => !hub.env.get(name))
+  const joined = usesHost ? readRunnerLogin(hub.hub.name, hub.environment) : undefined
+  const endpoint = pinned(await endpointOf(hub), joined?.vault)
   await requireOwnServer(hub, endpoint, { acceptUnknown: true })
   const token = await withClient(openClient(endpoint, noToken), (loginClient) =>
-    options.approle === true ? withAppRole(loginClient, hub) : withIdentity(loginClient, hub, job, options),
+    options.approle === true
+      ? withAppRole(loginClient, joined ?? fromVariables(hub))
+      : withIdentity(loginClient, hub, job, options),
   )
   const enter = (): VaultClient => openClient(endpoint, staticToken(token))
   try {
@@ -57,10 +65,30 @@ export async function signedIn<T>(
   }
 }
 
-async function withAppRole(loginClient: VaultClient, { env }: OpenHub): Promise<Sensitive<string>> {
-  const read = (name: string) => sensitive(jobVariable(env, name, "set it in the pipeline's CI environment").trim())
+/** A runner's credentials and token go only to the Vault of its invitation, whatever a commit or the job's variables say. */
+function pinned(endpoint: Endpoint, vault: HostVault | undefined): Endpoint {
+  if (vault === undefined) return endpoint
+  if (vault.addresses.includes(endpoint.address) && vault.namespace === endpoint.namespace)
+    return { ...endpoint, connection: { ...hostConnection(vault), pace: endpoint.connection.pace } }
+  throw new CommandError(
+    'pipeline-refused',
+    `this runner's credentials are only for ${vault.addresses[0]}, so they were not sent`,
+    {
+      hint: 'check the address and namespace in plenum.yaml and VAULT_ADDR; if Vault has moved, invite the runner again',
+    },
+  )
+}
+
+function fromVariables({ env }: OpenHub): Credentials {
+  const hint =
+    "set it in the pipeline's CI environment, or set neither variable and connect your own runner with `plenum credentials invite ci`"
+  const read = (name: string) => jobVariable(env, name, hint).trim()
   const [role, secret] = APPROLE_VARIABLES
-  return (await loginAppRole(loginClient, { mount: AUTH_MOUNT, roleId: read(role), secretId: read(secret) })).token
+  return { roleId: read(role), secretId: sensitive(read(secret)) }
+}
+
+async function withAppRole(loginClient: VaultClient, { roleId, secretId }: Credentials): Promise<Sensitive<string>> {
+  return (await loginAppRole(loginClient, { mount: AUTH_MOUNT, roleId: sensitive(roleId), secretId })).token
 }
 
 async function withIdentity(

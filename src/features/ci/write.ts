@@ -40,6 +40,8 @@ export interface WritePipelineOptions {
   readonly repository?: string | undefined
   readonly branch?: string | undefined
   readonly approle?: boolean | undefined
+  /** The label or tag of a joined runner for the apply job. Implies `approle`. */
+  readonly runner?: string | undefined
   /** If true, writes nothing. `written` then lists the files that a real run would write. Default: false. */
   readonly dryRun?: boolean | undefined
   /** Receives warnings about the CI system's limits, such as a secret that is too large for GitHub. */
@@ -64,13 +66,14 @@ export interface WrittenPipeline {
 /** @throws {CommandError | ProblemsError} */
 export async function writePipeline(open: OpenHub, options: WritePipelineOptions): Promise<WrittenPipeline> {
   const { hub, environment } = open
-  const { system, project, approle = false, observer = silent } = options
-  requirePipelineSupported(open, options)
+  const { system, project, runner, observer = silent } = options
+  const approle = options.approle === true || runner !== undefined
+  requirePipelineSupported(open, { ...options, approle })
   const { root, below: folder } = locateInRepository(open)
   const declared = declaredPipeline(open, project)
   const known = declared ?? originOf(open)
   const { repository = known.repository, branch = known.branch ?? 'main' } = options
-  for (const text of folder === '' ? [branch] : [branch, folder])
+  for (const text of [branch, folder || [], runner ?? []].flat())
     if (!isPlainName(text))
       throw pipelineSetupError(
         `${JSON.stringify(text)} cannot be used in a pipeline file`,
@@ -80,10 +83,10 @@ export async function writePipeline(open: OpenHub, options: WritePipelineOptions
   const source = sourceOfPlenum(root, edits.text(join(root, 'package-lock.json')))
   if (!approle) declare(open, edits, project, { system, repository, branch })
   const name = pipelineName(hub, { environment, project })
-  const variables = [...variablesOf(hub, project), ...(approle ? APPROLE_VARIABLES : [])]
+  const variables = [...variablesOf(hub, project), ...(approle && runner === undefined ? APPROLE_VARIABLES : [])]
   requireDistinctSecrets(system, variables)
   const file = pipelineFile(system, name)
-  const text = pipelineText({ system, name, environment, project, branch, folder, source, approle, variables })
+  const text = pipelineText({ system, name, environment, project, branch, folder, source, approle, runner, variables })
   const files = await replacing(edits, join(root, file), text, options)
   const main = system === 'gitlab' ? edits.text(join(root, '.gitlab-ci.yml')) : undefined
   if (main === '') files.set(join(root, '.gitlab-ci.yml'), gitlabRootText(name))

@@ -185,7 +185,7 @@ export async function revokeHost(
   }
 }
 
-const READS_VALUES = /^(?:airflow|airflow-shared|(?:team|project)-.+|rotate|sync)$/
+const READS_VALUES = /^(?:airflow|airflow-shared|(?:team|project|ci)-.+|ci|rotate|sync)$/
 
 function gapsOf(logins: readonly HostName[], ended: readonly HubSecretId[]): string[] {
   const rolesOf = (some: readonly HubSecretId[]): string[] => [...new Set(some.map(({ role }) => role))]

@@ -8,6 +8,9 @@ import { startBetween } from '../../support/between.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { openTarget } from '../../support/target.helper.ts'
 
+/** Every apply tries these, to publish the web UI's status. */
+const OPTIONAL_READ = /GET .*(?:list=true|\/backup)$/
+
 export const project = (name: string) => ({ [name]: { variables: { [`${name}_day`]: 'monday' } } })
 
 export async function pipelineHub(first: object, settings: object = {}) {
@@ -28,7 +31,11 @@ export async function pipelineHub(first: object, settings: object = {}) {
     requests.length = 0
     const env = { HOME: join(work, `${place}-home`), VAULT_ADDR: between.address, CI_COMMIT_BRANCH: 'main', ...more }
     const { status, stdout, stderr } = await runPlenum(line.split(' '), { cwd: join(work, place), env })
-    return { status, text: stdout + stderr, denied: requests.filter((one) => one.startsWith('403')) }
+    return {
+      status,
+      text: stdout + stderr,
+      denied: requests.filter((one) => one.startsWith('403') && !OPTIONAL_READ.test(one)),
+    }
   }
   const commit = (projects: object) => {
     const environments = { prod: { vault: { address: between.address } } }

@@ -8,7 +8,7 @@ vi.setConfig({ testTimeout: 180_000 })
 
 const [cranes, tugs, barges] = ['cranes', 'tugs', 'barges'].map(project)
 
-it('adds and removes projects with no denied request, problem or alert', async () => {
+it('adds and removes projects with no denied write, problem or alert', async () => {
   const hub = await pipelineHub(cranes)
   const policy = (name: string) => readPolicy(hub.target.client, hub.prefix + name)
   const rights = await policy('ci')
@@ -68,7 +68,7 @@ it('reports a user policy that it cannot narrow, if that covers a live entry', a
   const hub = await pipelineHub(cranes)
   hub.commit({ ...cranes, ...tugs })
   succeeds(await hub.job())
-  succeeds(await hub.operator('people add ada --read tugs --yes'))
+  succeeds(await hub.operator('people add ada --role read --project tugs --yes'))
   succeeds(await hub.job())
   hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } } })
   fails(await hub.job(), /still gives users access to tugs_day/)

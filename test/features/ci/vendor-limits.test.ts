@@ -158,3 +158,16 @@ it('reports no drift offline for an entry that only Vault knows', async () => {
   expect(stdout).toMatch(/1 not compared: .*v0/)
   expect(stdout).not.toContain('drifted')
 })
+
+it.each([
+  ['github', '.github/workflows'],
+  ['gitlab', '.gitlab'],
+])('sends only the apply job of %s to a joined runner, which needs no secret', async (system, folder) => {
+  const place = repository([])
+  const { stderr } = await plenum(place, ['ci', system, '-e', 'prod', '--runner', 'own'])
+  expect(stderr).toContain('plenum credentials invite ci -e prod --host')
+  const text = readFileSync(join(place.hub, folder, 'plenum-quay-prod.yml'), 'utf8')
+  expect(text.split('apply:').map((part) => part.includes('- own\n'))).toEqual([false, true])
+  expect(text).toContain('ci apply -e prod --approle')
+  expect(text + stderr).not.toContain('PLENUM_SECRET_ID')
+})

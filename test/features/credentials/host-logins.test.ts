@@ -112,7 +112,7 @@ it('rejects bad input without repeating it', async () => {
   for (const [words, message] of [
     ['invite', 'missing --host'],
     ['invite --host A"b', 'invalid --host'],
-    ['invite ci --host a', "only for one of Airflow's roles"],
+    ['invite sync --host a', "only for one of Airflow's roles"],
     ['invite --host a --lifetime 1m', 'at least 3m'],
     ['renew airflow --host-login x', 'cannot be combined'],
   ] as const)
@@ -316,4 +316,12 @@ it("opens a compose host's stored delivery.json", () => {
         {"name":"KEY","path":"projects/shop/api","keys":["key"],"isFile":false,"isSecret":true}]}]}}`,
   )
   expect(readDelivery(loginFile).compose.envs).toMatchObject([{ file: 'till@shop.env', variables: [{ name: 'KEY' }] }])
+})
+
+it("replaces a runner's secret ID after a third of its life, however long the login lasts", async () => {
+  const hub = await newHub()
+  await hub.target.request('POST', rolePath(hub, 'ci'), { body: { secret_id_ttl: 12 } })
+  const runner = await joined(hub, 'runner', 'ci')
+  await new Promise((resolve) => setTimeout(resolve, 5100))
+  expect(await runner.renew(true)).toMatchObject({ issued: ['ci'], retired: ['ci'] })
 })

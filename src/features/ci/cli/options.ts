@@ -3,16 +3,19 @@ import type { Flags } from '../../../terminal/globals.ts'
 import { DRY_RUN } from '../../../terminal/shared-options.ts'
 
 const PROJECT = { '--project <name>': 'limit the pipeline to this project' } as const
-const APPROLE = { '--approle': 'log in with PLENUM_ROLE_ID and PLENUM_SECRET_ID instead of OIDC' } as const
+const APPROLE = {
+  '--approle': 'log in as a joined runner, or with PLENUM_ROLE_ID and PLENUM_SECRET_ID, instead of OIDC',
+} as const
 
 export const WRITE_OPTIONS = {
   '--repository <path>': {
     help: "repository path, e.g. acme/hub (default: from the 'origin' remote)",
-    conflicts: ['approle'],
+    conflicts: ['approle', 'runner'],
   },
   '--branch <name>': "protected branch to apply from (default: origin's default branch, or main)",
   ...PROJECT,
   ...APPROLE,
+  '--runner <label>': 'apply on your own joined runner with this label or tag; implies --approle',
   '-y, --yes': 'replace an existing pipeline file without prompting',
   ...DRY_RUN,
 } as const

@@ -36,7 +36,7 @@ export async function writeCommand(system: System, options: WriteFlags, screen: 
   screen.say(
     [
       '\nbefore the pipeline runs for the first time:',
-      ...stepsOf(system, made).map((step, at) => `  ${at + 1}. ${step}`),
+      ...stepsOf(system, made, options).map((step, at) => `  ${at + 1}. ${step}`),
     ].join('\n'),
   )
   screen.document(made)
@@ -45,7 +45,11 @@ export async function writeCommand(system: System, options: WriteFlags, screen: 
 
 const ISSUERS = { github: 'https://token.actions.githubusercontent.com', gitlab: 'https://YOUR-GITLAB' }
 
-function stepsOf(system: System, { name, branch, secrets, mount, include }: WrittenPipeline): string[] {
+function stepsOf(
+  system: System,
+  { name, branch, secrets, mount, include }: WrittenPipeline,
+  { runner, project, environment }: WriteFlags,
+): string[] {
   const issuer = ISSUERS[system]
   const isGithub = system === 'github'
   return [
@@ -53,6 +57,11 @@ function stepsOf(system: System, { name, branch, secrets, mount, include }: Writ
       `configure Vault to trust the jobs' tokens:\n       vault auth enable -path=${mount} jwt\n       vault write auth/${mount}/config oidc_discovery_url=${issuer} bound_issuer=${issuer}`,
     mount !== null &&
       "create the pipeline's roles: run `plenum apply` twice as the `operator` role (the first run grants the permission to create them);\n     if the environment sets `confined: true`, run `plenum admin` instead and give its output to Vault's administrator",
+    mount === null &&
+      runner === undefined &&
+      'a copied secret ID expires after 90 days: if you have a runner of your own, use --runner instead, which renews it',
+    runner !== undefined &&
+      `reserve the runner ${runner} for ${branch}, because any job on it can read its credentials, and connect it:\n       plenum credentials invite ci${project === undefined ? '' : `-${project}`} -e ${environment} --host HOST | ssh root@HOST plenum credentials join --yes --user USER`,
     `protect the branch ${branch}${isGithub ? `, and create the environment ${name}, restricted to that branch` : ''}`,
     secrets.length > 0 &&
       `add these ${isGithub ? 'secrets' : 'masked, protected variables'} to the environment ${name}: ${secrets.join(', ')}`,

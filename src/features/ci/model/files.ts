@@ -16,6 +16,7 @@ export interface PipelineDescription extends PipelineScope, Pick<Pipeline, 'syst
   readonly folder: string
   readonly source: 'wheel' | 'tarball'
   readonly approle: boolean
+  readonly runner?: string | undefined
   readonly variables: readonly string[]
 }
 
@@ -55,7 +56,8 @@ export function secretName(system: Pipeline['system'], variable: string): string
 }
 
 export function pipelineText(one: PipelineDescription): string {
-  const call = `plenum ci ${one.system} ${scopeOf(one)}${one.approle ? ` --approle --branch ${one.branch}` : ''}`
+  const login = one.runner === undefined ? '--approle' : `--runner ${one.runner}`
+  const call = `plenum ci ${one.system} ${scopeOf(one)}${one.approle ? ` ${login} --branch ${one.branch}` : ''}`
   return `# Written by \`${call}\`.\n${yamlOf(one.system === 'github' ? github(one) : gitlab(one))}`
 }
 
@@ -121,6 +123,7 @@ function github(one: PipelineDescription): object {
         permissions: { contents: 'read', ...identity },
         concurrency: { group: name, 'cancel-in-progress': false },
         ...running({ run: commands.apply, env: secrets.length === 0 ? undefined : Object.fromEntries(secrets) }),
+        ...(one.runner && { 'runs-on': ['self-hosted', one.runner] }),
       },
     },
   }
@@ -161,6 +164,7 @@ function gitlab(one: PipelineDescription): object {
       })),
       environment: name,
       resource_group: name,
+      ...(one.runner && { tags: [one.runner] }),
       ...identity,
       script: [commands.apply],
     },

@@ -13,6 +13,8 @@ import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, type JoinOptions, planJoin } from '../host/join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
 import { type ComposePlan, joinCompose, planComposeJoin } from '../host/join-compose.ts'
+import { joinRunner, planRunnerJoin } from '../host/join-runner.ts'
+import { purposeOfRole } from '../../../hub/host-roles.ts'
 
 export async function invite(options: InviteFlags, screen: Screen, name: string | undefined): Promise<number> {
   const { host, lifetime: lifetimeMs } = options
@@ -24,7 +26,8 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
   const { token, expiresAt, role } = await interruptible((signal) => inviteAirflowHost(hub, { ...how, signal }))
   screen.print(token.reveal())
   screen.say(`invited ${host} for role ${role}: the invitation works once, until ${isoSecond(expiresAt)}`)
-  const flag = hub.hub.airflow.compose === true ? ' --compose CLONE' : ''
+  const flag =
+    purposeOfRole(role) === 'ci' ? ' --user USER' : hub.hub.airflow.compose === true ? ' --compose CLONE' : ''
   if (screen.io.stdout.isTTY === true)
     screen.say(`run \`plenum credentials join${flag}\` on that host as root, and paste it`)
   screen.document({ host, role, invitation: token.reveal(), expiresAt: isoOrNull(expiresAt) })
@@ -35,9 +38,11 @@ export async function join(options: JoinFlags, screen: Screen): Promise<number> 
   const invitation = await readInvitation('airflow', screen)
   const python = options.python === undefined ? undefined : resolve(options.python)
   const how = { user: options.user, python, overwrite: options.overwrite, observer: screen }
+  if (invitation.purpose === 'ci' && (options.compose ?? python) !== undefined)
+    throw usageError('--compose and --python do not apply to a CI runner', 'pass only --user')
   const plan = await interruptible(async (signal) =>
     options.compose === undefined
-      ? planJoin(invitation, { ...how, signal })
+      ? (invitation.purpose === 'ci' ? planRunnerJoin : planJoin)(invitation, { ...how, signal })
       : planComposeJoin(invitation, resolve(options.compose), { ...how, signal }),
   )
   if (options.dryRun === true) return concludeDryRun(screen, plan.changes)
@@ -47,7 +52,15 @@ export async function join(options: JoinFlags, screen: Screen): Promise<number> 
     return 1
   }
   if ('host' in plan) return joinClone(plan, how, screen)
-  return printJoined(await interruptible((signal) => joinHost(plan, { ...how, signal })), screen)
+  if (plan.services !== undefined)
+    return printJoined(await interruptible((signal) => joinHost(plan, { ...how, signal })), screen)
+  const joined = await interruptible((signal) => joinRunner(plan, { ...how, signal }))
+  printChecks(joined.checks, screen)
+  screen.print(
+    `user ${plan.account.name} can now run \`plenum ci apply --approle\` without PLENUM_ROLE_ID and PLENUM_SECRET_ID`,
+  )
+  screen.document(joined)
+  return joined.checks.length === 0 ? 0 : 1
 }
 
 async function joinClone(plan: ComposePlan, how: Omit<JoinOptions, 'signal'>, screen: Screen): Promise<number> {

@@ -46,7 +46,7 @@ export const JOIN_OPTIONS = {
     help: "connect the compose file of the hub's clone in this folder, instead of systemd services",
     conflicts: ['python'],
   },
-  '--user <name>': "the user that runs Airflow or Compose (default: airflow, or the clone's owner)",
+  '--user <name>': "the user that runs Airflow, Compose or CI jobs (default: airflow, or the clone's owner)",
   '--python <path>': "Airflow's Python interpreter, for the check (default: the one that its services use)",
   '--overwrite': 'override a secrets backend that was set up in another way, or for another user, role or environment',
   ...DRY_RUN,

@@ -15,22 +15,25 @@ export const CREDENTIALS_COMMAND = defineCommand({
   commands: [
     defineCommand({
       name: 'invite',
-      summary: "Print a single-use invitation for Airflow's host",
+      summary: "Print a single-use invitation for Airflow's host or a CI runner",
       description:
-        "Creates a login with which one host obtains and renews the credentials of one of Airflow's roles. Prints an invitation for `plenum credentials join`, which works once and for 15 minutes at most. If the host has joined before, its old login works until it joins again.",
+        "Creates a login with which one host obtains and renews the credentials of one of Airflow's roles, or of a pipeline. Prints an invitation for `plenum credentials join`, which works once and for 15 minutes at most. If the host has joined before, its old login works until it joins again.",
       arguments: {
         '[role]':
-          "one of Airflow's roles (default: airflow, plus airflow-writer with `airflow_writes`; airflow-shared with `teams: apart`)",
+          "ci, ci-PROJECT, or one of Airflow's roles (default: airflow, plus airflow-writer with `airflow_writes`; airflow-shared with `teams: apart`)",
       },
       options: INVITE_OPTIONS,
-      examples: ['plenum credentials invite -e prod --host airflow.example.com'],
+      examples: [
+        'plenum credentials invite -e prod --host airflow.example.com',
+        'plenum credentials invite ci -e prod --host runner.example.com',
+      ],
       run: async (options, screen, { role }) => (await import('./hosts.ts')).invite(options, screen, role),
     }),
     defineCommand({
       name: 'join',
-      summary: "Connect this host's Airflow to Vault with an invitation",
+      summary: "Connect Airflow's host or a CI runner to Vault with an invitation",
       description:
-        "Run it as root on Airflow's host. Reads the invitation from standard input or a prompt. Writes Airflow's settings, connects the systemd services of Airflow's user, checks that Airflow reads from Vault, and installs a timer that renews the credentials. With --compose, it connects a clone's containers instead, and the timer also keeps their env files current. Does not restart Airflow.",
+        "Run it as root on Airflow's host. Reads the invitation from standard input or a prompt. Writes Airflow's settings, connects the systemd services of Airflow's user, checks that Airflow reads from Vault, and installs a timer that renews the credentials. With --compose, it connects a clone's containers instead, and the timer also keeps their env files current. Does not restart Airflow. On a CI runner, it gives the pipeline's credentials to --user.",
       options: JOIN_OPTIONS,
       examples: [
         'plenum credentials join',

@@ -19,14 +19,15 @@ export async function findAccount(user: string): Promise<Account | undefined> {
 }
 
 /** @throws {CommandError} unless the user exists and is not root */
-export async function requireAccount(user: string): Promise<Account> {
+export async function requireAccount(
+  user: string,
+  hint = 'pass --user with the unprivileged user that Airflow runs as, or --compose with the folder of its clone',
+): Promise<Account> {
   const account = await findAccount(user)
   if (account !== undefined && account.uid !== 0) return account
   const why =
     account === undefined ? `there is no user ${JSON.stringify(user)}` : "root could read the host's own login"
-  throw new CommandError('host-unfit', `${why}; nothing was changed`, {
-    hint: 'pass --user with the unprivileged user that Airflow runs as, or --compose with the folder of its clone',
-  })
+  throw new CommandError('host-unfit', `${why}; nothing was changed`, { hint })
 }
 
 /** `work` must be synchronous, because the whole process changes its user. */

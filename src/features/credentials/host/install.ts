@@ -60,7 +60,8 @@ async function withRedeemed<T>(
     for (const role of login.roles) issued.set(role.short, await issueRoleCredentials(login, role, signal))
     const result = await work({ login, details, issued })
     for (const name of readdirSync(stateFolder))
-      if (purposeOfRole(name) === 'airflow' && !issued.has(name)) rmSync(join(stateFolder, name), { recursive: true })
+      if (purposeOfRole(name) === login.purpose && !issued.has(name))
+        rmSync(join(stateFolder, name), { recursive: true })
     return result
   } catch (error) {
     await withdrawRoleCredentials(login, issued).catch((cause: unknown) =>

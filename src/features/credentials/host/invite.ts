@@ -1,4 +1,4 @@
-/** `plenum credentials invite`: creates the invitation with which a host sets up Airflow's access to Vault. */
+/** `plenum credentials invite`: creates the invitation with which a host sets up Airflow's or a pipeline's access to Vault. */
 import { relative } from 'node:path'
 import { readsKwargsCommand, secretsSettings } from '../../../airflow/settings.ts'
 import { usageError } from '../../../base/findings/failure.ts'
@@ -27,10 +27,11 @@ import { isInside } from '../../../base/system/programs.ts'
 import type { ClientFile } from '../../../core/credentials/client-file.ts'
 import { listedEnvs } from '../../../core/env-files/container-env.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
+import { pipelinesIn } from '../../../hub/readers.ts'
 
 export interface InviteOptions extends OperationOptions {
   readonly host: string
-  /** One of Airflow's roles, by short name. Default: the role of the scheduler and the API server, and the writing role. */
+  /** A role of Airflow or of a pipeline, by short name. Default: the role of the scheduler and the API server, and the writing role. */
   readonly role?: string | undefined
   /** The projects whose compose services run on the host. */
   readonly projects?: readonly string[] | undefined
@@ -43,6 +44,11 @@ export async function inviteAirflowHost(
   options: InviteOptions,
 ): Promise<CreatedInvitation & { readonly role: string }> {
   const { order, ...roles } = orderOf(hub, options)
+  if (order.purpose === 'ci')
+    return inSession(hub, options, 'change', async (session) => ({
+      ...(await createInvitation(session, { ...order, details: sensitive({ files: [], lookups: [] }) })),
+      role: shortRoleName(roles.reader),
+    }))
   // An external entry may be missing without anything being wrong with this host.
   const lookups = lookupsOf(hub.hub, roles.reader).flatMap(({ kind, id, external }) => (external ? [] : { kind, id }))
   return inSession(hub, options, 'change', async (session) => {
@@ -63,15 +69,18 @@ export async function previewAirflowInvitation(hub: OpenHub, options: InviteOpti
 
 function orderOf(hub: OpenHub, { host, role: name, projects = [], lifetimeMs = DEFAULT_LIFETIME_MS }: InviteOptions) {
   requireInvitable(hub, { host, lifetimeMs })
-  const reader = readerCalled(hub, name)
   const access = accessOf(hub.hub, hub.target)
+  const pipeline = pipelinesIn(access).find((one) => shortRoleName(one) === name)
+  if (pipeline !== undefined && projects.length > 0)
+    throw usageError('--project does not apply to a CI runner', "for a team's pipeline, name its role: ci-PROJECT")
+  const reader = pipeline ?? readerCalled(hub, name)
   const page = servesPage(hub, reader) ? roleOf(access, { kind: 'page' }) : undefined
   const writer =
     hub.target.airflowWrites === true && name === undefined ? roleOf(access, { kind: 'writer' }) : undefined
   const roles = [reader, page ?? [], writer ?? [], [...new Set(projects)].map((one) => roleOfProject(hub, one))]
     .flat()
     .map((role) => ({ name: role.name, short: shortRoleName(role) }))
-  return { reader, page, writer, order: { purpose: 'airflow', host, roles, lifetimeMs } as const }
+  return { reader, page, writer, order: { purpose: pipeline ? 'ci' : 'airflow', host, roles, lifetimeMs } as const }
 }
 
 function roleOfProject({ hub, target }: OpenHub, project: string): HubRole {
@@ -90,8 +99,8 @@ function readerCalled({ hub, target }: OpenHub, name: string | undefined): HubRo
   const role = readers.find((one) => shortRoleName(one) === short)
   if (role === undefined)
     throw usageError(
-      "a host can be invited only for one of Airflow's roles",
-      `specify ${readers.map(shortRoleName).join(', ')}`,
+      "a host can be invited only for one of Airflow's roles, or a pipeline's",
+      `specify ${[...readers, ...pipelinesIn(accessOf(hub, target))].map(shortRoleName).join(', ')}`,
     )
   if (role.login !== undefined)
     throw usageError(

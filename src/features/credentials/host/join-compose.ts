@@ -29,6 +29,7 @@ import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './
 import type { JoinOptions } from './join.ts'
 import { type HostLayout, layoutOf } from './layout.ts'
 import { readAsProject } from './project-env.ts'
+import { requireRunnerApart } from '../../../core/hosts/runner.ts'
 
 export interface ComposePlan {
   readonly invitation: Invitation
@@ -50,6 +51,7 @@ export async function planComposeJoin(
   options: JoinOptions,
 ): Promise<ComposePlan> {
   await requireSystemdHost()
+  requireRunnerApart('airflow')
   const { environment, roles, vault } = invitation
   const [layout, folder] = [layoutOf(invitation), realPath(clone)]
   const file = join(folder, HUB_FILE)

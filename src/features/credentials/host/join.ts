@@ -24,6 +24,7 @@ import { describeLogin, hostFile, joinWith, type Redeemed, withLogins } from './
 import { dropIn, dropInPath, type HostLayout, layoutOf } from './layout.ts'
 import { isProjectRole } from './project-env.ts'
 import { type AirflowService, environmentOf, otherBackendVariables, pythonOf, servicesOf } from './services.ts'
+import { MANUAL_SET_UPS, requireRunnerApart } from '../../../core/hosts/runner.ts'
 
 export interface JoinOptions extends OperationOptions {
   /** The user that Airflow runs as, by default `airflow`. With Compose, the one who runs it: the clone's owner. */
@@ -53,12 +54,10 @@ export interface Joined {
   readonly checks: readonly HostCheck[]
 }
 
-/** Where the guides of earlier releases put Airflow's credentials. */
-const MANUAL_SET_UPS = ['/etc/airflow/backend_kwargs.json', '/etc/plenum/airflow']
-
 /** Changes nothing, and leaves the invitation unused. @throws {CommandError | VaultError} */
 export async function planJoin(invitation: Invitation, options: JoinOptions): Promise<JoinPlan> {
   await requireSystemdHost()
+  requireRunnerApart('airflow')
   const layout = layoutOf(invitation)
   if (invitation.roles.some(({ short }) => isProjectRole(short)))
     throw usageError(
