@@ -26,6 +26,7 @@ import { layoutOf } from './layout.ts'
 import { type InstalledNode, installedNodeOf } from './local-node.ts'
 import { type HostSettings, settingsOf, withoutSecrets } from './settings.ts'
 import { manualBundle, singleServerBundle, type SingleServerOptions } from './single-server.ts'
+import { requireRunnerApart } from '../../../core/hosts/runner.ts'
 
 export interface InstallOptions extends SingleServerOptions {
   /** The output of `plenum cluster export`. */
@@ -53,6 +54,7 @@ export async function planServer(options: InstallOptions): Promise<ServerPlan> {
   if (options.bundle !== undefined && hasSettings) throw settingsError()
   const given = options.bundle && parseBundle(options.bundle)
   await requireSystemdHost('ProtectHome=yes')
+  requireRunnerApart('server')
   const installed = readInstalledServer()
   const hasSingle = existsSync(SINGLE_SERVER.config)
   const present = installed?.server ?? (hasSingle ? 'plenum' : undefined)

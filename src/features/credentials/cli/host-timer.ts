@@ -7,6 +7,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { isProjectRole } from '../host/project-env.ts'
 import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/renew.ts'
 import type { RenewFlags } from './options.ts'
+import { purposeOfRole } from '../../../hub/host-roles.ts'
 
 export async function renewOnHost(
   loginFile: string,
@@ -33,10 +34,11 @@ export async function renewOnHost(
   const { expiresAt, issued, retired, waiting, denied } = renewed
   for (const role of issued)
     screen.say(
-      `issued a new secret ID for role ${role}${isProjectRole(role) ? '' : ': Airflow uses it after a restart'}`,
+      `issued a new secret ID for role ${role}${isProjectRole(role) || purposeOfRole(role) === 'ci' ? '' : ': Airflow uses it after a restart'}`,
     )
   for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
-  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
+  for (const role of waiting.filter((one) => purposeOfRole(one) !== 'ci'))
+    screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
   const { updated, problems } = await interruptible((signal) => refreshHostEnvs(resolve(loginFile), renewed, signal))
   for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)

@@ -23,8 +23,12 @@ export interface HostLayout {
   readonly servedFile: string
 }
 
-export function layoutOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environment'>): HostLayout {
-  const unit = hostUnitName('airflow', hub, environment)
+export function layoutOf({
+  hub,
+  environment,
+  purpose = 'airflow',
+}: Pick<HostLogin, 'hub' | 'environment'> & Partial<HostLogin>): HostLayout {
+  const unit = hostUnitName(purpose, hub, environment)
   const stateFolder = `/var/lib/${unit}`
   const airflowFolder = `/etc/${unit}`
   return {
@@ -41,7 +45,7 @@ export function layoutOf({ hub, environment }: Pick<HostLogin, 'hub' | 'environm
 
 export function renewalService({ airflowFolder, stateFolder, loginFile }: HostLayout): string {
   return `[Unit]
-Description=Renew Airflow's Vault credentials
+Description=Renew this host's Vault credentials
 Wants=network-online.target
 After=network-online.target
 StartLimitIntervalSec=0
@@ -69,7 +73,7 @@ ProtectProc=default
 
 export function renewalTimer(lifetimeMs: number): string {
   return `[Unit]
-Description=Renew Airflow's Vault credentials
+Description=Renew this host's Vault credentials
 
 [Timer]
 OnActiveSec=10

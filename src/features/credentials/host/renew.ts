@@ -12,6 +12,9 @@ import { VaultError } from '../../../vault/index.ts'
 import { requireAccount } from './account.ts'
 import { isProjectRole, readAsProject } from './project-env.ts'
 
+/** A CI job logs in once, right after it has read the secret ID. */
+const JOB_LOGIN_MS = 10_000
+
 export const roleFolder = (loginFile: string, short: string): string => join(dirname(loginFile), short)
 
 /** `pids` limits the processes that count. Default: all. @throws {CommandError | VaultError} */
@@ -27,7 +30,8 @@ export async function renewAirflowHost(
   },
 ): Promise<RenewedHost> {
   const { purpose, hub } = readHostLogin(loginFile)
-  if (purpose !== 'airflow') throw usageError('this login belongs to the maintenance service', 'that service renews it')
+  if (purpose === 'maintenance')
+    throw usageError('this login belongs to the maintenance service', 'that service renews it')
   const folderOf = (short: string): string => roleFolder(loginFile, short)
   return renewHost(
     {
@@ -37,8 +41,10 @@ export async function renewAirflowHost(
       deliver: () => deliver(readDelivery(loginFile), (role) => readCredentials(credentialFiles(folderOf(role)))),
       // A running Airflow keeps the secret ID that it started with. Only this timer uses a project's.
       mayRetire: (replacedAt, role) =>
-        isProjectRole(role.slice(`plenum-${hub}-`.length)) ||
-        (seesAllProcesses() && airflowProcesses(pids).every(({ startedAt }) => startedAt > replacedAt)),
+        purpose === 'ci'
+          ? Date.now() - replacedAt > JOB_LOGIN_MS
+          : isProjectRole(role.slice(`plenum-${hub}-`.length)) ||
+            (seesAllProcesses() && airflowProcesses(pids).every(({ startedAt }) => startedAt > replacedAt)),
     },
     signal,
   )
@@ -75,7 +81,7 @@ export function refreshHostEnvs(
 /** Returns the services of Airflow's user that would start without the settings, or that run with others. @throws {CommandError} */
 export async function findUnconnected(loginFile: string): Promise<string[]> {
   const { folder, uid, compose } = readDelivery(loginFile)
-  if (compose !== undefined) return []
+  if (compose !== undefined || readHostLogin(loginFile).purpose === 'ci') return []
   const isSettings = (property: string): boolean => property.startsWith(`EnvironmentFile=${folder}/`)
   const joinedAt = statSync(deliveryFile(loginFile)).mtimeMs
   const found: string[] = []

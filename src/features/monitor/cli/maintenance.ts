@@ -15,6 +15,7 @@ import { identitiesOf } from '../../cluster/cli/index.ts'
 import { inviteMaintenanceHost, previewMaintenanceInvitation } from '../invite.ts'
 import { type JoinedService, joinMaintenance, previewJoin } from '../join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
+import { requireRunnerApart } from '../../../core/hosts/runner.ts'
 
 export async function invite(flags: InviteFlags, screen: Screen): Promise<number> {
   const { host, lifetime: lifetimeMs } = flags
@@ -44,6 +45,7 @@ export async function invite(flags: InviteFlags, screen: Screen): Promise<number
 
 export async function join(flags: JoinFlags, screen: Screen): Promise<number> {
   await requireSystemdHost('User=nobody')
+  requireRunnerApart('maintenance')
   const invitation = await readInvitation('maintenance', screen)
   return interruptible(async (signal) => {
     const changes = await previewJoin(invitation, signal)
