@@ -6,6 +6,7 @@
 import { heartbeatPath } from './heartbeat-format.ts'
 import type { Hub } from './hub.ts'
 import { OPTIONAL_RULE } from './index-rules.ts'
+import { ROLES } from './access-policies.ts'
 import { ownFolder, projectFolder, vaultNameOf } from './layout.ts'
 import type { PolicyRule } from './policy-text.ts'
 import { statusPath } from './status-format.ts'
@@ -64,6 +65,15 @@ export function monitorRecordRules(hub: Hub): PolicyRule[] {
     optional({ below: dataAt(hub, projectLeasesFolder(hub)) }, ['read'], why),
     optional({ below: `${hub.vault.mount}/metadata/${projectLeasesFolder(hub)}` }, ['list'], why),
   ]
+}
+
+/** Lets the monitor see whether the pipelines with these roles can log in. Vault lists lockouts by role ID. */
+export function pipelineWatchRules(hub: Hub, roles: readonly { readonly name: string }[]): PolicyRule[] {
+  return [
+    { startingWith: dataAt(hub, appliedCommitsPath(hub, '')) },
+    { exact: 'sys/locked-users' },
+    ...roles.map(({ name }) => ({ exact: `${ROLES}/${name}/role-id` })),
+  ].map((path) => optional(path, ['read'], 'whether a pipeline is locked out'))
 }
 
 export function readerRecordRules(hub: Hub): PolicyRule[] {

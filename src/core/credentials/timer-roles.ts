@@ -27,7 +27,7 @@ import { layoutPolicies } from '../../hub/access.ts'
 import { confine, pendingRevocationsRule } from '../../hub/confinement.ts'
 import { hostExpiryRules } from '../../hub/host-roles.ts'
 import { indexRules } from '../../hub/index-rules.ts'
-import { monitorRecordRules, writerRecordRules } from '../../hub/record-rules.ts'
+import { monitorRecordRules, pipelineWatchRules, writerRecordRules } from '../../hub/record-rules.ts'
 import {
   CI_ON_ENTRIES,
   entryRules,
@@ -38,6 +38,7 @@ import {
   ROLES,
 } from '../../hub/access-policies.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { pipelinesIn } from '../../hub/readers.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
   /** The name of the role's credential folder. */
@@ -109,6 +110,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
     mayRead(`${mount}/data/${statePath(hub)}`, 'the record of backups'),
     ...(access.confinedTo === undefined ? [] : [pendingRevocationsRule(hub)]),
     ...monitorRecordRules(hub),
+    ...pipelineWatchRules(hub, pipelinesIn(access)),
     mayRead(`${own}/access-review`, 'the date of the last review'),
     { path: { below: `${own}/rotation/records` }, capabilities: ['read'], why: 'the dates of rotations' },
     {
