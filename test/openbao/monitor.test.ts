@@ -150,13 +150,7 @@ it('detects expiries as the days pass', async () => {
   }
   expect(await onDay(1)).toEqual([])
   expect(await onDay(3)).toEqual(['BackupOld'])
-  expect(await onDay(80)).toEqual([
-    'CredentialEnding ci',
-    'CredentialEnding renew',
-    'RotationOverdue shop variable:signing',
-    'BackupOld',
-    'BackupUnproven',
-  ])
+  expect(await onDay(80)).toEqual(['RotationOverdue shop variable:signing', 'BackupOld', 'BackupUnproven'])
   expect(await onDay(360)).toEqual(expect.arrayContaining(['CertificateEnding server', 'AccessReviewDue']))
 })
 

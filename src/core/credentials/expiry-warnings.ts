@@ -32,7 +32,8 @@ export async function warnOfExpiringCredentials(
     const pipelines = access.roles
       .filter(({ purpose, login }) => login === undefined && ['ci', 'team-ci'].includes(purpose.kind))
       .map(shortRoleName)
-    for (const role of [...pipelines, TIMER.renew]) {
+    // The maintenance service knows which of them are in use, and alerts for those.
+    for (const role of hub.target.maintenance === undefined ? [...pipelines, TIMER.renew] : []) {
       const { expiresAt, replaced } = readRecord(hub.run.credentials(hub.environment, role))
       check(`the secret ID of role ${role}`, expiresAt, renew)
       // The scheduled `renew` job picks up its new secret ID automatically.

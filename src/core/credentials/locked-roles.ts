@@ -29,13 +29,17 @@ export interface LockedRole {
 }
 
 /** Returns the locked-out roles. Returns an empty list if the caller's token is not allowed to list them. */
-export async function readLockedRoles(hub: OpenHub, at: Connected): Promise<LockedRole[]> {
-  const locked = await readLocks(hub, at)
+export async function readLockedRoles(hub: OpenHub, at: Connected, only?: readonly string[]): Promise<LockedRole[]> {
+  const locked = await readLocks(hub, at, only)
   return locked === 'hidden' ? [] : locked
 }
 
 /** Returns the locked-out roles. Returns `hidden` if lockout may be enabled but Vault denies access to the list. */
-export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole[] | 'hidden'> {
+export async function readLocks(
+  hub: OpenHub,
+  at: Connected,
+  only?: readonly string[],
+): Promise<LockedRole[] | 'hidden'> {
   const { endpoint, client, signal } = at
   const lockout = await readLockout(endpoint, client, signal)
   if (lockout === undefined) return []
@@ -44,7 +48,8 @@ export async function readLocks(hub: OpenHub, at: Connected): Promise<LockedRole
   const locked = await unlessDenied(() => listLockedOut(client, accessor, signal))
   if (locked === 'hidden') return locked
   if (locked.length === 0) return []
-  const found = await mapBounded(rolesWithSecretIds(hub), client.pace, async ({ name, short: role }) => {
+  const roles = rolesWithSecretIds(hub).filter(({ short }) => only?.includes(short) !== false)
+  const found = await mapBounded(roles, client.pace, async ({ name, short: role }) => {
     const roleId = await unlessDenied(() => readRoleId(client, AUTH_MOUNT, name, signal))
     return roleId !== undefined && locked.includes(roleId)
       ? [{ role, unlock: unlockCommand(endpoint, { accessor }, name) }]

@@ -1,8 +1,16 @@
 /** Checks the hub's secret IDs, certificates and credential files. */
 import { existsSync } from 'node:fs'
 import { abridged, plural } from '../../base/text/plural.ts'
-import { accessOf, type Hub, type HubRole, isRoleInUse, shortRoleName, TIMER } from '../../hub/index.ts'
-import { type HostName, hostOfShortRole, inviteCommand, shortHostRole } from '../../hub/host-roles.ts'
+import {
+  accessOf,
+  type Hub,
+  type HubRole,
+  isRoleInUse,
+  shortRoleName,
+  TIMER,
+  type VaultTarget,
+} from '../../hub/index.ts'
+import { type HostName, hostOfIssuer, hostOfShortRole, inviteCommand, shortHostRole } from '../../hub/host-roles.ts'
 import { RENEWAL_HINT } from '../cluster/certificate-lifetime.ts'
 import { credentialsIn, type ListedCredential } from '../credentials/inventory.ts'
 import { lockedProblem, readLockedRoles } from '../credentials/locked-roles.ts'
@@ -18,13 +26,19 @@ import { staleContainers } from '../workloads/stale-mounts.ts'
 import { hostUnitName } from '../systemd/unit-name.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
 import { isOnDemand } from '../runtime/on-demand.ts'
+import { checkPipelines } from './pipelines.ts'
 
 const RENEW = 'run `plenum credentials renew`'
 
 export async function checkCredentials({ session, isStopped = false }: CheckContext): Promise<Outcome> {
   const { credentials, hidden } = await credentialsIn(session, session.endpoint, session.client, session)
+  const pipelines = await checkPipelines(session)
+  const ofPipelines = [...pipelines.values()].filter((one) => one !== 'unused')
+  const watched = credentials.filter(
+    (one) => one.kind !== 'secret-id' || isReliedOn(one, session.target, pipelines.get(one.name)),
+  )
   const named = (kind: ListedCredential['kind']) => {
-    const all = credentials.filter((one) => one.kind === kind && one.state !== 'hidden')
+    const all = watched.filter((one) => one.kind === kind && one.state !== 'hidden')
     return [...new Set(all.map(({ name }) => name))].map((name) => ({
       name,
       own: all.filter((one) => one.name === name),
@@ -61,8 +75,10 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
     ...ofRoles.filter(({ value }) => value < Infinity),
     ...stalled.map(({ left }) => left),
     ...ofCertificates,
+    ...ofPipelines.flatMap((one) => one.samples ?? []),
   ]
   const findings = [
+    ...ofPipelines.flatMap((one) => one.findings),
     ...stalled.map((one) => stalledHost(session, one, one.left)),
     ...ofRoles.flatMap((one) => secretIdFindings(one, isStopped)),
     ...credentials.flatMap((one) => unconnectedServices(session, one)),
@@ -70,13 +86,16 @@ export async function checkCredentials({ session, isStopped = false }: CheckCont
   ]
   if (hidden.length > 0) findings.push(notChecked(`${plural(hidden.length, 'role')} that your token cannot see`))
   else if (credentials.every(({ kind }) => kind === 'role')) findings.push(note('no secret ID or certificate'))
-  const left = Math.min(...samples.map(({ value }) => value))
+  const left = Math.min(...samples.flatMap(({ metric, value }) => (metric.endsWith('_seconds') ? value : [])))
   const summary = left === Infinity ? 'none that expire' : `next expiry in ${spanText(left)}`
   return {
     summary: findings.length === 0 ? summary : undefined,
     findings,
     samples: [...samples, ...ending],
-    gaps: hidden.map((role) => accessDeniedGap(`the secret IDs of role ${role}`)),
+    gaps: [
+      ...hidden.map((role) => accessDeniedGap(`the secret IDs of role ${role}`)),
+      ...ofPipelines.flatMap((one) => one.gaps ?? []),
+    ],
   }
 }
 
@@ -125,6 +144,21 @@ export async function checkLiveSecretIds({ session, roles, watched }: CheckConte
       findings.push(problem(message, hint, { code, subject: locked.role }))
   }
   return { summary: 'no role in use has lost its secret IDs', findings }
+}
+
+/**
+ * Whether somebody must act before a secret ID expires. `plenum up` and `cluster harden` issue some that may never be
+ * used. A host replaces its own, and `checkPipelines` watches the one that a pipeline is known to use.
+ */
+function isReliedOn(
+  { name, issuer, place, expiresAt }: ListedCredential,
+  target: VaultTarget,
+  pipeline: Outcome | 'unused' | undefined,
+): boolean {
+  if (typeof pipeline === 'object' || (hostOfIssuer(issuer) !== undefined && expiresAt !== undefined)) return false
+  if (target.kind !== 'remote' || (target.auth.kind === 'approle' && name !== TIMER.renew)) return true
+  const isByHand = issuer === undefined && place === undefined
+  return isByHand || (pipeline !== 'unused' && ![TIMER.renew, 'operator'].includes(name))
 }
 
 /** Whether the role is of a team or project that has nothing to read. */

@@ -21,6 +21,7 @@ export const METRICS = {
   plenum_drift: 'Entries, policies and roles that differ from plenum.yaml',
   plenum_entries_expiring: 'Entries that Vault will delete because of delete_version_after',
   plenum_credential_left_seconds: 'Time until a secret ID expires',
+  plenum_pipeline_locked_out: 'Whether a pipeline can no longer log in as it did in its last run',
   plenum_certificate_left_seconds: 'Time until a certificate expires',
   plenum_certificate_ending: 'Whether a certificate has less than 14 days and less than a sixth of its lifetime left',
   plenum_rotation_left_seconds: 'Time until a rotation is due',

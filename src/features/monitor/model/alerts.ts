@@ -47,6 +47,7 @@ export const ALERTS: readonly Alert[] = [
     'Airflow may not be getting its values from Vault',
   ),
   critical('PlenumCredentialEnded', ['plenum_credential_left_seconds', '<', 1], 0, 'a secret ID no longer works'),
+  critical('PlenumPipelineLockedOut', ['plenum_pipeline_locked_out', '>', 0], 0, 'a pipeline cannot log in to Vault'),
   critical('PlenumBackupProofFailed', ['plenum_backup_proof_failed', '>', 0], 0, 'a backup failed its restore test'),
   critical(
     'PlenumRotationStopped',
