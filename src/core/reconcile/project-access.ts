@@ -4,7 +4,7 @@
  */
 import { abridged } from '../../base/text/plural.ts'
 import { grantPolicyText, roleName } from '../../hub/access.ts'
-import { POLICIES } from '../../hub/access-policies.ts'
+import { POLICIES, ROLES } from '../../hub/access-policies.ts'
 import {
   accessOf,
   grantPolicy,
@@ -20,11 +20,12 @@ import {
 import { isRoleIdle } from '../../hub/env-vars.ts'
 import { listPolicies, readPolicy } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
-import { isMarkedPolicy } from '../apply/read-access.ts'
-import { type Actual, addressOf, type Blocked, type Change, idOf, type Plan } from '../plan/index.ts'
+import { isMarkedPolicy, policiesOfRole } from '../apply/read-access.ts'
+import { type Actual, addressOf, type Blocked, type Change, idOf, isEntry, type Plan } from '../plan/index.ts'
 import { warn } from '../runtime/observer.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { ExecuteOptions } from './execute-plan.ts'
+import { projectFolder } from '../../hub/layout.ts'
 
 export interface ProjectAccessOptions extends ExecuteOptions {
   /** The plan is for a health check, so what can wait is left out even if the token could write it. */
@@ -62,6 +63,7 @@ export async function withoutIdleAccess(
   const earlier = withOperatorsProjects(hub, actual)
   const changes = [
     ...newRoles(hub, accessOf(hub, target), plan),
+    ...leftovers(hub, plan, actual),
     ...projectLists(accessOf(earlier, target), plan, actual),
   ]
   const may = await capabilitiesOn(
@@ -120,6 +122,26 @@ function projectLists({ roles, policies }: HubAccess, { changes }: Plan, actual:
       names.includes(name) &&
       storedPolicy(actual, name)?.trimEnd() === policies.get(name)?.trimEnd()
     return isIntact ? { change, path: `${POLICIES}/${name}`, canWait: true } : []
+  })
+}
+
+/** Finds a removed project's policy and role, if they are intact and its folder keeps no secret. */
+function leftovers(hub: Hub, { changes, hidden }: Plan, actual: readonly Actual[]): AccessChange[] {
+  const start = roleName(hub, { kind: 'project', project: '' })
+  const deletions = hidden.length > 0 ? [] : changes.filter(({ action }) => action === 'delete')
+  const gone = new Set(deletions.map(({ address }) => address))
+  const live = actual.filter(isEntry).filter(({ address, deleted }) => !deleted && !gone.has(address))
+  return deletions.flatMap((change) => {
+    const name = idOf(change.address)
+    if (!['policy', 'role'].includes(change.kind) || !name.startsWith(start)) return []
+    const project = name.slice(start.length)
+    const alone = { ...hub, projects: [{ name: project, owner: undefined }], entries: [] }
+    const role = actual.find(({ address }) => address === addressOf('role', name))
+    const isHarmless =
+      storedPolicy(actual, name)?.trimEnd() === accessOf(alone).policies.get(name)?.trimEnd() &&
+      (role?.kind !== 'role' || policiesOfRole(role.settings).join() === name) &&
+      !live.some(({ path }) => path.startsWith(`${projectFolder(alone, project)}/`))
+    return isHarmless ? { change, path: `${change.kind === 'role' ? ROLES : POLICIES}/${name}`, canWait: true } : []
   })
 }
 

@@ -59,6 +59,7 @@ export async function pipelineHub(first: object, settings: object = {}) {
   cpSync(folderOf('monitor'), folderOf('monitor', 'monitor'), { recursive: true })
   return {
     target,
+    name,
     prefix: `plenum-${name}-`,
     requests,
     commit,

@@ -64,11 +64,11 @@ it('still reports a policy that was tampered with', async () => {
   fails(await hub.monitor(), /PlenumDrift/)
 })
 
-it('reports a user policy that it cannot narrow, if that covers a live entry', async () => {
+it('reports the leftovers that it cannot remove, if they cover a live entry', async () => {
   const hub = await pipelineHub(cranes)
   hub.commit({ ...cranes, ...tugs })
   succeeds(await hub.job())
-  succeeds(await hub.operator('people add ada --role read --project tugs --yes'))
+  succeeds(await hub.operator('apply --project tugs --yes'))
   succeeds(await hub.job())
   hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } } })
   fails(await hub.job(), /still gives users access to tugs_day/)
@@ -76,4 +76,6 @@ it('reports a user policy that it cannot narrow, if that covers a live entry', a
   hub.commit(cranes)
   expect(succeeds(await hub.job()).denied).toEqual([])
   succeeds(await hub.operator('status'))
+  await hub.target.request('POST', `${hub.name}/data/projects/tugs/by_hand`, { body: { data: { key: 'made-up' } } })
+  fails(await hub.operator('status'), /not applied: .*project-tugs/)
 })
