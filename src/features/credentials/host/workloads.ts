@@ -34,7 +34,12 @@ async function findServices({ uid, launch }: Delivery): Promise<HostWorkloads> {
   const isOwn = (pid: number): boolean => readProcFile(pid, 'status').includes(`\nUid:\t${uid}\t`)
   const startedAt = Math.min(...airflowProcesses().flatMap((one) => (isOwn(one.pid) ? one.startedAt : [])))
   // A new process would say nothing about the running ones.
-  if (startedAt < since) return blocked('not-running', 'Airflow has not restarted since `join`', 'restart Airflow')
+  if (startedAt < since)
+    return blocked(
+      'not-running',
+      'no lookups since `join`: they follow a restart of Airflow',
+      'restart Airflow, unless you just have',
+    )
   const running = services.filter(({ pid }) => pid !== 0)
   const targets: CheckTarget[] = services.length === 0 ? [userTarget(account, file, given)] : []
   // If none runs, the lookups may show why.
