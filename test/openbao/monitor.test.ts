@@ -17,7 +17,8 @@ import * as plenum from '../../src/features/index.ts'
 import { Monitor, type MonitorOptions } from '../../src/features/monitor/monitor.ts'
 import { readStatus } from '../../src/features/monitor/status.ts'
 import { writeMonitoringFiles } from '../../src/features/monitor/setup.ts'
-import { statfs } from 'node:fs/promises'
+import files from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { DEPLOYMENT_VARIABLE } from '../../src/hub/job-account.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
@@ -29,8 +30,6 @@ import { endAll, SyncHub } from '../support/sync-place.helper.ts'
 import { freePort } from '../ports.helper.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { PROGRAMS } from '../support/real-server.helper.ts'
-
-vi.mock('node:fs/promises', { spy: true })
 
 const DAY = 86_400_000
 const CANARY = 'planted-in-a-watched-hub'
@@ -287,9 +286,14 @@ it.for([
   { size: 1000, free: 6, alerts: [] },
 ])('judges a disk with $free of $size GiB free', async ({ size, free, alerts }) => {
   vi.stubEnv(DEPLOYMENT_VARIABLE, 'pod')
-  onTestFinished(() => void vi.stubEnv(DEPLOYMENT_VARIABLE, undefined))
-  const disk = { ...(await statfs(c.at('.'))), bsize: 1024 ** 3, blocks: size, bavail: free }
-  vi.mocked(statfs).mockResolvedValueOnce(disk)
+  const disk = { ...(await files.statfs(c.at('.'))), bsize: 1024 ** 3, blocks: size, bavail: free }
+  const spy = vi.spyOn(files, 'statfs').mockResolvedValue(disk)
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    vi.stubEnv(DEPLOYMENT_VARIABLE, undefined)
+    spy.mockRestore()
+    syncBuiltinESMExports()
+  })
   const skip = MONITOR_CHECKS.filter((name) => name !== 'disks')
   const options = { interval: 1000, fullEvery: 1000, window: DAY, skip, signal: new AbortController().signal }
   expect(await look(new Monitor(declareMaintenance({ audit_logs: [c.at('.')] }), options))).toEqual(alerts)
