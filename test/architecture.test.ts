@@ -82,7 +82,7 @@ const TABLE = parseTable({
   'core/health':
     'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
-    'base/system core/apply core/credentials core/records core/runtime hub vault node:crypto node:fs node:path zod',
+    'base/system core/apply core/credentials core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib yaml zod',
   'core/lease': 'base/system core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
