@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { it, vi } from 'vitest'
 import { field } from '../../support/target.helper.ts'
-import { fails, pipelineHub, project, succeeds } from './pipeline.helper.ts'
+import { expectFailure, pipelineHub, project, succeeds } from './pipeline.helper.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
 
@@ -15,13 +15,13 @@ async function watched(role = 'ci', settings = {}) {
     path,
     post,
     destroy: (login = hub.held(role)) => post(`${path}/secret-id/destroy`, { secret_id: login.PLENUM_SECRET_ID }),
-    async isQuiet() {
+    async expectQuiet() {
       succeeds(await hub.operator('status'))
       succeeds(await hub.monitor())
     },
-    async isLockedOut() {
-      fails(await hub.operator('status'), new RegExp(`pipeline of role ${role} is locked out`))
-      fails(await hub.monitor(), /PlenumPipelineLockedOut/)
+    async expectLockedOut() {
+      expectFailure(await hub.operator('status'), new RegExp(`pipeline of role ${role} is locked out`))
+      expectFailure(await hub.monitor(), /PlenumPipelineLockedOut/)
     },
   }
 }
@@ -36,9 +36,9 @@ it.each([
   hub.commit({ cranes: { variables: { tide: 'low' } } })
   for (const line of ['apply --yes', `credentials renew ${role}`]) succeeds(await hub.operator(line))
   await hub.destroy(copied)
-  await hub.isLockedOut()
+  await hub.expectLockedOut()
   succeeds(await hub.job(hub.held(role), flags))
-  await hub.isQuiet()
+  await hub.expectQuiet()
 })
 
 it('ignores an unused secret ID that ends, and warns before a used one does', async () => {
@@ -47,18 +47,18 @@ it('ignores an unused secret ID that ends, and warns before a used one does', as
   await hub.destroy()
   await hub.operator('credentials renew ci')
   succeeds(await hub.operator('apply --yes'))
-  await hub.isQuiet()
+  await hub.expectQuiet()
   await hub.destroy()
-  await hub.isQuiet()
+  await hub.expectQuiet()
   const secretId = field(await hub.post(`${hub.path}/secret-id`, { ttl: '1h' }), 'data', 'secret_id')
   const byHand = { ...hub.held(), PLENUM_SECRET_ID: String(secretId) }
   succeeds(await hub.job(byHand))
   await wait(1000)
   await hub.post(`${hub.path}/secret-id`, {})
-  fails(await hub.operator('status'), /pipeline's secret ID of role ci expires/)
-  fails(await hub.monitor(), /PlenumCredentialEnding/)
+  expectFailure(await hub.operator('status'), /pipeline's secret ID of role ci expires/)
+  expectFailure(await hub.monitor(), /PlenumCredentialEnding/)
   await hub.destroy(byHand)
-  await hub.isLockedOut()
+  await hub.expectLockedOut()
 })
 
 it('names a locked role and a deleted one', async () => {
@@ -69,11 +69,12 @@ it('names a locked role and a deleted one', async () => {
   await tune(false)
   for (let tries = 0; tries < 6; tries += 1)
     await hub.post('auth/approle/login', { role_id: hub.held().PLENUM_ROLE_ID, secret_id: 'retired' })
-  await hub.isLockedOut().finally(() => tune(true))
-  await hub.isQuiet()
+  await hub.expectLockedOut()
+  await tune(true)
+  await hub.expectQuiet()
   await hub.target.request('DELETE', hub.path)
-  await hub.isLockedOut()
+  await hub.expectLockedOut()
   succeeds(await hub.operator('up --yes'))
   succeeds(await hub.job())
-  await hub.isQuiet()
+  await hub.expectQuiet()
 })

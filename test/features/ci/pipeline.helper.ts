@@ -75,7 +75,7 @@ export function succeeds<T extends { status: number | null; text: string }>(ran:
   return ran
 }
 
-export function fails({ status, text }: { status: number | null; text: string }, pattern: RegExp): void {
+export function expectFailure({ status, text }: { status: number | null; text: string }, pattern: RegExp): void {
   expect(text).toMatch(pattern)
   expect(status).toBe(1)
 }

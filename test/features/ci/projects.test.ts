@@ -2,7 +2,7 @@
 import { expect, it, vi } from 'vitest'
 import { ANY_ID } from '../../../src/hub/people-policies.ts'
 import { readPolicy, writePolicy } from '../../../src/vault/index.ts'
-import { fails, pipelineHub, project, succeeds } from './pipeline.helper.ts'
+import { expectFailure, pipelineHub, project, succeeds } from './pipeline.helper.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
 
@@ -45,10 +45,10 @@ it.each([
   const hub = await pipelineHub(cranes, settings)
   hub.commit({ ...cranes, ...added })
   const ran = await hub.job()
-  fails(ran, /operator to run `plenum up/)
+  expectFailure(ran, /operator to run `plenum up/)
   expect(ran.denied).toEqual([])
-  fails(await hub.operator('status'), /-tugs/)
-  fails(await hub.monitor(), /PlenumDrift/)
+  expectFailure(await hub.operator('status'), /-tugs/)
+  expectFailure(await hub.monitor(), /PlenumDrift/)
   succeeds(await hub.operator('up --yes'))
   succeeds(await hub.job())
   succeeds(await hub.operator('status'))
@@ -59,9 +59,9 @@ it('still reports a policy that was tampered with', async () => {
   const [{ client }, name] = [hub.target, `${hub.prefix}ci`]
   await writePolicy(client, name, `${await readPolicy(client, name)}\npath "other/*" { capabilities = ["read"] }\n`)
   hub.commit({ ...cranes, ...tugs })
-  fails(await hub.job(), /-ci/)
-  fails(await hub.operator('status'), /not applied: policy:\S+-ci/)
-  fails(await hub.monitor(), /PlenumDrift/)
+  expectFailure(await hub.job(), /-ci/)
+  expectFailure(await hub.operator('status'), /not applied: policy:\S+-ci/)
+  expectFailure(await hub.monitor(), /PlenumDrift/)
 })
 
 it('reports the leftovers that it cannot remove, if they cover a live entry', async () => {
@@ -71,11 +71,11 @@ it('reports the leftovers that it cannot remove, if they cover a live entry', as
   succeeds(await hub.operator('apply --project tugs --yes'))
   succeeds(await hub.job())
   hub.commit({ cranes: { variables: { cranes_day: 'monday', tugs_day: 'monday' } } })
-  fails(await hub.job(), /still gives users access to tugs_day/)
-  fails(await hub.operator('status'), /blocked: policy:\S+-tugs/)
+  expectFailure(await hub.job(), /still gives users access to tugs_day/)
+  expectFailure(await hub.operator('status'), /blocked: policy:\S+-tugs/)
   hub.commit(cranes)
   expect(succeeds(await hub.job()).denied).toEqual([])
   succeeds(await hub.operator('status'))
   await hub.target.request('POST', `${hub.name}/data/projects/tugs/by_hand`, { body: { data: { key: 'made-up' } } })
-  fails(await hub.operator('status'), /not applied: .*project-tugs/)
+  expectFailure(await hub.operator('status'), /not applied: .*project-tugs/)
 })
