@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from '
 import { parseDocument } from 'yaml'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
 import { recordLogin } from '../../src/core/rotation/login.ts'
+import { recordLogin as recordJobLogin } from '../../src/features/ci/record-login.ts'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
 import { MONITOR_CHECKS } from '../../src/hub/monitor-checks.ts'
 import { labelsText } from '../../src/base/text/exposition.ts'
@@ -155,7 +156,13 @@ it('detects expiries as the days pass', async () => {
   expect(await onDay(1)).toEqual([])
   expect(await onDay(3)).toEqual(['BackupOld'])
   expect(await onDay(80)).toEqual(['RotationOverdue shop variable:signing', 'BackupOld', 'BackupUnproven'])
-  expect(await onDay(360)).toEqual(expect.arrayContaining(['CertificateEnding server', 'AccessReviewDue']))
+  expect((await onDay(360)).join()).not.toMatch(/Credential|Pipeline/)
+  vi.useRealTimers()
+  await c.ask((client) => recordJobLogin(hub, client, new AbortController().signal), as('ci'))
+  expect(await onDay(80)).toContain('CredentialEnding ci')
+  expect(await onDay(360)).toEqual(
+    expect.arrayContaining(['PipelineLockedOut ci', 'CertificateEnding server', 'AccessReviewDue']),
+  )
 })
 
 it('detects a stopped rotation, and a login that is untested or stale', async () => {
