@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from '
 import { parseDocument } from 'yaml'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
 import { recordLogin } from '../../src/core/rotation/login.ts'
-import { recordLogin as recordJobLogin } from '../../src/features/ci/record-login.ts'
+import { recordLogin as recordJobLogin } from '../../src/features/lifecycle/record-login.ts'
 import { ALERTS, type Firing } from '../../src/features/monitor/model/alerts.ts'
 import { MONITOR_CHECKS } from '../../src/hub/monitor-checks.ts'
 import { labelsText } from '../../src/base/text/exposition.ts'
@@ -154,8 +154,13 @@ it('detects expiries as the days pass', async () => {
   }
   expect(await onDay(1)).toEqual([])
   expect(await onDay(3)).toEqual(['BackupOld'])
-  expect(await onDay(80)).toEqual(['RotationOverdue shop variable:signing', 'BackupOld', 'BackupUnproven'])
-  expect((await onDay(360)).join()).not.toMatch(/Credential|Pipeline/)
+  expect(await onDay(80)).toEqual([
+    'CredentialEnding ci',
+    'CredentialEnding renew',
+    'RotationOverdue shop variable:signing',
+    'BackupOld',
+    'BackupUnproven',
+  ])
   vi.useRealTimers()
   await c.ask((client) => recordJobLogin(hub, client, new AbortController().signal), as('ci'))
   expect(await onDay(80)).toContain('CredentialEnding ci')

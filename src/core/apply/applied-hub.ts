@@ -54,7 +54,9 @@ async function readProject(
   const { vault, teams = 'together' } = hub
   const readPart = async (part: number): Promise<string | undefined> => {
     const read = await readSecret(client, vault.mount, catalogPath(hub.name, vaultName, part), { signal })
-    return read.kind === 'found' ? String(read.data.reveal()['json']) : undefined
+    if (read.kind !== 'found') return undefined
+    const { json } = read.data.reveal()
+    return typeof json === 'string' ? json : ''
   }
   const json = await readPart(1)
   if (json === undefined) return undefined

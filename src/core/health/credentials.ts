@@ -160,7 +160,9 @@ function isReliedOn(
   pipeline: Outcome | 'unused' | undefined,
 ): boolean {
   if (typeof pipeline === 'object' || (hostOfIssuer(issuer) !== undefined && expiresAt !== undefined)) return false
-  if (target.kind !== 'remote' || (target.auth.kind === 'approle' && name !== TIMER.renew)) return true
+  // Without the service, timers and pipelines of any release may use them.
+  if (target.kind !== 'remote' || target.maintenance === undefined) return true
+  if (target.auth.kind === 'approle' && name !== TIMER.renew) return true
   const isByHand = issuer === undefined && place === undefined
   return isByHand || (pipeline !== 'unused' && ![TIMER.renew, 'operator'].includes(name))
 }

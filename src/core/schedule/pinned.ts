@@ -30,7 +30,7 @@ export function pinnedSettings(sources: HubSources): PinnedSettings {
   ]
   return Object.fromEntries(
     settings
-      .filter(([, value]) => value !== undefined && value !== false && String(value) !== '')
+      .filter(([, value]) => value !== undefined && value !== false && JSON.stringify(value) !== '[]')
       .map(([name, value]) => [name, typeof value === 'string' ? value : JSON.stringify(value)]),
   )
 }

@@ -4,7 +4,7 @@
  */
 import { brokenReference, referenceUses } from '../../hub/index.ts'
 import { variablesOf } from './model/files.ts'
-import { CommandError, describeFailure } from '../../base/findings/failure.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Applied, planHub } from '../../core/reconcile/plan-and-apply.ts'
 import { applyHub } from '../lifecycle/index.ts'
@@ -12,9 +12,6 @@ import { warnOfSharedUsers } from '../rotate/index.ts'
 import { requireNewest } from './repository.ts'
 import { jobBranch } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
-import { warn } from '../../core/runtime/observer.ts'
-import { withClient } from '../../vault/with-client.ts'
-import { recordLogin } from './record-login.ts'
 
 /** With `dryRun`, returns the plan without applying it. @throws {HubReferenceError | CommandError | VaultError} */
 export async function applyMerged(
@@ -27,7 +24,7 @@ export async function applyMerged(
     requireNewest(hub, jobBranch(hub.env))
     const how = { project, observer, signal, enter, isNewestCommit: true }
     if (options.dryRun === true) return { plan: await planHub(hub, how), applied: undefined }
-    const result = await applyHub(hub, {
+    return applyHub(hub, {
       ...how,
       approve: () => Promise.resolve(true),
       async afterChanges(endpoint, client) {
@@ -35,11 +32,6 @@ export async function applyMerged(
           await warnOfSharedUsers({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount })
       },
     })
-    // An error here must not hide what was applied.
-    await withClient(enter(), (client) => recordLogin(hub, client, signal)).catch((error: unknown) =>
-      warn(observer, `the pipeline's login was not recorded: ${describeFailure(error).problems[0]?.message}`),
-    )
-    return result
   })
 }
 

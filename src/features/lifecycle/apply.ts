@@ -19,7 +19,9 @@ import { warnOfOutdatedJobs } from '../../core/schedule/outdated.ts'
 import type { VaultClient } from '../../vault/index.ts'
 import { planReads, publishIndexes } from '../publish/index.ts'
 import { claimEnvironment } from '../../core/runtime/check-environment.ts'
-import { usageError } from '../../base/findings/failure.ts'
+import { messageOf, usageError } from '../../base/findings/failure.ts'
+import { warn } from '../../core/runtime/observer.ts'
+import { recordLogin } from './record-login.ts'
 
 export interface ApplyHubOptions extends PlanHubOptions {
   readonly approve: Approve
@@ -79,6 +81,11 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
       outdateApplied(open)
       warnOfOutdatedJobs(open, endpoint, observer)
       await warnOfNewExpiry(hub, applied, session)
+      // An error here must not hide what was applied.
+      if (open.target.kind === 'remote' && !signal.aborted)
+        await recordLogin(open, client, signal).catch((error: unknown) =>
+          warn(observer, `the pipeline's login was not recorded: ${messageOf(error)}`),
+        )
       if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
       if (isComplete(plan, applied, signal))
         await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, project, {

@@ -269,6 +269,22 @@ teams: apart\n`,
   expect(await run('up --port 0 --detach', 1)).toMatch(/broker_password.*revoked/)
 })
 
+it("drops Airflow's results from before the restore", async () => {
+  const { how, open, run, restore } = await running()
+  const results = [
+    { code: 'airflow-lookup', state: 'problem', subject: null, evidence: 'pod a', message: 'old fault', hint: null },
+  ]
+  const probe = { at: Date.now(), scope: null, answered: ['pod a'], isComplete: true, passed: false, results }
+  const runs = [{ ...probe, basis: { declarations: '' } }]
+  writeFileSync(join(open().run.path, 'probes.dev.json'), JSON.stringify({ version: 1, runs }))
+  expect(await run('status', 1)).toContain('old fault')
+  await takeBackup(open(), how)
+  for (const line of ['down', `${restore} --yes --overwrite`, 'up --port 0 --detach']) await run(line)
+  expect(await run('status')).toContain('no result from `plenum verify` yet')
+  const stored = JSON.parse(readFileSync(join(open().run.path, 'restored.dev.json'), 'utf8'))
+  expect(stored).toEqual({ version: 1, at: expect.any(Number) })
+})
+
 it('reads data stored in format version 1', async () => {
   const path = join(import.meta.dirname, '../../vectors/backup')
   const hub = (await backupsOf(goodPlace())).open()

@@ -1,6 +1,6 @@
 /** `status` and the monitor watch the secret ID that the pipeline uses, and no other. */
 import { setTimeout as wait } from 'node:timers/promises'
-import { it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { field } from '../../support/target.helper.ts'
 import { expectFailure, pipelineHub, project, succeeds } from './pipeline.helper.ts'
 
@@ -41,15 +41,17 @@ it.each([
   await hub.expectQuiet()
 })
 
-it('ignores an unused secret ID that ends, and warns before a used one does', async () => {
+it('ignores an unused secret ID that ends, but only with the maintenance service', async () => {
   const hub = await watched()
-  await hub.post(hub.path, { secret_id_ttl: '24h' })
   await hub.destroy()
-  await hub.operator('credentials renew ci')
-  succeeds(await hub.operator('apply --yes'))
-  await hub.expectQuiet()
-  await hub.destroy()
-  await hub.expectQuiet()
+  expectFailure(await hub.operator('status'), /role ci no longer works/)
+  hub.commit(project('cranes'), { maintenance: {} })
+  const { text } = await hub.operator('status')
+  expect(text.match(/^x .*/gm)).toEqual(['x no maintenance service has reported to Vault'])
+})
+
+it('warns before a secret ID that was made by hand expires', async () => {
+  const hub = await watched()
   const secretId = field(await hub.post(`${hub.path}/secret-id`, { ttl: '1h' }), 'data', 'secret_id')
   const byHand = { ...hub.held(), PLENUM_SECRET_ID: String(secretId) }
   succeeds(await hub.job(byHand))

@@ -37,8 +37,8 @@ export async function pipelineHub(first: object, settings: object = {}) {
       denied: requests.filter((one) => one.startsWith('403') && !OPTIONAL_READ.test(one)),
     }
   }
-  const commit = (projects: object) => {
-    const environments = { prod: { vault: { address: between.address } } }
+  const commit = (projects: object, ofEnvironment = {}) => {
+    const environments = { prod: { vault: { address: between.address }, ...ofEnvironment } }
     const hub = { version: 1, hub: name, airflow: { version: '3.3', provider: '4.8' }, vault: { mount: name } }
     for (const place of ['laptop', 'monitor']) {
       mkdirSync(join(work, place), { recursive: true })

@@ -1,4 +1,4 @@
-/** Records how the apply job logged in, so that the health checks know which secret ID the pipeline depends on. */
+/** Records how a pipeline logged in, so that the health checks know which secret ID the pipeline depends on. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { SERIAL } from '../../core/credentials/credentials.ts'
 import { recordPipelineLogin } from '../../core/reconcile/applied-commits.ts'
