@@ -18,10 +18,13 @@ import { auditCheck } from './audit.ts'
 import { connect } from '../../core/runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { type CheckName as HealthCheck, measure, resultsOf } from '../../core/health/checks.ts'
+import { type CheckName as HealthCheck, measure, type Outcomes, resultsOf } from '../../core/health/checks.ts'
 import { notChecked, type Outcome, problem } from '../../core/health/outcome.ts'
 import { checkServer } from '../../core/health/server.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
+import { waitUntil } from '../../base/system/wait-until.ts'
+import { ifDenied } from '../../core/health/denied.ts'
+import { readWriters } from '../../core/lease/lease.ts'
 import { readAppliedHub } from '../../core/apply/applied-hub.ts'
 import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { countProblems, GROUPS } from './model/groups.ts'
@@ -49,6 +52,7 @@ export interface MonitorOptions {
 /** The checks that have the same name in `core/health`. */
 const SHARED = ['credentials', 'drift', 'rotations', 'backup', 'members', 'maintenance'] as const
 const MAX_ROUND_MS = 600_000
+const APPLY_MS = 120_000
 
 export class Monitor {
   #hub: OpenHub
@@ -168,8 +172,7 @@ export class Monitor {
         // Log in once before running the checks. Invalid credentials then cause one failed login instead of one per
         // check.
         await lookupSelf(client, signal)
-        if (isCopy) await this.#reload((open) => readAppliedHub({ ...open, client, signal }))
-        const session = { ...this.#hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
+        const session = { ...hub, endpoint, client, signal, observer: silent, mount: hub.hub.vault.mount }
         await this.#healthChecks(session)
         await this.#runCheck('review', () => checkReview(session))
       })
@@ -198,8 +201,22 @@ export class Monitor {
     ].filter((name) => !isServiceCopy(this.#hub) || (name !== 'role-logins' && name !== 'role-files'))
   }
 
+  async #measure(session: Session): Promise<Outcomes> {
+    const run = () => measure({ ...session, ...this.#hub }, { checks: this.#selected(), watched: this.#watched })
+    if (!isServiceCopy(session)) return run()
+    const learn = () => this.#reload(({ hub }) => readAppliedHub({ ...session, hub }))
+    const first = await learn().then(run)
+    if (!first.get('drift')?.samples?.some(({ value }) => value > 0)) return first
+    // An apply changes the entries before the catalogs, so drift counts only if it outlasts a running one.
+    await waitUntil(
+      { waitMs: APPLY_MS, intervalMs: 1000, signal: session.signal },
+      async () => !(await readWriters(session, undefined).catch(ifDenied))?.length,
+    )
+    return learn().then(run)
+  }
+
   async #healthChecks(session: Session): Promise<void> {
-    this.#outcomes = await measure(session, { checks: this.#selected(), watched: this.#watched })
+    this.#outcomes = await this.#measure(session)
     this.#reportedDisks = this.#outcomes.get('disks')?.samples ?? this.#reportedDisks
     for (const name of SHARED) {
       const { failure, samples = [], gaps = [] } = this.#outcomes.get(name) ?? {}
@@ -209,7 +226,7 @@ export class Monitor {
     for (const { name, metric, checks } of GROUPS) {
       const parts = checks.flatMap((one) => this.#outcomes.get(one) ?? [])
       const finished = parts.filter(({ failure }) => failure === undefined)
-      const counted = countProblems(metric, session.hub, finished, Date.now())
+      const counted = countProblems(metric, this.#hub.hub, finished, Date.now())
       // An incomplete round can raise an alert, but not resolve one.
       if (finished.length === parts.length || counted.samples?.some(({ value }) => value > 0))
         this.#saveResult(name, counted)
