@@ -68,7 +68,7 @@ it('joins only if Airflow can read, reports its lookups, and needs one restart t
   expect((await join(again)).status).toBe(0)
   expect(await issued()).toBe(2)
   const status = () => statusOn(host)
-  expect(await status()).toContain('Airflow has not restarted since')
+  expect(await status()).toContain('they follow a restart of Airflow')
   await host.run('systemctl restart airflow')
   await expect.poll(status, PATIENT).toContain('lookups succeeded on airflow.example.com')
   await expect.poll(issued, PATIENT).toBe(1)

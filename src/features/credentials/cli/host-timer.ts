@@ -8,6 +8,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { findUnconnected, refreshHostEnvs, renewAirflowHost } from '../host/renew.ts'
 import { reportLookups } from '../host/report.ts'
 import type { RenewFlags } from './options.ts'
+import { purposeOfRole } from '../../../hub/host-roles.ts'
 
 export async function renewOnHost(
   loginFile: string,
@@ -55,7 +56,8 @@ async function renewAndReport(
   const last = mayRetire ? await renewAirflowHost(loginFile, { ...how, reloadedAt }) : renewed
   const [retired, waiting] = [[...new Set([...renewed.retired, ...last.retired])], last.waiting]
   for (const role of retired) screen.say(`revoked the old secret ID of role ${role}`)
-  for (const role of waiting) screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
+  for (const role of waiting.filter((one) => purposeOfRole(one) !== 'ci'))
+    screen.say(`the old secret ID of role ${role} stays valid until Airflow has restarted`)
   if (expiresAt !== undefined) screen.say(`this host's login is valid until ${isoSecond(expiresAt)}`)
   screen.document({
     ...renewed,
