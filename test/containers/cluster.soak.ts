@@ -2,15 +2,13 @@
  * Follows docs/operate/cluster.md with short lifetimes, deletes the operator's machine, and watches the cluster run
  * itself. `npm run soak -- production` runs this file. The tests must run in order.
  */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, it } from 'vitest'
+import { CLUSTER_HOSTS, forServer, GUIDE, installCluster, NODE_HOSTS, PAGE, withLifetimes } from './cluster.helper.ts'
 import { agree, type Block, blocksIn, commandsIn, follow, pagePart } from './guide.helper.ts'
 import { type Host, newSite } from './hosts.helper.ts'
 import { type Observer, observerOn } from './observer.helper.ts'
 import {
-  firstLogin,
   isAccepted,
   leaksInJournals,
   lookUpLogin,
@@ -20,9 +18,8 @@ import {
   statusOn,
   VARIABLE,
 } from './production.helper.ts'
+import { expectReaderToWork, lookups, runReader } from './reader.helper.ts'
 
-const SERVER = process.env['PLENUM_TEST_CLUSTER'] === 'openbao' ? 'openbao' : 'vault'
-const LIFETIME = '3m'
 const PATIENT = { timeout: 240_000, interval: 2000 }
 /** How long lookups may fail after a node or the balancer goes down: an election, and the balancer's health checks. */
 const FAILOVER_MS = 45_000
@@ -30,24 +27,7 @@ const SETTINGS = {
   maintenance: { interval: '10s', rotate_every: '20s', retire_after: '20s', backup: { every: '2m', test_every: 1 } },
 }
 
-/** Applies the guide's section on OpenBao. */
-function forServer({ language, text }: Block): Block {
-  if (SERVER === 'vault') return { language, text }
-  const changed = text.replace('--server vault', '--server openbao').replaceAll(/vault-(?=\d)/g, 'bao-')
-  return { language, text: changed.replaceAll(/ --auto-unseal --identity \S+/g, '') }
-}
-
-const PAGE = 'operate/cluster.md'
-const GUIDE = blocksIn(pagePart(PAGE, { to: '## Maintain the cluster' })).map(forServer)
-const withLifetimes = (command: string): string =>
-  command
-    .replace('cluster config', `$& --certificate-lifetime ${LIFETIME}`)
-    .replace(/\w+ invite/, `$& --lifetime ${LIFETIME}`)
-
 const site = newSite()
-const nodeHosts = Object.fromEntries(
-  [1, 2, 3].map((n) => [`${SERVER === 'vault' ? 'vault' : 'bao'}-${n}`, [SERVER, 'backups'] as const]),
-)
 let [laptop, balancer, airflow, database]: Host[] = []
 let nodes: Host[] = []
 let observer: Observer
@@ -66,28 +46,6 @@ async function expectGreen(): Promise<void> {
   await expect.poll(() => statusOn(laptop), PATIENT).toMatchObject({ status: 0 })
 }
 
-/** Starts an Airflow process that keeps its first secret ID, as a scheduler does. It ends with its host. */
-async function startReader(): Promise<void> {
-  await airflow.run('cat >reader.py', {
-    user: 'airflow',
-    stdin: readFileSync(join(import.meta.dirname, 'reader.py'), 'utf8'),
-  })
-  reading = airflow.asAirflow(`python reader.py ${VARIABLE.id} lookups.log`)
-}
-
-async function lookups(): Promise<{ at: number; ended: number; value?: string }[]> {
-  const { stdout } = await airflow.run('touch lookups.log; cat lookups.log', { user: 'airflow' })
-  return stdout
-    .split('\n')
-    .slice(0, -1)
-    .map((line) => JSON.parse(line))
-}
-
-async function expectReaderToWork(): Promise<void> {
-  const since = Date.now()
-  await expect.poll(async () => (await lookups()).find(({ at, value }) => at > since && value), PATIENT).toBeDefined()
-}
-
 /** Between the lookup and the login, a rotation may retire the password. */
 async function expectWorkingLogin(): Promise<void> {
   await expect.poll(async () => isAccepted(database, await lookUpLogin(airflow)), PATIENT).toBe(true)
@@ -102,20 +60,15 @@ async function activeInstances(among: readonly Host[] = nodes): Promise<Host[]> 
 it('takes at most twenty commands until Airflow reads through the balancer', async () => {
   expect(commandsIn(GUIDE).length).toBeLessThanOrEqual(20)
   let outside: Host
-  ;[laptop, balancer, airflow, database, outside, ...nodes] = await site.start({
-    laptop: ['operator'],
-    vault: ['haproxy'],
-    airflow: ['airflow'],
-    db: ['postgres'],
+  ;[outside, laptop, balancer, airflow, database, ...nodes] = await site.start({
     observer: ['backups'],
-    ...nodeHosts,
+    ...CLUSTER_HOSTS,
   })
   await prepareHub(laptop, database, { every: '2m', grace: '10s' })
-  const changes = { command: withLifetimes, settings: { environments: { prod: SETTINGS } }, answer: firstLogin }
-  expect(await follow(laptop, GUIDE, changes)).not.toMatch(/canary|plenum-invitation-/)
+  await installCluster(laptop, { environments: { prod: SETTINGS } })
   await expectWorkingLogin()
-  await startReader()
-  await expectReaderToWork()
+  reading = runReader(airflow)
+  await expectReaderToWork(airflow)
 
   const output = async (script: string) => (await laptop.run(script)).stdout
   repository = await output('git add --all; git ls-files -z | tar --create --null --files-from - | base64')
@@ -134,11 +87,11 @@ it('runs by itself while each host reboots and each credential and certificate i
   const rebootAirflow = async () => {
     // Two more renewals run first. They must leave the running processes their secret ID.
     await sleep(35_000)
-    await expectReaderToWork()
+    await expectReaderToWork(airflow)
     expect(await observer.airflowSecretIds()).toEqual({ seen: airflowSecretIds, valid: 2 })
     await airflow.reboot()
     await reading
-    await startReader()
+    reading = runReader(airflow)
   }
   for (;;) {
     await observer.look()
@@ -153,7 +106,7 @@ it('runs by itself while each host reboots and each credential and certificate i
       if (host !== database) outages.push(Date.now())
       await host.reboot()
       await expect.poll(observer.isHealthy, PATIENT).toBe(true)
-      await expectReaderToWork()
+      await expectReaderToWork(airflow)
       await expectWorkingLogin()
       nextReboot = Date.now() + 45_000
     } else await sleep(10_000)
@@ -164,7 +117,7 @@ it('runs by itself while each host reboots and each credential and certificate i
 })
 
 it('failed no lookup of a running Airflow, except during a failover', async () => {
-  const all = await lookups()
+  const all = await lookups(airflow)
   const failed = all.filter(({ value }) => value !== VARIABLE.value)
   const isExcused = ({ at, ended }: (typeof all)[number]) =>
     outages.some((one) => ended >= one && at < one + FAILOVER_MS)
@@ -214,7 +167,7 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   const count = (await observer.backups()).length
   await expect.poll(async () => (await observer.backups()).length, PATIENT).toBeGreaterThan(count)
   await Promise.all(nodes.map((node) => node.delete()))
-  nodes = await site.start(nodeHosts)
+  nodes = await site.start(NODE_HOSTS)
   await laptop.run('base64 --decode | tar --extract --directory ~', { stdin: safe })
   await laptop.run('cp -r /mnt/backups/plenum ~operator/backups; chown -R operator ~operator/backups', { user: 'root' })
 
@@ -226,7 +179,7 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   })
   const restore = blocksIn(pagePart(PAGE, { from: '### Recover from the loss of all nodes' })).map(forServer)
   await follow(laptop, [again(/cluster export/), ...restore, again(/monitor invite/)], { command: withLifetimes })
-  await expectReaderToWork()
+  await expectReaderToWork(airflow)
   await expectWorkingLogin()
   await airflow.run(`systemctl start ${RENEWAL}.service`)
   await expectGreen()

@@ -47,6 +47,23 @@ for home in pathlib.Path('/var/lib').glob('plenum-*'):
         print(file.parent.name, file.with_name('role_id').read_text().strip(), file.read_text().strip())
 END`
 
+export interface Credential {
+  /** The role's name without the hub's. */
+  readonly short: string
+  readonly roleId: string
+  readonly secretId: string
+}
+
+/** Returns a host's own login, and the credentials of its roles. */
+export async function credentialsOn(host: Host): Promise<Credential[]> {
+  const { stdout } = await host.run(LIST_CREDENTIALS)
+  return [...stdout.matchAll(/^(\S+) (\S+) (\S+)$/gm)].map(([, short, roleId, secretId]) => ({
+    short,
+    roleId,
+    secretId,
+  }))
+}
+
 /** `host` needs the role `backups`. */
 export async function observerOn(host: Host, { nodes, airflow, ca, token }: Watched): Promise<Observer> {
   await host.run('cat >ca.pem', { stdin: ca })
@@ -82,8 +99,7 @@ export async function observerOn(host: Host, { nodes, airflow, ca, token }: Watc
         seen.set(serialNumber, Date.parse(validTo))
       }
       for (const one of [...nodes, airflow])
-        for (const line of (await one.run(LIST_CREDENTIALS)).stdout.trim().split('\n')) {
-          const [short, roleId, secretId] = line.split(' ')
+        for (const { short, roleId, secretId } of await credentialsOn(one)) {
           const name = `${short} on ${one.name}`
           if (!held.has(name)) held.set(name, { role: `plenum-${HUB}-${short}`, roleId, secretIds: new Set() })
           held.get(name).secretIds.add(secretId)

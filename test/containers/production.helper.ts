@@ -67,9 +67,17 @@ export interface Status {
   readonly text: string
 }
 
-export async function statusOn(laptop: Host): Promise<Status> {
-  const { status, stdout, stderr } = await laptop.attempt('plenum status -e prod')
+export async function statusOn(laptop: Host, options: string = ''): Promise<Status> {
+  const { status, stdout, stderr } = await laptop.attempt(`plenum status -e prod ${options}`)
   return { status, text: stdout + stderr }
+}
+
+/** Makes Vault's name lead to the host itself, where no Vault listens. Returns the repair. */
+export async function cutOff(host: Host): Promise<() => Promise<unknown>> {
+  const { stdout: names } = await host.run('cat /etc/hosts')
+  const write = (stdin: string) => host.run('cat >/etc/hosts', { stdin })
+  await write(names.replace(/^\S+(?=\s+vault\.example\.com$)/m, '127.0.0.1'))
+  return () => write(names)
 }
 
 /** Returns every secret in a host's credential and key files, and the files. */
