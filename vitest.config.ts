@@ -219,8 +219,12 @@ const config: ViteUserConfig = defineConfig({
       ...(process.env['PLENUM_TEST_ENGINE_RESTART']
         ? [pooled('reboot', ['test/containers/reboot.soak.ts'], { testTimeout: 1_800_000 })]
         : []),
-      ...(process.env['PLENUM_TEST_CLUSTER'] || process.env['PLENUM_TEST_EARLIER']
-        ? [pooled('hosts', ['test/containers/{cluster,upgrade}.soak.ts'], { testTimeout: 1_500_000 })]
+      ...(process.env['PLENUM_TEST_CLUSTER'] || process.env['PLENUM_TEST_EARLIER'] || process.env['PLENUM_TEST_YEAR']
+        ? [
+            pooled('hosts', ['test/containers/{cluster,cluster-routine,upgrade,year}.soak.ts'], {
+              testTimeout: 1_500_000,
+            }),
+          ]
         : []),
       // A hook creates and migrates Airflow's databases.
       pooled('airflow', ['test/airflow/**/*.test.ts', ...AIRFLOW_ON_VAULT.map((file) => `!${file}`)], {

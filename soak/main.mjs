@@ -13,7 +13,7 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
-import { production, upgrade } from './on-hosts.mjs'
+import { production, routine, upgrade, year } from './on-hosts.mjs'
 import { kubernetes, pods, reboot } from './on-platform.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
@@ -31,6 +31,8 @@ const PARTS = {
   agent,
   failover,
   production,
+  routine,
+  year,
   upgrade,
   pods,
   kubernetes,

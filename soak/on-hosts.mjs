@@ -12,6 +12,16 @@ export function production({ server, note, print }) {
     print(`docs/operate/cluster.md on ${server}: the cluster outlived three lifetimes, all reboots and its operator.`)
 }
 
+export function routine({ server, note, print }) {
+  if (hasHosts('routine', note) && passes('cluster-routine', { PLENUM_TEST_CLUSTER: server }))
+    print(`docs/operate/cluster.md on ${server}: a commit raised no alert, and a silent host did.`)
+}
+
+export function year({ note, print }) {
+  if (hasHosts('year', note) && passes('year', { PLENUM_TEST_YEAR: '1' }))
+    print('docs/operate/single-server.md: a year passed without a chore or an alert, and each fault was named.')
+}
+
 export function upgrade({ note, print }) {
   if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildEarlier() }))
     print(`An installation by the guide of ${EARLIER} was upgraded without a change in Airflow.`)
