@@ -72,11 +72,11 @@ export async function statusOn(laptop: Host, options: string = ''): Promise<Stat
   return { status, text: stdout + stderr }
 }
 
-/** Makes Vault's name lead to the host itself, where no Vault listens. Returns the repair. */
+/** Makes the names of Vault and its nodes lead to the host itself, where no Vault listens. Returns the repair. */
 export async function cutOff(host: Host): Promise<() => Promise<unknown>> {
   const { stdout: names } = await host.run('cat /etc/hosts')
   const write = (stdin: string) => host.run('cat >/etc/hosts', { stdin })
-  await write(names.replace(/^\S+(?=\s+vault\.example\.com$)/m, '127.0.0.1'))
+  await write(names.replace(/^\S+(?=\s+(?:vault|bao)(?:-\d)?\.example\.com$)/gm, '127.0.0.1'))
   return () => write(names)
 }
 

@@ -187,7 +187,8 @@ it.for(STEPS)('day $day: a commit needs no administrator and raises no alert', a
   if (step % 3 !== 0) await runTimers(airflow)
   const [lookup] = await Promise.all([airflow.asAirflow(`airflow connections get api_${step}`), expectQuiet()])
   expect.soft(lookup.status, lookup.stderr).toBe(0)
-  expect.soft(await logged()).toEqual([])
+  const raised = await logged()
+  expect.soft(raised, raised.join('\n')).toEqual([])
 })
 
 it('replaced the certificate, every credential and the password, and the old ones are refused', async () => {
@@ -196,7 +197,7 @@ it('replaced the certificate, every credential and the password, and the old one
   expect(old.stderr).toContain('certificate has expired')
 
   const held = await heldCredentials()
-  const kinds = held.map(({ short }) => short.split('.')[0]).sort()
+  const kinds = held.map(({ short }) => short.split('.')[0]).sort((a, b) => a.localeCompare(b))
   expect.soft(kinds).toEqual(['airflow', 'backup', 'ci', 'host', 'host', 'host', 'monitor', 'rotate'])
   const logIn = ({ roleId, secretId }: Credential) =>
     request('auth/approle/login', '', { role_id: roleId, secret_id: secretId })
@@ -233,7 +234,7 @@ it('names a deleted entry that the pipeline added, until it is restored', async 
   expect((await airflow.asAirflow('airflow connections get api_17')).status).not.toBe(0)
   await runTimers(airflow)
   await expectNamed(/api_17/, /^PlenumLookupsFailing .*project=team17/)
-  await laptop.run('plenum restore api_17 -e prod --yes')
+  await laptop.run('plenum restore api_17 1 -e prod --yes')
   await runTimers(airflow)
   await expectQuiet()
 })
