@@ -3,6 +3,7 @@
  * faults. `npm run soak -- year` runs this file. The tests must run in order.
  */
 import { X509Certificate } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { alertsOn, shortenRounds, watchJournal } from './alerts.helper.ts'
 import { type Clock, fakeClock } from './clock.helper.ts'
@@ -32,10 +33,11 @@ const STEP_DAYS = 21
 const REVIEW_DAYS = 4 * STEP_DAYS
 const STEPS = Array.from({ length: 18 }, (_, n) => ({ step: n + 1, day: (n + 1) * STEP_DAYS }))
 const PATIENT = { timeout: 180_000, interval: 1000 }
+const INTERVAL_SECONDS = 5
 const SETTINGS = {
   airflow: { backend: 'plenum' },
   // A jump has one backup instead of 21, so each needs a restore test.
-  environments: { prod: { maintenance: { interval: '5s', backup: { test_every: 1 } } } },
+  environments: { prod: { maintenance: { interval: `${INTERVAL_SECONDS}s`, backup: { test_every: 1 } } } },
 }
 const AUDIT_FOLDER = '/var/log/plenum'
 
@@ -71,16 +73,18 @@ async function lateJobs(): Promise<string[]> {
     .map(([name]) => `${name}: ${JSON.stringify(jobs[name])}`)
 }
 
+async function restartService(): Promise<void> {
+  await server.run(`systemctl restart ${MAINTENANCE}`)
+  serviceStartedAt = clock.now()
+}
+
 /** Jumps, and then does what the elapsed time would have done. */
 async function pass(ms: number): Promise<void> {
   await clock.jump(ms)
   await Promise.all([server, airflow, runner].map(runTimers))
   await expect.poll(lateJobs, PATIENT).toEqual([])
   // The service's login is due after 30 days, but it looks only at its start and every ten minutes of the monotonic clock.
-  if (clock.now() - serviceStartedAt > 30 * DAY_MS) {
-    await server.run(`systemctl restart ${MAINTENANCE}`)
-    serviceStartedAt = clock.now()
-  }
+  if (clock.now() - serviceStartedAt > 30 * DAY_MS) await restartService()
   await laptop.type('plenum login --admin -e prod', agree)
   if (clock.now() - reviewedAt >= REVIEW_DAYS * DAY_MS) expect.soft(await reviewAccess()).toMatchObject({ status: 0 })
 }
@@ -192,6 +196,11 @@ it.for(STEPS)('day $day: a commit needs no administrator and raises no alert', a
 })
 
 it('replaced the certificate, every credential and the password, and the old ones are refused', async () => {
+  // A secret ID that was replaced in the last step stays valid until its host's next renewal.
+  await pass(HOUR_MS)
+  await restartService()
+  await expectQuiet()
+
   expect((await servedCertificate()).serialNumber).not.toBe(firstCertificate.serialNumber)
   const old = await laptop.attempt('openssl verify -CAfile ca.pem', { stdin: firstCertificate.toString() })
   expect(old.stderr).toContain('certificate has expired')
@@ -260,7 +269,11 @@ it('names an Airflow host that cannot reach Vault, until it can', async () => {
 })
 
 it('names a nearly full disk while lookups still work, until it has room', async () => {
-  const resize = (size: string) => server.run(`mount --options remount,size=${size} ${AUDIT_FOLDER}`)
+  const resize = async (size: string) => {
+    await server.run(`mount --options remount,size=${size} ${AUDIT_FOLDER}`)
+    // The service measures its disks once in each interval, and `status` reads what it recorded.
+    await sleep(3 * INTERVAL_SECONDS * 1000)
+  }
   const usedMiB = Number((await server.run(`df --block-size=1M --output=used ${AUDIT_FOLDER} | tail -1`)).stdout)
   await resize(`${Math.ceil(usedMiB * 1.1)}m`)
   await expectNamed(/disk/, /^PlenumDiskLow/)
