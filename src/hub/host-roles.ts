@@ -61,7 +61,7 @@ export function inviteCommand({ purpose, host, environment, roles }: HostName & 
   const command = {
     airflow: 'credentials invite',
     maintenance: 'monitor invite',
-    ci: `credentials invite ${roles?.[0]?.short ?? 'CI_ROLE'}`,
+    ci: `credentials invite ${roles?.[0]?.short ?? 'ci'}`,
   }[purpose]
   return `plenum ${command} -e ${environment} --host ${host}`
 }

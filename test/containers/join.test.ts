@@ -78,7 +78,11 @@ it('joins only if Airflow can read, reports its lookups, and needs one restart t
   // The host reaches Vault, but Airflow does not.
   await host.run(`echo HTTPS_PROXY=http://127.0.0.1:1 >>/etc/default/airflow; ${TIMER}`)
   expect(await status()).toMatch(/"problem","message":"on airflow.example.com, airflow.service: Airflow cannot read/)
-  await host.run(`sed -i /PROXY/d /etc/default/airflow; sed -i 's/day: monday/night: dark/' plenum.yaml
+  const sandbox = '/etc/systemd/system/airflow.service.d/sandbox.conf'
+  await host.run(`sed -i /PROXY/d /etc/default/airflow; printf '[Service]\\nInaccessiblePaths=/etc/hosts' >${sandbox}
+    systemctl daemon-reload; ${TIMER}`)
+  expect(await status()).toContain('airflow.service: Airflow cannot read')
+  await host.run(`rm ${sandbox}; systemctl daemon-reload; sed -i 's/day: monday/night: dark/' plenum.yaml
     plenum apply --yes; ${TIMER}`)
   expect(await status()).toContain('lookups succeeded')
   await host.run('grep variables/night /var/log/plenum/*.log | grep plenum_monitor')

@@ -1,5 +1,5 @@
 /**
- * Replaces the entries and projects in the maintenance service's copy of the hub with those that were last applied.
+ * Replaces the entries and projects in a copy of the hub with those that were last applied.
  *
  * Invariant: pipelines write the catalogs, so the result decides only what is checked. No job acts on its rules.
  */

@@ -25,6 +25,8 @@ export interface CheckOptions extends EntryScope {
   readonly comparesValues?: boolean | undefined
   /** Lets `revoked-values` read the entries that no other check has read. */
   readonly readsValues?: boolean | undefined
+  /** The session has the applied entries in place of the checkout's, and the checkout's settings may be old. */
+  readonly isCheckoutBehind?: boolean | undefined
   /** The login is a person's, without the `operator` role. */
   readonly isTeammate?: boolean | undefined
   /** Ignores stored results from workloads that have ended. The monitor does not, so that a crash clears no alert. */

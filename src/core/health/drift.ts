@@ -14,6 +14,7 @@ import { resolveIncluded } from '../reconcile/left-out.ts'
 import { wantedOf } from '../reconcile/plan-and-apply.ts'
 import type { Observer } from '../runtime/observer.ts'
 import { type OpenHub, reopenHub } from '../runtime/open-hub.ts'
+import { findRedeclared } from './applied.ts'
 import type { CheckContext } from './context.ts'
 import { addressOfEntry, type EntryStates } from './entry-states.ts'
 import { accessDeniedGap, byProject, type Checked } from './metrics.ts'
@@ -55,6 +56,8 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const states = await context.states()
   if (isTeammate) return driftOfVersions(states)
   const warnings: Finding[] = []
+  if (context.isCheckoutBehind)
+    warnings.push(note('this checkout is outdated, so the applied entries were checked instead', 'run `git pull`'))
   const observer: Observer = {
     tell(event) {
       if (event.kind !== 'warning') return
@@ -72,6 +75,8 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   const present = (all: readonly { readonly address: Address }[]) =>
     all.map(({ address }) => address).filter((address) => !missing.has(address))
   const atStart = isStopped && session.endpoint.kind === 'embedded' ? plan.changes.filter(needsAdministrator) : []
+  const redeclared =
+    comparesValues && !hasValues && session.target.kind === 'remote' ? await findRedeclared(session) : []
   const blocked = groupBy(plan.blocked, ({ hint }) => hint)
   const findings = [
     ...warnings,
@@ -83,6 +88,7 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
     ...(hasValues ? [] : versionFindings(states.changed, 'run `plenum plan` to see whether the values differ')),
     ...(atStart.length === 0 ? [] : [note('policies and roles are updated when the server starts')]),
     ...(await pendingFindings(context, present(plan.changes.filter((one) => !atStart.includes(one))), 'not applied')),
+    ...listed(redeclared, 'not applied', 'run the pipeline or `plenum apply`, unless this checkout is outdated'),
     ...[...blocked].flatMap(([hint, all]) =>
       listed(
         all.map(({ address }) => address),

@@ -53,6 +53,7 @@ it.each([
   [unasked, 'not-checked: on a, stopped'],
   [{ ...unasked, answeredAt: undefined }, 'not-checked: on a, stopped'],
   [{ ...unasked, answeredAt: 1 }, 'problem: on a, stopped'],
+  [{ ...unasked, answeredAt: STORED.at - 1 }, 'not-checked: on a, stopped\nnote: on a, Airflow has stopped answering'],
   [{ listed: [] }, 'problem: on a, Airflow is not set up to get env:DAY'],
   [{ at: 2 * STORED.at }, 'problem: the report of host a is dated in the future'],
   [{ findings: 7 }, 'problem: the report of host a cannot be read'],

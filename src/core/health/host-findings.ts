@@ -72,9 +72,13 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
     ]
   if (report.at <= restoredAt) return [notChecked(`${NOT_ASKED}: host ${host} has not reported since the restore`)]
   const checkedAt = new Date(report.at).toISOString()
-  return ofReport(host, report, at).map((one) => ({
+  const findings = ofReport(host, report, at)
+  const { answeredAt = report.at } = report
+  if (answeredAt < report.at && !isLongAgo(answeredAt) && findings.every(({ state }) => state !== 'problem'))
+    findings.push(note('Airflow has stopped answering', findings[0]?.hint ?? journal))
+  return findings.map((one) => ({
     ...one,
-    state: one.state === 'not-checked' && isLongAgo(report.answeredAt ?? now) ? 'problem' : one.state,
+    state: one.state === 'not-checked' && isLongAgo(answeredAt) ? 'problem' : one.state,
     message: `on ${host}, ${one.message}`,
     checkedAt,
   }))

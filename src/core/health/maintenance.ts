@@ -24,11 +24,14 @@ export const HEARTBEAT: VaultRecord<Heartbeat | undefined> = {
   ifDamaged: () => undefined,
 }
 
-export async function checkMaintenance({ session }: CheckContext): Promise<Outcome> {
+export async function checkMaintenance({ session, isCheckoutBehind }: CheckContext): Promise<Outcome> {
   const [{ content }, published] = await Promise.all([readRecord(HEARTBEAT, session), readPublished(session)])
-  const expected = { applied: published.maintenance, checkout: declarationsDigest(session) }
+  const expected = {
+    applied: published.maintenance,
+    checkout: isCheckoutBehind ? undefined : declarationsDigest(session),
+  }
   const { summary, findings: ofService } = maintenanceSection(content, expected, Date.now())
-  const folder = outdatedFolder(session)
+  const folder = isCheckoutBehind ? undefined : outdatedFolder(session)
   const findings = [...(folder === undefined ? [] : [problem(folder, REDEPLOY)]), ...ofService]
   const problems = findings.flatMap(({ state, message }) => (state === 'problem' ? message : []))
   return {

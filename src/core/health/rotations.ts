@@ -8,7 +8,7 @@ import type { Rotation } from '../rotation/list.ts'
 import type { CheckContext } from './context.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
-import { DENIED, type Finding, note, notChecked, type Outcome, problem } from './outcome.ts'
+import { DENIED, type Finding, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
 
 export async function checkRotations({ session, rotations }: CheckContext): Promise<Outcome> {
   const all = await rotations()
@@ -22,11 +22,13 @@ export async function checkRotations({ session, rotations }: CheckContext): Prom
   if (findings.length > 0 || all.some(({ isStopped }) => isStopped)) return { findings, samples }
   if (all.length === 0) return { findings: [note('none declared')], samples }
   const left = Math.min(...all.flatMap(({ dueAt }) => (dueAt === null ? [] : secondsUntil(Date.parse(dueAt)))))
-  if (left <= 0) return { findings: [note('a rotation is due', 'run `plenum rotate --due`')], samples }
+  // The maintenance service does this by itself, and reports a rotation that needs a person.
+  const pending = session.target.maintenance === undefined ? note : routine
+  if (left <= 0) return { findings: [pending('a rotation is due', 'run `plenum rotate --due`')], samples }
   const waiting = all.filter(({ stage }) => stage === 'wait').map(({ id }) => visible(id))
   if (waiting.length > 0) {
     const text = `the old value of ${waiting.join(', ')} is not retired yet`
-    return { findings: [note(text, 'run `plenum rotate --due`')], samples }
+    return { findings: [pending(text, 'run `plenum rotate --due`')], samples }
   }
   return { summary: left === Infinity ? 'none due' : `next due in ${spanText(left)}`, findings, samples }
 }

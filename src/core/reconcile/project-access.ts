@@ -88,7 +88,7 @@ export async function withoutIdleAccess(
       undefined,
       'apply-left-to-operator',
     )
-  const hint = `ask the hub's operator to run \`${commandLineFor('up', open)}\``
+  const hint = `ask the hub's operator to run \`${commandLineFor('up', open)}\`; without the pipeline's variables, see docs/reference/pipelines.md#add-and-remove-projects`
   const needed = left.flatMap(({ change: { kind, address }, canWait }) =>
     canWait ? [] : { kind, address, text: "its project's entries need it, and this token may not create it" },
   )

@@ -80,7 +80,8 @@ async function publish(hub: Hub, options: PublishOptions): Promise<void> {
   const left = [
     ...(catalogs === 'hidden' ? ['the catalog for the web UI'] : []),
     ...(taken === 'hidden' ? ['the user policies'] : []),
-    ...(isTimerLeft ? ["the rotation timer's policy"] : []),
+    // The maintenance service gets a new rule's policy with the rule.
+    ...(isTimerLeft && options.target.maintenance === undefined ? ["the rotation timer's policy"] : []),
   ]
   if (left.length > 0) leaveToOperator(left.join(' and '), observer)
   for (const name of taken === 'hidden' ? [] : taken)

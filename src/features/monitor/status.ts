@@ -3,6 +3,7 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import { requireCurrentCheckout } from '../../core/entries/refusals.ts'
+import { findNewerHub } from '../../core/health/applied.ts'
 import { applies, type CheckName, measure, type Outcomes, resultsOf } from '../../core/health/checks.ts'
 import type { CheckOptions } from '../../core/health/context.ts'
 import { entriesWithoutStore, undefinedIds } from '../../core/health/entries.ts'
@@ -103,16 +104,19 @@ export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<
         else if (isTeammate) await requireCurrentCheckout(session)
         const checks = notSetUp === undefined ? [...IN_SESSION] : []
         if (server.nodeCount > 1 && nodes.findings.length === 0) checks.push('members')
+        const newer = notSetUp === undefined && !isTeammate ? await findNewerHub(session) : undefined
         const selection = {
           checks,
           isStopped,
           isTeammate,
-          comparesValues: !skipsValues,
+          comparesValues: !skipsValues && newer === undefined,
+          isCheckoutBehind: newer !== undefined,
           findDagIds,
           findUnwiredServices,
           forgetsEnded: true,
         }
-        for (const [name, outcome] of await measure(session, selection)) done.set(name, outcome)
+        for (const [name, outcome] of await measure({ ...session, hub: newer ?? hub.hub }, selection))
+          done.set(name, outcome)
       },
     })
   } catch (error) {

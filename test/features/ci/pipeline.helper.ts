@@ -63,6 +63,7 @@ export async function pipelineHub(first: object, settings: object = {}) {
     prefix: `plenum-${name}-`,
     requests,
     commit,
+    git: (...args: string[]) => execFileSync('git', args, { cwd: join(work, 'laptop'), stdio: 'pipe' }),
     operator,
     held,
     job: (login = held(), flags = '') => run('job', `ci apply -e prod --approle${flags}`, login),

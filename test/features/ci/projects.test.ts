@@ -79,3 +79,20 @@ it('reports the leftovers that it cannot remove, if they cover a live entry', as
   await hub.target.request('POST', `${hub.name}/data/projects/tugs/by_hand`, { body: { data: { key: 'made-up' } } })
   expectFailure(await hub.operator('status'), /not applied: .*project-tugs/)
 })
+
+it("finds an unapplied literal without the pipeline's variables, and no fault in an outdated checkout", async () => {
+  const hub = await pipelineHub(project('cranes'))
+  const commit = (more) =>
+    hub.commit({ cranes: { variables: { key: { env: 'ONLY_IN_CI' }, ...more } } }, { maintenance: {} })
+  const job = async () => succeeds(await hub.job({ ...hub.held(), ONLY_IN_CI: 'made-up' }))
+  const findings = async () => (await hub.operator('status')).text.match(/^[x!] (?!no maintenance service).*/gm)
+  commit({ region: 'eu' })
+  await job()
+  expect(await findings()).toBeNull()
+  commit({ region: 'us' })
+  expect(await findings()).toEqual(['x 1 not applied: region'])
+  commit({ area: 'us' })
+  await job()
+  hub.git('checkout', 'HEAD~2')
+  expect(await findings()).toEqual([expect.stringMatching(/^! this checkout is outdated/)])
+})

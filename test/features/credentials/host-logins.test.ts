@@ -280,7 +280,7 @@ it('shows only a host whose renewal has stopped, also to the monitor', async () 
   await hub.target.request('POST', own, { body: { secret_id_ttl: '3m' } })
   await host.age()
   await host.renew()
-  expect((await plenum(hub, 'status')).text).not.toMatch(/host[ .]a(?! has never reported)/)
+  expect((await plenum(hub, 'status')).text).not.toMatch(/host\.a|host a has stopped/)
   const body = { secret_id: readHostLogin(host.loginFile).secretId.reveal() }
   await hub.target.request('POST', `${own}/secret-id/destroy`, { body })
   expect(await plenum(hub, 'status')).toMatchObject({ status: 1, text: expect.stringContaining('host a has stopped') })

@@ -28,7 +28,16 @@ export interface AirflowService extends Launch {
   readonly pid: number
 }
 
-const COPIED = ['Group', 'SupplementaryGroups', 'WorkingDirectory', 'Environment', 'UnsetEnvironment']
+/** What can keep a service from Vault or from its credentials, although its host is not. */
+const RESTRICTIONS = [
+  'PrivateNetwork',
+  'NetworkNamespacePath',
+  'IPAddressAllow',
+  'IPAddressDeny',
+  'InaccessiblePaths',
+  'Slice',
+]
+const COPIED = ['Group', 'SupplementaryGroups', 'WorkingDirectory', 'Environment', 'UnsetEnvironment', ...RESTRICTIONS]
 const SHOWN = ['Id', 'User', 'Transient', 'ExecStart', 'MainPID', 'EnvironmentFiles', ...COPIED]
 
 export async function servicesOf({ name, uid }: Account): Promise<AirflowService[]> {
@@ -53,6 +62,7 @@ export async function servicesOf({ name, uid }: Account): Promise<AirflowService
       `User=${name}`,
       // `systemctl show` marks an optional folder with `!`, where a unit has `-`.
       ...COPIED.flatMap((key) => all(key).map((value) => `${key}=${value.replace(/^!/, '-')}`)),
+      ...(all('PrivateNetwork')[0] === 'yes' ? [`JoinsNamespaceOf=${unit}`] : []),
       ...files.map((file) => `EnvironmentFile=${file}`),
     ]
     const [, command = ''] = /argv\[\]=(.*?) ; ignore_errors=/.exec(all('ExecStart').join()) ?? []
