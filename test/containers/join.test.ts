@@ -79,7 +79,7 @@ it('joins only if Airflow can read, reports its lookups, and needs one restart t
   await host.run(`echo HTTPS_PROXY=http://127.0.0.1:1 >>/etc/default/airflow; ${TIMER}`)
   expect(await status()).toMatch(/"problem","message":"on airflow.example.com, airflow.service: Airflow cannot read/)
   const sandbox = '/etc/systemd/system/airflow.service.d/sandbox.conf'
-  await host.run(`sed -i /PROXY/d /etc/default/airflow; printf '[Service]\\nInaccessiblePaths=/etc/hosts' >${sandbox}
+  await host.run(`sed -i /PROXY/d /etc/default/airflow; printf '[Service]\\nPrivateNetwork=yes' >${sandbox}
     systemctl daemon-reload; ${TIMER}`)
   expect(await status()).toContain('airflow.service: Airflow cannot read')
   await host.run(`rm ${sandbox}; systemctl daemon-reload; sed -i 's/day: monday/night: dark/' plenum.yaml

@@ -1,6 +1,6 @@
 /** Compares a checkout with the declarations that were last applied, which a pipeline may have changed. */
 import { CommandError } from '../../base/findings/failure.ts'
-import type { Hub } from '../../hub/index.ts'
+import { describeReference, type Hub } from '../../hub/index.ts'
 import { readAppliedHub } from '../apply/applied-hub.ts'
 import type { Session } from '../entries/find.ts'
 import type { Address } from '../plan/index.ts'
@@ -16,18 +16,20 @@ function readIfPossible(session: Session): Promise<Hub | undefined> {
   )
 }
 
-/** Returns what was applied from a later commit than the checkout's, which is what the maintenance service watches. */
+/** Returns what was applied from a commit that the checkout lacks, which is what the maintenance service watches. */
 export async function findNewerHub(session: Session): Promise<Hub | undefined> {
   if (session.target.maintenance === undefined) return undefined
   const commits = await readAppliedCommits(session, undefined)
   if (commits === 'hidden') return undefined
-  const isBehind = checkoutsOf(session, undefined).some((checkout) =>
-    commits.some((one) => one.repository === checkout.head.repository && relationTo(checkout, one) === 'earlier'),
-  )
+  const isBehind = checkoutsOf(session, undefined).some((checkout) => {
+    const applied = commits.find(({ repository }) => repository === checkout.head.repository)
+    const relation = applied && relationTo(checkout, applied)
+    return relation === 'earlier' || (relation === 'later' && !checkout.isShallow)
+  })
   return isBehind ? readIfPossible(session) : undefined
 }
 
-/** Returns the entries whose literal fields differ from the applied ones. Reads no entry. */
+/** Returns the entries whose literals or references differ from the applied ones. Reads no entry. */
 export async function findRedeclared(session: Session): Promise<Address[]> {
   const applied = fieldsByAddress((await readIfPossible(session)) ?? session.hub)
   return [...fieldsByAddress(session.hub)].flatMap(([address, fields]) =>
@@ -35,13 +37,13 @@ export async function findRedeclared(session: Session): Promise<Address[]> {
   )
 }
 
-function fieldsByAddress({ entries }: Hub): Map<Address, string> {
+function fieldsByAddress(hub: Hub): Map<Address, string> {
   return new Map(
-    entries.map((entry) => {
-      const literals = [...entry.fields].flatMap(([name, one]) =>
-        one.kind === 'literal' ? JSON.stringify([name, one.value]) : [],
+    hub.entries.map((entry) => {
+      const fields = [...entry.fields].map(([name, one]) =>
+        JSON.stringify([name, one.kind === 'literal' ? one.value : describeReference(one, hub)]),
       )
-      return [addressOfEntry(entry), literals.sort().join()]
+      return [addressOfEntry(entry), fields.sort().join()]
     }),
   )
 }

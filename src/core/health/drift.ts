@@ -57,7 +57,12 @@ export async function checkDrift(context: CheckContext): Promise<Outcome> {
   if (isTeammate) return driftOfVersions(states)
   const warnings: Finding[] = []
   if (context.isCheckoutBehind)
-    warnings.push(note('this checkout is outdated, so the applied entries were checked instead', 'run `git pull`'))
+    warnings.push(
+      note(
+        'this checkout lacks the applied commit, so the applied entries were checked instead of its own',
+        'run `git pull`',
+      ),
+    )
   const observer: Observer = {
     tell(event) {
       if (event.kind !== 'warning') return
