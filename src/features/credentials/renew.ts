@@ -3,7 +3,7 @@
  * old secret ID keeps working until it is retired or expires. If Vault denies one renewal, the others still go ahead.
  */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { isReader, TIMER } from '../../hub/index.ts'
+import { accessOf, isReader, shortRoleName, TIMER } from '../../hub/index.ts'
 import { lookupSelf, VaultError } from '../../vault/index.ts'
 import { warnOfManagedChanges } from '../../core/credentials/managed-files.ts'
 import { readCredentials } from '../../core/runtime/credential-files.ts'
@@ -18,7 +18,8 @@ import { changeRecord } from '../../core/runtime/issue-record.ts'
 import { type EvidenceOptions, hasOtherReaders, type Retirement, retireOnEvidence } from './retire.ts'
 import { pendingProblem, readPending } from '../../core/credentials/pending-revocations.ts'
 import { writeClientFiles } from '../../core/credentials/client-file.ts'
-import { isPluginRole, undeliveredFiles } from './undelivered.ts'
+import { prepareRunFolder } from '../../core/runtime/run-folder.ts'
+import { clientFiles, isPluginRole, undeliveredFiles } from './undelivered.ts'
 
 export interface RenewCredentialsOptions extends EvidenceOptions {
   /**
@@ -67,7 +68,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       const result: Record<'issued' | 'kept' | 'denied', string[]> = { issued: [], kept: [], denied: [] }
       const settled: Holding[] = []
       const justReplaced: Retirement['waiting'] = []
-      const holdings = selectHoldings(await readHoldings(hub, endpoint, client, options), roles)
+      const held = await readHoldings(hub, endpoint, client, options)
+      const holdings = selectHoldings([...held, ...newProjects(hub, held, roles)], roles)
       const clusterId = await issuerId(endpoint)
       const pending = await readPending({ hub: hub.hub, target: hub.target, client, signal })
       for (const holding of holdings) {
@@ -98,6 +100,8 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
             expiresAt: info.expiresAt,
             replaced: replaced.filter(({ expiresAt = Infinity }) => expiresAt > now),
           }))
+        const isFirst = !held.includes(holding) && declared !== undefined && preview === undefined
+        if (isFirst) prepareRunFolder(hub.run)
         const fresh =
           isDue(holding, options, now) &&
           (await unlessDenied(() =>
@@ -112,7 +116,7 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
           deny(`cannot issue a new secret ID for role ${role} while the role is revoked`, 'lift the revocation first')
           continue
         }
-        const undelivered = undeliveredFiles(hub, endpoint, holding)
+        const undelivered = isFirst ? clientFiles(hub, endpoint, declared) : undeliveredFiles(hub, endpoint, holding)
         const isPending = preview !== undefined && (fresh || undelivered.length > 0)
         if (preview === undefined) writeClientFiles(undelivered)
         else if (isPending && isPluginRole(declared))
@@ -130,6 +134,22 @@ export function renewCredentials(hub: OpenHub, options: RenewCredentialsOptions)
       const { retired, waiting } = await retireOnEvidence(hub, client, settled, options)
       return { ...result, retired, waiting: [...justReplaced, ...waiting] }
     },
+  })
+}
+
+/** A named project's role gets its first secret ID too, because `plenum up` would need every project's values. */
+function newProjects(
+  { hub, target, run, environment }: OpenHub,
+  held: readonly Holding[],
+  named: readonly string[],
+): Holding[] {
+  const roles = target.kind === 'remote' ? accessOf(hub, target).roles : []
+  return roles.flatMap((declared): Holding[] => {
+    const [{ name, purpose }, role] = [declared, shortRoleName(declared)]
+    if (purpose.kind !== 'project' || !named.includes(role) || held.some((one) => one.name === name)) return []
+    const files = run.credentials(environment, role)
+    const credential = { role, folder: files.folder, state: 'ended', expiresAt: undefined } as const
+    return [{ name, declared, files, info: undefined, credential }]
   })
 }
 

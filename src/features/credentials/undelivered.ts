@@ -15,9 +15,13 @@ export function isPluginRole(role: HubRole | undefined): boolean {
   return role?.purpose.kind === 'page' || role?.purpose.kind === 'writer'
 }
 
+export function clientFiles(hub: OpenHub, endpoint: Endpoint, role: HubRole): ClientFile[] {
+  return filesOfRole(readRoleFolder(hub, role, endpointForClients(hub, endpoint)))
+}
+
 /** Returns the files to write so that Airflow gets the secret ID. Empty if every file has it. */
 export function undeliveredFiles(hub: OpenHub, endpoint: Endpoint, { name, declared }: Holding): ClientFile[] {
-  const filesOf = (role: HubRole) => filesOfRole(readRoleFolder(hub, role, endpointForClients(hub, endpoint)))
+  const filesOf = (role: HubRole) => clientFiles(hub, endpoint, role)
   const stale = (files: readonly ClientFile[]) =>
     compareFiles(files.filter(({ login }) => login?.role === name)).filter(lacksSecretId)
   if (isPluginRole(declared)) {

@@ -99,3 +99,20 @@ it("finds an unapplied literal without the pipeline's variables, and no fault in
   commit({ region: 'eu', local: 'yes' })
   expect(await findings()).toEqual(outdated)
 })
+
+it("lets the operator set up a new project's service without the pipeline's variables", async () => {
+  const hub = await pipelineHub(cranes)
+  hub.commit({
+    cranes: { variables: { key: { env: 'ONLY_IN_CI' } } },
+    tugs: { secrets: { api: { key: { generate: {} } } } },
+  })
+  const job = () => hub.job({ ...hub.held(), ONLY_IN_CI: 'made-up' })
+  expectFailure(await job(), /add-and-remove-projects/)
+  for (const line of ['apply --project tugs --yes', 'credentials renew project-tugs', 'monitor setup'])
+    succeeds(await hub.operator(line))
+  succeeds(await job())
+  succeeds(await hub.operator('status'))
+  succeeds(await hub.monitor())
+  const { PLENUM_ROLE_ID: role_id, PLENUM_SECRET_ID: secret_id } = hub.held('project-tugs')
+  expect((await hub.target.request('POST', 'auth/approle/login', { body: { role_id, secret_id } })).status).toBe(200)
+})
