@@ -84,6 +84,8 @@ it.each(['together', 'apart'])('runs `up` with what a role allows (teams: %s)', 
   hub.edit('night', 'night, uncovered: x')
   await up('edit-shop', teams === 'apart' ? 0 : 1)
   hub.edit('mill:', 'dock: { variables: { berth: a } }\nmill:')
+  await up('edit', teams === 'apart' ? 1 : 0)
+  hub.edit('dock: {', 'dock: { secrets: { api: { key: { generate: {} } } },')
   expect(await up('edit', 1)).toContain("ask the hub's operator")
 })
 
