@@ -158,7 +158,8 @@ describe('a node with Shamir shares', () => {
     expect(await failureOf(hardenCluster(c.hub, { ...c.how(), password: async () => sensitive('short') }))).toMatch(
       /^call-wrong/,
     )
-    expect(writes).toEqual([])
+    // Asking for permissions is a POST, but changes nothing.
+    expect(writes.filter((path) => path !== 'sys/capabilities-self')).toEqual([])
   })
 
   it('is not hardened by a dry run, which prints no root token', async () => {
