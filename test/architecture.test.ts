@@ -80,9 +80,11 @@ const TABLE = parseTable({
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow hub vault',
   'core/health':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
     'base/system core/apply core/credentials core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
+  'core/incidents':
+    'airflow airflow/detect core/access core/admin core/apply core/backups core/credentials core/entries core/records core/replaced core/rotation core/runtime hub vault node:crypto zod',
   'core/kubernetes':
     'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib yaml zod',
   'core/lease': 'base/system core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
@@ -94,7 +96,7 @@ const TABLE = parseTable({
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':
-    'base/system core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
+    'base/system core/apply core/entries core/reconcile core/records core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
     'base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':

@@ -17,6 +17,9 @@ export interface Issuer {
   readonly machine: string | undefined
 }
 
+/** The metadata key for the administrator (`person:NAME`) on whose behalf the root token issued a secret ID. */
+export const OWNER = 'owner'
+
 const MAX_LENGTH = 128
 
 /**

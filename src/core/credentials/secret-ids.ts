@@ -52,9 +52,9 @@ export function rolesWithSecretIds(
  */
 export async function listHubSecretIds(
   at: Pick<OpenHub, 'hub' | 'target'> & Connected,
+  roles: ReturnType<typeof rolesWithSecretIds> = rolesWithSecretIds(at),
 ): Promise<{ secretIds: HubSecretId[]; hidden: string[] }> {
   const { client, signal } = at
-  const roles = rolesWithSecretIds(at)
   const found = await mapBounded(roles, client.pace, ({ name, short: role }) =>
     unlessDenied(async (): Promise<HubSecretId[]> => {
       const settings = await readRole(client, AUTH_MOUNT, name, signal)

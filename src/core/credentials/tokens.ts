@@ -31,3 +31,14 @@ export function unreadableTokensProblem(accessors: readonly string[]): Problem {
     hint: 'such a token is usually dead, but Plenum cannot tell whose it is. To be sure, run `vault token revoke -accessor ACCESSOR` as an administrator',
   }
 }
+
+/** Vault's default maximum token TTL in seconds, used when a role does not set one. */
+const DEFAULT_MAX_TTL = 32 * 86_400
+
+/** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
+export const TOKEN_MARGIN_MS = 60_000
+
+/** Returns how long a role's batch tokens can remain valid, or 0 if its tokens can be revoked. */
+export function batchTokenMs(role: Readonly<Record<string, unknown>> | undefined): number {
+  return role?.['token_type'] === 'batch' ? (Number(role['token_max_ttl']) || DEFAULT_MAX_TTL) * 1000 : 0
+}

@@ -15,6 +15,7 @@ import { isDenied } from './denied.ts'
 import { checkDisks } from './disks.ts'
 import { checkDrift } from './drift.ts'
 import { checkDagIds, checkEntries } from './entries.ts'
+import { checkExposures } from './exposures.ts'
 import { checkLastProbe, isPassedProbe } from './last-probe.ts'
 import { checkMaintenance } from './maintenance.ts'
 import { checkMasking } from './masking.ts'
@@ -41,6 +42,7 @@ export type CheckName =
   | 'unfinished'
   | 'revocations'
   | 'revoked-values'
+  | 'exposures'
   | 'credentials'
   | 'role-files'
   | 'role-secret-id'
@@ -83,6 +85,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   values: { title: 'value formats', run: checkValues, after: ['drift'] },
   'revoked-values': { title: 'revoked values', run: checkRevokedValues, after: ['drift', 'role-logins'] },
   revocations: { title: 'active revocations', run: checkRevocations, needsOperator: true },
+  exposures: { title: 'exposed secrets', run: checkExposures, after: ['drift'], needsOperator: true },
   unfinished: { title: 'unfinished operations', run: checkUnfinished },
   'dag-ids': { title: 'ids in DAGs', run: checkDagIds },
   credentials: { title: 'expiry', run: checkCredentials, needsOperator: true },

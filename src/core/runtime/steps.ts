@@ -4,6 +4,7 @@
  */
 import type { Hub } from '../../hub/index.ts'
 import type { VaultClient } from '../../vault/index.ts'
+import type { Endpoint } from './endpoint.ts'
 import type { OperationOptions } from './observer.ts'
 import type { OpenHub } from './open-hub.ts'
 import type { PreviewOptions } from './preview.ts'
@@ -37,7 +38,7 @@ export interface AccessStep {
 export function atVault<T>(
   open: OpenHub,
   { observer, signal, preview }: PeopleOptions & PreviewOptions,
-  work: (at: AtVault) => Promise<T>,
+  work: (at: AtVault & { readonly endpoint: Endpoint }) => Promise<T>,
 ): Promise<T> {
   return withVault({
     hub: open,
@@ -45,7 +46,7 @@ export function atVault<T>(
     signal,
     needsStore: 'unless-new',
     readOnly: preview !== undefined,
-    work: (_, client) => work({ hub: open.hub, client, observer, signal }),
+    work: (endpoint, client) => work({ hub: open.hub, endpoint, client, observer, signal }),
   })
 }
 

@@ -3,7 +3,9 @@
  * the audit log and the backups.
  */
 import { logRevocation } from '../../core/backups/log-revocation.ts'
-import { listHubSecretIds } from '../../core/credentials/secret-ids.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { planPersonEnding } from '../../core/incidents/end-person.ts'
 import type { Administrator } from '../../core/people/administrators.ts'
 import { readExternal } from '../../core/people/external.ts'
 import { externalUserRemovals } from '../../core/people/external-user.ts'
@@ -24,7 +26,6 @@ import {
   type AccessChanged,
   type AccessOptions,
   type AccessStep,
-  type AtVault,
   atVault,
   type PeopleOptions,
   executeAccessSteps,
@@ -90,7 +91,7 @@ export async function changePerson(
       page,
       validMs: options.validMs,
       log: (removal) => logRevocation(hub, at, removal),
-      administratorSteps: (...whom) => administratorSteps({ ...hub, ...at }, ...whom),
+      administratorSteps: (...whom) => administratorSteps({ ...hub, ...at, mount: hub.hub.vault.mount }, ...whom),
       externalSteps: change.kind === 'remove' ? await externalUserRemovals(at, login) : [],
     })
     return { ...(await executeAccessSteps(at, plan.steps, options)), ...plan.outcome() }
@@ -122,7 +123,7 @@ export async function changeGroup(
 }
 
 /** Returns the steps of `plenum people remove`. @throws {CommandError | VaultError} */
-export async function personRemoval(at: OpenHub & AtVault, name: string): Promise<AccessStep[]> {
+export async function personRemoval(at: Session, name: string): Promise<AccessStep[]> {
   return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom), await externalUserRemovals(at, name))
 }
 
@@ -138,25 +139,23 @@ function requireProjects({ hub }: OpenHub, change: PersonChange): void {
 /**
  * Returns the steps that remove an administrator. The user is deleted last, so that a retry can still find the user.
  */
-async function administratorSteps(
-  at: OpenHub & AtVault,
-  all: readonly Administrator[],
-  name: string,
-): Promise<AccessStep[]> {
+async function administratorSteps(at: Session, all: readonly Administrator[], name: string): Promise<AccessStep[]> {
   const { client, observer, signal } = at
   const adminRevocation = await planAdministratorRevocation(at, all, name)
   const links = await planLinkRemoval(at, { kind: 'person', name })
   for (const gap of [...adminRevocation.gaps, ...links.gaps]) warn(observer, gap)
-  const { secretIds, hidden } = await listHubSecretIds(at)
-  if (hidden.length > 0 || secretIds.some(({ issuer }) => issuer === `person:${name}`))
-    warn(
-      observer,
-      `the secret IDs that ${name} issued remain valid`,
-      `run \`plenum credentials\` to see who issued each ID, and \`plenum credentials retire --issuer ${name}\` to revoke them`,
-    )
+  const ending = await planPersonEnding(at, {
+    of: `person:${name}`,
+    isAdministrator: true,
+    couldIssue: true,
+    hadAccess: all.some((one) => one.name === name && one.canSignIn),
+    entries: await readInventory(at),
+    couldRead: () => true,
+  })
   return [
     adminRevocation,
     links,
+    ending,
     {
       says: [`remove the administrator ${name}`],
       take: () => deleteUser(client, { mount: ADMINISTRATORS.mount, name }, signal),

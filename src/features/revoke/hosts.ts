@@ -1,5 +1,5 @@
 /**
- * Revokes a host: its logins, the secret IDs that it issued, and their service tokens. Nothing is left to lift, because
+ * Revokes a host: its logins, the secret IDs issued there, and their service tokens. Nothing is left to lift, because
  * the host returns only with a new invitation.
  *
  * Invariant: a host's role is deleted last, so that repeating the command finishes an interrupted run.
@@ -9,14 +9,17 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import { changePolicies } from '../../core/apply/write-policy.ts'
 import { logRevocation } from '../../core/backups/log-revocation.ts'
 import { lockoutRisk } from '../../core/credentials/locked-roles.ts'
-import {
-  type HubSecretId,
-  listHubSecretIds,
-  revokeTokensOf,
-  rolesWithSecretIds,
-} from '../../core/credentials/secret-ids.ts'
+import { type HubSecretId, revokeTokensOf, rolesWithSecretIds } from '../../core/credentials/secret-ids.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { hostMetadata } from '../../core/hosts/policy.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { isIssuedOn, listAllSecretIds } from '../../core/incidents/held-secret-ids.ts'
+import type { NextStep } from '../../core/incidents/next-steps.ts'
+import { readReach } from '../../core/incidents/reach.ts'
+import { exposureStep, recordThenEnd } from '../../core/incidents/record-exposure.ts'
+import { describeRetirement, retire } from '../../core/incidents/retirement.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions, AccessStep } from '../../core/runtime/steps.ts'
@@ -31,26 +34,42 @@ import {
 } from '../../hub/host-roles.ts'
 import { AUTH_MOUNT, isConfined, namesIn } from '../../hub/index.ts'
 import { deleteRole, destroySecretId, listRoles, readPolicy, serverTime } from '../../vault/index.ts'
+import { stepsLeft } from './follow-up.ts'
+import { type Replacement, replaceValues } from './replace.ts'
 import { needsAdministrator, readScope } from './scope.ts'
 import { requireUnambiguous } from './subject.ts'
 
+interface Host {
+  readonly host: string
+  readonly logins: readonly HostName[]
+  /** False if only one of the host's logins is meant. */
+  readonly isWhole: boolean
+}
+
 /**
- * Returns the logins of the host called `name`: `NAME`, `host:NAME`, or one login as `role:host.PURPOSE.NAME`. The list
- * is empty if `name` means something else.
+ * Returns the host called `name`: `NAME`, `host:NAME`, or one login as `role:host.PURPOSE.NAME`. A machine that never
+ * joined is found as `host:NAME` if a secret ID was issued on it. Returns undefined if `name` means something else.
  * @throws {CommandError | VaultError}
  */
-export async function hostLoginsCalled(session: Session, name: string): Promise<HostName[]> {
+export async function hostCalled(session: Session, name: string): Promise<Host | undefined> {
   const all = await listHostLogins(session)
-  const found = all.filter((one) =>
+  const logins = all.filter((one) =>
     [one.host, `host:${one.host}`, `role:${shortHostRole(one)}`].includes(name.toLowerCase()),
   )
-  if (found.length === 0 && name.startsWith('host:'))
-    throw new CommandError('revocation-unknown', `no host with this name has a login in ${session.environment}`, {
-      hint: `hosts with a login: ${[...new Set(all.map(({ host }) => host))].join(', ') || 'none'}`,
-    })
-  if (found.length > 0 && !name.includes(':'))
-    requireUnambiguous([`host:${name}`, ...(await namesakeOf(session, name))])
-  return found
+  if (logins[0] !== undefined) {
+    if (!name.includes(':')) requireUnambiguous([`host:${name}`, ...(await namesakeOf(session, name))])
+    return { host: logins[0].host, logins, isWhole: !name.startsWith('role:') }
+  }
+  if (!name.startsWith('host:')) return undefined
+  const host = name.slice('host:'.length).toLowerCase()
+  const secretIds = await listAllSecretIds(session)
+  // The short name of a joined host must not revoke only a part of it.
+  if (secretIds.some((one) => isIssuedOn(one, host)) && all.every((one) => !one.host.startsWith(`${host}.`)))
+    return { host, logins, isWhole: true }
+  const known = new Set([...all.map((one) => one.host), ...secretIds.flatMap(({ machine }) => machine ?? [])])
+  throw new CommandError('revocation-unknown', `no host with this name has a login in ${session.environment}`, {
+    hint: `hosts with a login: ${visible([...known].join(', ')) || 'none'}. If it is already revoked, pass --rotate or --accept`,
+  })
 }
 
 async function namesakeOf(session: Session, name: string): Promise<string[]> {
@@ -70,11 +89,9 @@ async function listHostLogins({ hub, target, client, signal }: Session): Promise
 
 /** Returns a warning for each host that can issue secret IDs for one of these roles. */
 export async function hostsThatRenew(session: Session, roles: readonly string[]): Promise<string[]> {
-  const { hub, client, signal } = session
   const warnings: string[] = []
   for (const login of roles.length === 0 ? [] : await listHostLogins(session)) {
-    const policy = (await readPolicy(client, hostRoleName(hub, login), signal)) ?? ''
-    if (namesIn(policy, 'sys/policies/acl').some((name) => roles.includes(name)))
+    if ((await obtainableRoles(session, login)).some((name) => roles.includes(name)))
       warnings.push(
         `host ${login.host} fetches new credentials for the revoked role once you lift the revocation${login.purpose === 'airflow' ? ', and Airflow then needs a restart' : ''}. If the leak is on that host, also run \`plenum revoke host:${login.host}\``,
       )
@@ -82,42 +99,62 @@ export async function hostsThatRenew(session: Session, roles: readonly string[])
   return warnings
 }
 
-async function issuedBy(session: Session, logins: readonly HostName[]): Promise<HubSecretId[]> {
-  const { secretIds, hidden } = await listHubSecretIds(session)
-  if (hidden.length > 0)
-    throw new CommandError('revocation-denied', `this token may not list the secret IDs of ${hidden.join(', ')}`, {
-      hint: "run this command as the hub's operator",
-    })
-  return secretIds.filter(({ role, issuer }) =>
-    logins.some(({ host, purpose }) => host === hostOfIssuer(issuer) && purpose === purposeOfRole(role)),
+async function obtainableRoles({ hub, client, signal }: Session, login: HostName): Promise<string[]> {
+  return namesIn((await readPolicy(client, hostRoleName(hub, login), signal)) ?? '', 'sys/policies/acl')
+}
+
+/** `own` are the secret IDs that the host issued itself. `others` were issued there by a command such as `plenum up`. */
+async function secretIdsOf(session: Session, { host, logins, isWhole }: Host) {
+  const all = await listAllSecretIds(session)
+  const own = all.filter(
+    ({ role, issuer }) =>
+      host === hostOfIssuer(issuer) && logins.some(({ purpose }) => purpose === purposeOfRole(role)),
   )
+  return { all, own, others: all.filter((one) => isWhole && isIssuedOn(one, host)) }
 }
 
 interface HostRevocation {
   readonly says: string[]
   readonly issued: readonly HubSecretId[]
+  readonly reach: readonly Entry[]
   /** Returns the secret IDs that it destroyed. */
   take(this: void): Promise<HubSecretId[]>
 }
 
-async function planHostRevocation(session: Session, logins: readonly HostName[]): Promise<HostRevocation> {
+async function planHostRevocation(
+  session: Session,
+  target: Host,
+  auditLogs?: readonly string[],
+): Promise<HostRevocation> {
   const { hub, client, signal } = session
+  const { logins } = target
+  const of = `host:${target.host}`
   const names = logins.map((one) => hostRoleName(hub, one))
-  await needsAdministrator(session, names)
-  const issued = await issuedBy(session, logins)
+  if (names.length > 0) await needsAdministrator(session, names)
+  const { all, own, others } = await secretIdsOf(session, target)
+  const issued = [...own, ...others]
+  // A host can destroy its secret IDs and keep their tokens.
+  const obtainable = await Promise.all(logins.map((one) => obtainableRoles(session, one)))
+  const held = [...issued.map(({ name }) => name), ...obtainable.flat()]
+  const couldRead = await readReach(session, held)
+  const readable = async () => (await readInventory(session)).filter((one) => isLive(one.stored) && couldRead(one))
   const says = [
     ...logins.map(({ purpose, host }) => `permanently revoke the ${purpose} login of host ${host}, and its tokens`),
-    ...[...new Set(issued.map(({ role }) => role))].map(
+    ...[...new Set(own.map(({ role }) => role))].map(
       (role) => `permanently revoke the host's secret IDs of role ${role}: whatever uses them STOPS WORKING`,
     ),
+    ...(await describeRetirement(session, others, all, auditLogs)),
+    exposureStep(of),
   ]
-  const take = async (): Promise<HubSecretId[]> => {
+  const end = async (): Promise<HubSecretId[]> => {
     await changePolicies(session, async (edit) => {
       for (const name of names) await edit(name, () => undefined)
     })
     // List them again, now that the host can issue no more.
-    const secretIds = await issuedBy(session, logins)
-    for (const { name, accessor } of secretIds) await destroySecretId(client, AUTH_MOUNT, name, accessor, signal)
+    const last = await secretIdsOf(session, target)
+    for (const { name, accessor } of last.own) await destroySecretId(client, AUTH_MOUNT, name, accessor, signal)
+    await retire(session, last.others)
+    if (logins.length === 0) return last.others
     const roles = [...names, ...rolesWithSecretIds(session).map(({ name }) => name)]
     const marks = logins.flatMap((login) =>
       roles.map((name) => ({ name, metadata: hostMetadata({ ...login, hub: hub.name }) })),
@@ -126,14 +163,16 @@ async function planHostRevocation(session: Session, logins: readonly HostName[])
     for (const name of names) await deleteRole(client, AUTH_MOUNT, name, signal)
     // The host may have logged in meanwhile, and a new invitation would give that token a policy again.
     await revokeTokensOf(session, marks)
-    return secretIds
+    return [...last.own, ...last.others]
   }
-  return { says, issued, take }
+  const take = async () =>
+    recordThenEnd(session, { of, roles: held, reach: await readable(), suspects: [], mayHaveShares: false }, end)
+  return { says, issued, reach: await readable(), take }
 }
 
 /** Returns the step that revokes a host again after a restore. */
-export async function hostRevocationStep(session: Session, logins: readonly HostName[]): Promise<AccessStep> {
-  const { says, take } = await planHostRevocation(session, logins)
+export async function hostRevocationStep(session: Session, host: Host): Promise<AccessStep> {
+  const { says, take } = await planHostRevocation(session, host)
   return { says, take: async () => void (await take()) }
 }
 
@@ -145,17 +184,22 @@ interface RevokedHost {
   readonly milliseconds: number
   readonly secretIds: number
   readonly batchTokensEndAt: number | undefined
+  readonly reach: readonly Replacement[]
+  readonly remaining: readonly NextStep[]
   readonly next: readonly string[]
 }
 
 /** Returns undefined if the user did not approve. @throws {CommandError | VaultError} */
 export async function revokeHost(
   session: Session,
-  logins: readonly [HostName, ...HostName[]],
-  options: Pick<AccessOptions, 'approve'> & PreviewOptions & { readonly isDrill: boolean },
+  host: Host,
+  options: Pick<AccessOptions, 'approve'> &
+    PreviewOptions & { readonly isDrill: boolean; readonly auditLogs?: readonly string[] | undefined },
 ): Promise<RevokedHost | undefined> {
   const { isDrill, preview } = options
-  const { says, issued, take } = await planHostRevocation(session, logins)
+  const { logins } = host
+  const of = `host:${host.host}`
+  const { says, issued, reach, take } = await planHostRevocation(session, host, options.auditLogs)
   for (const step of says) preview?.(step)
   const risk = await lockoutRisk(
     session,
@@ -166,7 +210,7 @@ export async function revokeHost(
   const began = performance.now()
   // As roles, because an older release rejects a whole log that has an unknown kind of name.
   const events = logins.map((one) => ({ kind: 'revoked', name: `role:${shortHostRole(one)}` }) as const)
-  if (!isDrill) await logRevocation(session, session, ...events)
+  if (!isDrill && events.length > 0) await logRevocation(session, session, ...events)
   const ended = isDrill ? issued : await take()
   const milliseconds = Math.round(performance.now() - began)
   const batchSeconds = Math.max(0, ...ended.map((one) => one.batchSeconds ?? 0))
@@ -175,7 +219,9 @@ export async function revokeHost(
   for (const gap of gaps) warn(session.observer, gap)
   return {
     outcome: isDrill ? 'drill' : 'revoked',
-    of: `host:${logins[0].host}`,
+    of,
+    reach: await replaceValues(session, reach, { ...session, isDrill: true, revokedProject: undefined }),
+    remaining: isDrill ? [] : await stepsLeft(session, of),
     steps: says,
     gaps,
     milliseconds,
@@ -185,27 +231,13 @@ export async function revokeHost(
   }
 }
 
-const READS_VALUES = /^(?:airflow|airflow-shared|(?:team|project|ci)-.+|ci|rotate|sync)$/
-
 function gapsOf(logins: readonly HostName[], ended: readonly HubSecretId[]): string[] {
-  const rolesOf = (some: readonly HubSecretId[]): string[] => [...new Set(some.map(({ role }) => role))]
-  const batch = rolesOf(ended.filter(({ batchSeconds }) => batchSeconds !== undefined))
   return [
-    ...batch.map(
-      (role) =>
-        `the host's batch tokens of role ${role} cannot be revoked, and work until they expire: \`plenum revoke role:${role}\` blocks them at once, on all hosts`,
-    ),
     ...(ended.some(({ role }) => role.startsWith('project-'))
       ? [
           "the host's containers and env files keep their values: run `docker compose down` there, and delete this hub's folder /etc/plenum-credentials-*",
         ]
       : []),
-    ...rolesOf(ended)
-      .filter((role) => READS_VALUES.test(role))
-      .map(
-        (role) =>
-          `the host could read every entry of role ${role}, and nothing was rotated: \`plenum revoke role:${role} --drill\` lists them`,
-      ),
     ...(logins.some(({ purpose }) => purpose === 'maintenance')
       ? [
           "a maintenance host can take backups, and may also hold unseal shares, the CA's key, Vault's storage and the credentials of the backup destination: if it was compromised, replace them (see docs/operate/incidents.md)",

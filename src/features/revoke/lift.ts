@@ -25,6 +25,7 @@ import { readPending, removePending } from '../../core/credentials/pending-revoc
 import { changePolicies } from '../../core/apply/write-policy.ts'
 import { blocksIn, type DenyBlock, forgetBlocks, isSameBlock } from '../../core/records/active-revocations.ts'
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
+import { markBlocked } from '../../core/incidents/exposure.ts'
 import { withLease } from '../../core/lease/lease.ts'
 
 /** An active revocation. Times are in Unix ms, by Vault's clock. */
@@ -182,6 +183,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
       // account. Revoke those tokens before access is restored.
       const signingIn = platforms.map(({ policy }) => policy)
       if (signingIn.length > 0) await revokeTokensWithPolicies(session, signingIn, false)
+      if (risk !== undefined) await markBlocked(session, cut)
       await removeBlocks(session, of, { ...read, blocks })
     }
     const steps = [{ says, take: () => withLease(session, {}, lift) }, withdraw]

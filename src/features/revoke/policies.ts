@@ -4,10 +4,7 @@
  */
 import { isMarkedPolicy, listHubPolicies } from '../../core/apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { isConfined, namePrefix, withoutDenials } from '../../hub/index.ts'
-import { compileAcl } from '../../server/policy/acl.ts'
-import { parsePolicy } from '../../server/policy/parse.ts'
-import { formatPattern } from '../../server/policy/pattern.ts'
+import { isConfined, namePrefix } from '../../hub/index.ts'
 import { listPolicies, readPolicy } from '../../vault/index.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
@@ -54,24 +51,6 @@ export async function readBlocks(session: Session): Promise<Blocks> {
     blocks: [...stored, ...active.blocks.filter((one) => !stored.some((other) => isSameBlock(one, other)))],
     lost: active.blocks.filter((one) => policies.has(one.policy) && !isEnforced(one, policies.get(one.policy) ?? '')),
     unread: undefined,
-  }
-}
-
-export interface PolicyPermissions {
-  /** The paths of all rules, except templated ones. */
-  readonly patterns: readonly string[]
-  may(capability: 'read' | 'update', path: string): boolean
-}
-
-/** Returns the permissions that a token with these policies would have if nothing were revoked. Pure. */
-export function permissionsIn(texts: readonly string[]): PolicyPermissions {
-  const policies = texts.map((text, index) => parsePolicy(`policy-${index}`, withoutDenials(text)))
-  const acl = compileAcl(policies, undefined, 0)
-  return {
-    patterns: policies.flatMap(({ rules }) =>
-      rules.flatMap(({ path }) => (path.kind === 'template' ? [] : formatPattern(path))),
-    ),
-    may: (capability, path) => acl.capabilitiesOn(path).has(capability),
   }
 }
 

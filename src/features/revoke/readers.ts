@@ -7,7 +7,7 @@ import { readHubLogs, STALE_LOG_MS } from '../../core/audit-log/find.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
-import { dataPaths } from './scope.ts'
+import { dataPaths } from '../../core/incidents/reach.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface EntryReads {

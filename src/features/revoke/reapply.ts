@@ -10,7 +10,7 @@ import type { Session } from '../../core/entries/find.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { namePrefix, vaultNameOf } from '../../hub/index.ts'
-import { hostLoginsCalled, hostRevocationStep } from './hosts.ts'
+import { hostCalled, hostRevocationStep } from './hosts.ts'
 import { readHubPolicies } from './policies.ts'
 import { blockAccess, blockingStepsOf, VALUES_NOT_RECORDED } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
@@ -22,8 +22,8 @@ import { rememberValues } from './values.ts'
  * @throws {CommandError | VaultError}
  */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
-  const logins = await hostLoginsCalled(session, of)
-  if (logins.length > 0) return [await hostRevocationStep(session, logins)]
+  const host = await hostCalled(session, of)
+  if (host !== undefined) return [await hostRevocationStep(session, host)]
   const scope = await scopeOf(session, of)
   const { observer } = session
   if (scope === undefined) return []

@@ -1,5 +1,6 @@
 /** Rotates the exposed entries with no grace period. A failed rotation does not stop the others. */
-import type { Entry } from '../../core/entries/entry.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { type Entry, titleOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, nameOf } from '../../core/entries/find.ts'
 import { describeFailure } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -20,8 +21,13 @@ interface ReplaceOptions extends EntryOptions {
   readonly revokedProject: string | undefined
 }
 
-export function rotatesAutomatically({ declared }: Entry): boolean {
+function rotatesAutomatically({ declared }: Entry): boolean {
   return declared?.rotate !== undefined && declared.rotate.by !== 'hand'
+}
+
+export function rotationStep(entries: readonly Entry[]): string[] {
+  const names = entries.filter(rotatesAutomatically).map(titleOf)
+  return names.length === 0 ? [] : [`rotate ${abridged(names, 8)}: anything that still uses an old value will fail`]
 }
 
 /**

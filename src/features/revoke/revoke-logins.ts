@@ -12,13 +12,10 @@ import {
   writeRoleId,
   writeUser,
 } from '../../vault/index.ts'
-import { readTokens } from '../../core/credentials/tokens.ts'
+import { batchTokenMs, readTokens } from '../../core/credentials/tokens.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { isUnreadable, isUser, type Login } from './subject.ts'
-
-/** Vault's default maximum token TTL in seconds, used when a role does not set one. */
-const DEFAULT_MAX_TTL = 32 * 86_400
 
 export interface LoginRevocation {
   readonly secretIds: number
@@ -56,7 +53,7 @@ export async function revokeLoginCredentials(
     return { secretIds: 0, lingersMs: 0 }
   }
   const role = await readRole(client, mount, name, signal)
-  const lingersMs = role?.['token_type'] === 'batch' ? (Number(role['token_max_ttl']) || DEFAULT_MAX_TTL) * 1000 : 0
+  const lingersMs = batchTokenMs(role)
   if (role === undefined || kind === 'platform') return { secretIds: 0, lingersMs }
   // Replace the role ID too. Vault locks out a role ID after repeated failed logins, so an attacker or a forgotten
   // process could use the old role ID to keep the role locked.

@@ -21,12 +21,16 @@ import type { AccessOptions } from '../../core/runtime/steps.ts'
 import { revokeLoginCredentials, revokeTokensWithPolicies, pathsToRevokeLogin } from './revoke-logins.ts'
 import { type RevocationStart, isInPlace, revocationScript } from './for-administrator.ts'
 import { deny, recordRevocation } from './deny.ts'
-import { hostLoginsCalled, hostsThatRenew, revokeHost } from './hosts.ts'
+import { hostCalled, hostsThatRenew, revokeHost } from './hosts.ts'
 import { blocksOf, readHubPolicies } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
-import { type Replacement, replaceValues, rotatesAutomatically } from './replace.ts'
+import { type Replacement, replaceValues, rotationStep } from './replace.ts'
 import { notWritable, readScope, type Scope } from './scope.ts'
-import { secretIdsOf, type SuspectSecretId } from './secret-ids.ts'
+import { stepsLeft } from './follow-up.ts'
+import { TOKEN_MARGIN_MS } from '../../core/credentials/tokens.ts'
+import { markBlocked } from '../../core/incidents/exposure.ts'
+import type { HeldSecretId } from '../../core/incidents/held-secret-ids.ts'
+import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { isUser, type Login } from './subject.ts'
 import { fieldsWithRevokedValues, rememberValues } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
@@ -63,6 +67,8 @@ interface Blocked extends BlockResult {
   readonly recordGap?: string | undefined
 }
 
+export type SuspectSecretId = Pick<HeldSecretId, 'role' | 'accessor' | 'createdAt' | 'issuer' | 'machine' | 'why'>
+
 export interface Revoked extends BlockResult, ReadsFound {
   /** `pending` means that an administrator must run `commands`, and then `plenum revoke` must be run again. */
   readonly outcome: 'revoked' | 'drill' | 'pending'
@@ -73,8 +79,10 @@ export interface Revoked extends BlockResult, ReadsFound {
   /** The time taken to revoke the credentials and tokens. In a drill, this is an estimate. */
   readonly milliseconds: number
   readonly reach: readonly Replacement[]
-  /** When a person is revoked, lists the secret IDs that they may have copied. These secret IDs remain valid. */
+  /** When a person is revoked, lists the secret IDs with no recorded owner. These secret IDs remain valid. */
   readonly issued: readonly SuspectSecretId[]
+  /** What a revoked host or person can still use. `status` fails until it has ended. */
+  readonly remaining: readonly NextStep[]
   readonly since: number
   /** Only for a host: the commands that invite it again. Its tokens are revoked without being counted. */
   readonly next?: readonly string[]
@@ -84,15 +92,13 @@ export const VALUES_NOT_RECORDED =
   "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
-const NOT_FOR_A_HOST = { tokens: 0, notEnded: [], reach: [], issued: [], readers: undefined, logGaps: [] }
+const NOT_FOR_A_HOST = { tokens: 0, notEnded: [], issued: [], readers: undefined, logGaps: [] }
 const WEEK_MS = 7 * 86_400_000
 /**
  * A real revocation takes about this many times as long as `--drill`, which only reads. A real run adds about one write
  * for each read, and a write takes about twice as long as a read.
  */
 const DRILL_FACTOR = 3
-/** Extra time added to the batch token expiry, to allow for logins in progress and for clock skew between nodes. */
-const MARGIN_MS = 60_000
 
 /**
  * Revokes the project, role, person, host or entry called `name`. Returns undefined if the user did not approve.
@@ -107,9 +113,9 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
   if (auditLogs.length > 0) findAuditLogs(hub, auditLogs)
   const purpose = options.isDrill === true ? 'look' : 'change'
   const done = await inSession(hub, { ...options, isDryRun: isDrill }, purpose, async (session) => {
-    const [login, ...others] = await hostLoginsCalled(session, name)
-    if (login !== undefined) {
-      const revoked = await revokeHost(session, [login, ...others], { ...options, isDrill })
+    const host = await hostCalled(session, name)
+    if (host !== undefined) {
+      const revoked = await revokeHost(session, host, { ...options, isDrill })
       return revoked && { ...NOT_FOR_A_HOST, ...revoked, since }
     }
     const scope = await readScope(session, name, auditLogs)
@@ -130,10 +136,9 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
       const { recordGap, ...closed } = await blockAccess(session, scope, isDrill, pendingId)
       const milliseconds = Math.round((performance.now() - began) * (isDrill ? DRILL_FACTOR : 1))
       if (!isDrill) await logRevocation(hub, session, { kind: 'revoked', name: scope.of })
-      const { issued, gaps: unlisted } = await secretIdsOf(session, scope)
+      const issued = scope.ending?.suspects.map(withoutMetadata) ?? []
       const further = [
         ...(recordGap === undefined ? [] : [recordGap]),
-        ...unlisted,
         ...(await hostsThatRenew(session, roles)),
         ...(isDrill ? [] : await gapsOfValues(session, scope)),
       ]
@@ -153,7 +158,13 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
     !isDrill && !isPending && result.notEnded.length === 0 && reach.every(({ state }) => state !== 'failed')
   if (isFinished && isConfined(hub.target)) await inSession(hub, options, 'change', (at) => removePending(at, scope.of))
   const reads = await readersOf(session, scope.reach, auditLogs, since)
-  return { outcome: isDrill ? 'drill' : isPending ? 'pending' : 'revoked', ...result, reach, ...reads }
+  const isRecorded = !isDrill && scope.ending !== undefined
+  const remaining = isRecorded ? await inSession(hub, options, 'look', (at) => stepsLeft(at, scope.of)) : []
+  return { outcome: isDrill ? 'drill' : isPending ? 'pending' : 'revoked', ...result, reach, remaining, ...reads }
+}
+
+function withoutMetadata({ role, accessor, createdAt, issuer, machine, why }: HeldSecretId): SuspectSecretId {
+  return { role, accessor, createdAt, issuer, machine, why }
 }
 
 async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
@@ -172,14 +183,14 @@ async function gapsOfValues(session: Session, scope: Scope): Promise<string[]> {
  * `addPending`. Without that id, treat `commands` only as a sign that an administrator is needed.
  */
 export async function blockAccess(session: Session, scope: Scope, isDrill: boolean, pendingId = ''): Promise<Blocked> {
-  const { denials, logins, administrator, links } = scope
+  const { denials, logins, administrator, links, ending } = scope
   const at = await serverTime(session.client, session.signal)
   if (scope.needsAdministrator) return blockAccessConfined(session, scope, { at, pendingId }, isDrill)
   let recordGap = isDrill ? undefined : await deny(session, scope, { at })
   if (!isDrill) await administrator?.take()
 
   const notEnded = []
-  let secretIds = 0
+  let secretIds = ending?.ended.length ?? 0
   let lingersMs = 0
   for (const login of logins) {
     const isAllowed = (await notWritable(session, pathsToRevokeLogin(login))).length === 0
@@ -191,12 +202,14 @@ export async function blockAccess(session: Session, scope: Scope, isDrill: boole
     }
   }
   const batchTokensEndAt =
-    lingersMs === 0 ? undefined : (await serverTime(session.client, session.signal)) + lingersMs + MARGIN_MS
+    lingersMs === 0 ? undefined : (await serverTime(session.client, session.signal)) + lingersMs + TOKEN_MARGIN_MS
   const ofRoles = logins.flatMap((login) => (isUser(login) ? [] : login.policy))
   const tokens = await unlessDenied(() => revokeTokensWithPolicies(session, ofRoles, isDrill))
   if (tokens === 'hidden') notEnded.push('service tokens')
   if (!isDrill && links !== undefined && (await unlessDenied(() => links.take())) === 'hidden')
     notEnded.push('invite links')
+  if (!isDrill) await ending?.take()
+  if (!isDrill && lingersMs > 0) await unlessDenied(() => markBlocked(session, ofRoles, at))
   const whole = { ...scope, denials: denials.filter(({ loses }) => loses === 'everything') }
   if (!isDrill && notEnded.length === 0)
     recordGap = (await deny(session, whole, { at, safeAt: batchTokensEndAt ?? 0 })) ?? recordGap
@@ -218,7 +231,7 @@ async function blockAccessConfined(
   for (const login of scope.logins) {
     const ended = await revokeLoginCredentials(session, login, isDrill, true)
     secretIds += ended.secretIds
-    lingersMs = Math.max(lingersMs, ended.lingersMs === 0 ? 0 : ended.lingersMs + MARGIN_MS)
+    lingersMs = Math.max(lingersMs, ended.lingersMs === 0 ? 0 : ended.lingersMs + TOKEN_MARGIN_MS)
   }
   const closed = { secretIds, tokens: 0, batchTokensEndAt: undefined, notEnded: [] }
   if (isDrill) return closed
@@ -231,7 +244,8 @@ async function blockAccessConfined(
   return { ...closed, recordGap, commands: revocationScript(session, now, begun, lingersMs) }
 }
 
-export function blockingStepsOf({ hub }: Session, { denials, logins, administrator, links }: Scope): string[] {
+export function blockingStepsOf({ hub }: Session, scope: Scope): string[] {
+  const { denials, logins, administrator, links } = scope
   const short = (name: string): string => name.replace(namePrefix(hub), '')
   const ending = ({ kind, name, mount }: Login): string | readonly string[] =>
     ({
@@ -249,6 +263,7 @@ export function blockingStepsOf({ hub }: Session, { denials, logins, administrat
     ),
     ...logins.flatMap(ending),
     ...(links?.says ?? []),
+    ...(scope.ending?.says ?? []),
   ]
 }
 
@@ -257,7 +272,6 @@ function stepsOf(session: Session, scope: Scope): string[] {
   const listed = reach.flatMap(({ declared }) => declared?.envVars ?? [])
   const names = listed.filter(isForAirflow).map(({ name }) => name)
   const services = [...new Set(listed.flatMap(containersOf))]
-  const rotating = reach.filter(rotatesAutomatically)
   return [
     ...blockingStepsOf(session, scope),
     ...(names.length === 0 ? [] : [`leave ${abridged(names, 8)} set in running programs: restart Airflow to end that`]),
@@ -266,9 +280,7 @@ function stepsOf(session: Session, scope: Scope): string[] {
       : [
           `leave the values in the env files and containers of ${abridged(services, 8)}: replace the values to end that`,
         ]),
-    ...(rotating.length === 0
-      ? []
-      : [`rotate ${abridged(rotating.map(titleOf), 8)}: anything that still uses an old value will fail`]),
+    ...rotationStep(reach),
     `list the exposed entries (${reach.length}) and who read them`,
   ]
 }

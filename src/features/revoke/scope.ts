@@ -31,7 +31,10 @@ import { AS_ADMINISTRATOR, notChecked, readAdministrators } from '../../core/peo
 import { uncheckedUsersGap } from '../../core/people/external.ts'
 import { checkExternalUser } from '../../core/people/external-user.ts'
 import { planLinkRemoval, planAdministratorRevocation } from '../people/index.ts'
-import { type Policies, readHubPolicies, type PolicyPermissions, permissionsIn } from './policies.ts'
+import { permissionsIn, type PolicyPermissions } from '../../core/access/unrevoked.ts'
+import { type PersonEnding, planPersonEnding } from '../../core/incidents/end-person.ts'
+import { dataPaths } from '../../core/incidents/reach.ts'
+import { blocksOf, type Policies, readHubPolicies } from './policies.ts'
 import { externalUsersCalled, findSubject, isUnreadable, isUser, labelOf, type Login, loginsOf } from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
@@ -57,8 +60,8 @@ export interface Scope {
    * no permission to create links.
    */
   readonly links: AccessStep | undefined
-  /** Whether the revoked person or role could issue secret IDs for other roles. */
-  readonly couldIssue: boolean
+  /** The step that ends a person's secret IDs. */
+  readonly ending: PersonEnding | undefined
   readonly reach: readonly Entry[]
   /** The entries being revoked directly: the named entry, or the entries of the named project. */
   readonly owned: readonly Entry[]
@@ -66,10 +69,6 @@ export interface Scope {
   readonly deleted: readonly Entry[]
   /** Warnings about access that may remain, each with a suggested action. */
   readonly gaps: readonly string[]
-}
-
-export function dataPaths({ mount }: Session, { path, copies = [] }: Entry): string[] {
-  return [path, ...copies].map((one) => `${mount}/data/${one}`)
 }
 
 /** @throws {CommandError | VaultError} */
@@ -129,9 +128,18 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const named = cut.length === 0 ? await withStoredPaths(session, policies, inventory.filter(owns)) : []
   const isOwned = (entry: Entry): boolean => owns(entry) || named.some(({ copies }) => copies?.includes(entry.path))
   const owned = entries.filter(isOwned)
-  const reach = entries.filter(
-    (entry) => isOwned(entry) || dataPaths(session, entry).some((path) => could('read', path)),
-  )
+  const couldRead = (entry: Entry): boolean => dataPaths(session, entry).some((path) => could('read', path))
+  const ending = of.startsWith('person:')
+    ? await planPersonEnding(session, {
+        of,
+        isAdministrator: admin !== undefined,
+        couldIssue: issuable.length > 0,
+        hadAccess: blocksOf(policies).every((one) => one.of !== of || one.safeAt === undefined),
+        entries,
+        couldRead,
+        auditLogs,
+      })
+    : undefined
   if (cut.length === 0)
     for (const { entry } of owned.flatMap((one) => copiersOf(session.hub, one)))
       gaps.push(`${titleOf(entry)} gets a value from the revoked entry, so it must be revoked too`)
@@ -157,8 +165,8 @@ export async function readScope(session: Session, name: string, auditLogs?: read
     logins,
     administrator: adminRevocation,
     links,
-    couldIssue: issuable.length > 0,
-    reach,
+    ending,
+    reach: ending?.reach ?? entries.filter((entry) => isOwned(entry) || couldRead(entry)),
     owned,
     deleted: inventory.filter(
       (one) => owns(one) && one.stored?.versions.every((version) => stateOf(version) !== 'kept'),

@@ -10,6 +10,7 @@ import { nameOf, type Session } from '../../core/entries/find.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { Preview } from '../../core/runtime/preview.ts'
 import { isHolderActive, type Journal } from '../../core/rotation/journal.ts'
+import { wasExposed } from '../../core/rotation/exposed.ts'
 import { recordLogin } from '../../core/rotation/login.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
@@ -279,7 +280,12 @@ export class Stages {
       ...rotatedFields(subject),
       ...(change.next.others?.keys() ?? []),
     ])
-    const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions, envVars }, this.#options)
+    const isExposed = () => wasExposed(this.#session, subject.entry, oldSince)
+    const notes = await reasonsToWait(
+      this.#session,
+      { open, graceMs, oldSince, sessions, isExposed, envVars },
+      this.#options,
+    )
     if (notes.length > 0) return { status: 'waiting', notes }
     return by === 'hand'
       ? this.#needsManualStep('revoke the old value in the service that issued it, then run', ' --retired')

@@ -18,6 +18,8 @@ interface Waiting {
   /** When the old value was written to Vault, or 0 if unknown. */
   readonly oldSince: number
   readonly sessions: () => Promise<number>
+  /** Whether a revoked host or person could read the old value. */
+  readonly isExposed: () => Promise<boolean>
   /** The names under `env_vars` that carry the rotated value. */
   readonly envVars: readonly string[]
 }
@@ -28,13 +30,15 @@ interface Waiting {
  */
 export async function reasonsToWait(
   session: Session,
-  { open, graceMs, oldSince, sessions, envVars }: Waiting,
+  { open, graceMs, oldSince, sessions, isExposed, envVars }: Waiting,
   { afterMs = Infinity, auditLog }: RotateOptions,
 ): Promise<string[]> {
   const waited = Math.max(0, Date.now() - open.since)
   if (waited >= afterMs) return []
   if (waited < graceMs)
     return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+  // An open session or a lagging reader may be the thief.
+  if (await isExposed()) return []
   const count = await sessions()
   if (count > 0) return [`the previous database user has ${plural(count, 'open session')}`]
   // In the audit log, a task's new lookup looks like a restart of the worker that still passes on the old value.

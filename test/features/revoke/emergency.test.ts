@@ -41,7 +41,7 @@ it('runs the commands on the page, and ends with a working hub', async () => {
 
   const said: Record<string, string> = {}
   // The embedded server has no hosts or administrators: see host-logins.test.ts and test/openbao/lost-machine.test.ts.
-  const sections = page.split('\n## ').filter((one) => !/^(?:Lose an administrator|Revoke a host)/.test(one))
+  const sections = page.split('\n## ').filter((one) => !/^(?:Remove an administrator|Revoke a host)/.test(one))
   for (const call of callsIn(sections.join('\n'))) {
     if (call === 'revoke broker --lift') {
       await run(['down'])

@@ -15,7 +15,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   login: ['login'],
   entries: ['entries', 'values', 'dag-ids'],
   drift: ['unfinished', 'revocations', 'drift', 'revoked-values'],
-  credentials: ['credentials', 'role-files', 'role-secret-id', 'managed-settings', 'service-env', 'disks'],
+  credentials: ['credentials', 'exposures', 'role-files', 'role-secret-id', 'managed-settings', 'service-env', 'disks'],
   rotations: ['rotations'],
   backup: ['backup'],
   maintenance: ['maintenance'],

@@ -12,6 +12,14 @@ export const REVOKE_OPTIONS = {
   ...AUDIT_LOG,
   '--lift': { help: 'end the revocation and allow access again', conflicts: ['drill', 'since'] },
   '--at-once': 'with --lift: lift now, even if stolen tokens would WORK AGAIN',
+  '--rotate': {
+    help: 'rotate the entries that are still exposed to a revoked host or person',
+    conflicts: ['drill', 'since', 'lift'],
+  },
+  '--accept': {
+    help: 'ACCEPT THE RISK of what a revoked host or person could read, so that status passes',
+    conflicts: ['drill', 'since', 'lift', 'rotate'],
+  },
   ...DRY_RUN,
   ...YES,
 } as const

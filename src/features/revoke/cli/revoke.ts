@@ -5,8 +5,9 @@ import { usageError } from '../../../base/findings/failure.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { liftHint } from '../../../core/credentials/revocation-guards.ts'
 import { type Lifted, liftRevocation, listRevocations, type Revocation } from '../lift.ts'
-import { revoke, type Revoked } from '../revoke.ts'
-import type { SuspectSecretId } from '../secret-ids.ts'
+import { acceptExposure, type FollowedUp, rotateExposed } from '../follow-up.ts'
+import { revoke, type Revoked, type SuspectSecretId } from '../revoke.ts'
+import { acceptHint } from '../../../core/incidents/next-steps.ts'
 import { describeIssuer } from '../../../core/credentials/issuer.ts'
 import { table } from '../../../base/text/table.ts'
 import { visible } from '../../../base/sensitive/index.ts'
@@ -21,10 +22,11 @@ import { NO_SCRIPT } from '../for-administrator.ts'
 
 export async function revokeCommand(name: string | undefined, options: RevokeFlags, screen: Screen): Promise<number> {
   const { drill = false, lift = false, atOnce = false, yes = false, since, auditLog } = options
+  const { rotate = false, accept = false } = options
   const wrong = (text: string) => usageError(text, 'see `plenum revoke --help`')
   const dryRun = startDryRun(options, screen)
   if (atOnce && !lift) throw wrong('--at-once requires --lift')
-  if (name === undefined && (drill || lift || yes || dryRun !== undefined || since !== undefined))
+  if (name === undefined && (drill || lift || rotate || accept || yes || dryRun !== undefined || since !== undefined))
     throw wrong('missing name: specify a project, role, person or entry')
   const hub = openHub(options, screen, 'unchecked')
   const noScript = (): void => {
@@ -49,6 +51,11 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
       const lifted = await liftRevocation(hub, name, { ...how, atOnce })
       if (dryRun !== undefined) return dryRun.conclude({ next: lifted.next })
       return lifted.outcome === 'declined' ? declined() : printLifted(lifted, screen)
+    }
+    if (rotate || accept) {
+      const done = await (accept ? acceptExposure : rotateExposed)(hub, name, how)
+      if (dryRun !== undefined) return dryRun.conclude()
+      return done.outcome === 'declined' ? declined() : printFollowUp(done, accept, screen)
     }
     const revoked = await revoke(hub, name, { ...how, isDrill: drill, since, auditLogs: auditLog })
     if (revoked === undefined) return declined()
@@ -111,10 +118,7 @@ function secretIdRow({ role, accessor, createdAt, issuer, machine }: SuspectSecr
 function printRevoked(revoked: Revoked, screen: Screen): number {
   const { of, steps, secretIds, tokens, batchTokensEndAt, notEnded, reach, issued, readers, since } = revoked
   const isDrill = revoked.outcome === 'drill'
-  const section = (head: string, lines: readonly string[]) =>
-    screen.print(
-      [head, ...(lines.length === 0 ? ['none'] : lines.map((line) => visible(screen.calls(line))))].join('\n  '),
-    )
+  const section = (head: string, lines: readonly string[]) => printSection(head, lines, screen)
   const seconds = `${Math.max(0.1, revoked.milliseconds / 1000).toFixed(1)} s`
   const counts =
     of.startsWith('role:') || of.startsWith('project:') ? ` (secret IDs: ${secretIds}, service tokens: ${tokens})` : ''
@@ -136,10 +140,7 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
     screen.print(
       `batch tokens cannot be revoked, so the revocation ${isDrill ? 'would have to' : 'must'} stay in force until ${isoSecond(batchTokensEndAt)}`,
     )
-  section(
-    'exposed entries:',
-    reach.flatMap(({ entry, text, sources }) => [`${entry}  ${text}`, ...sources.map((line) => `  ${line}`)]),
-  )
+  printReach(reach, screen)
   if (readers === undefined)
     screen.warn(
       'cannot determine who read the exposed entries: no audit log is available on this machine',
@@ -153,14 +154,9 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
           `${entry}  ${who}  from ${address || 'this machine'}  ${reads}x, last ${isoSecond(last)}`,
       ),
     )
-  if (issued.length > 0) {
+  if (issued.length > 0)
     section('the revoked user may have these secret IDs, which STILL WORK:', table(issued.map(secretIdRow)))
-    section('to replace them without an outage:', [
-      '1. Run `plenum up` to issue new secret IDs on this machine. If the systemd timers need new IDs too, use `plenum cluster harden`. To replace an ID that this machine already has, run `plenum credentials renew ROLE`',
-      '2. Copy the new IDs to the clients that use them, and restart those clients',
-      '3. Revoke the old IDs with `plenum credentials retire`, selecting them by --accessor, --machine or --issuer. Failed logins with an old ID can make Vault lock out the role; the command warns you if this is a risk',
-    ])
-  }
+  printRemaining(revoked, screen)
   for (const what of notEnded)
     screen.fail(
       `this token is not allowed to revoke ${what}`,
@@ -172,14 +168,45 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
 }
 
 function printRevokedHost(revoked: Revoked, screen: Screen): number {
-  const { outcome, of, steps, secretIds, batchTokensEndAt, next = [] } = revoked
+  const { outcome, of, steps, secretIds, next = [] } = revoked
   screen.document({ ...revoked, readers: null })
   screen.print(
     outcome === 'drill'
       ? ['drill: nothing was changed. Without --drill, this command would:', ...steps].join('\n  ')
       : `${of} was revoked, with the ${plural(secretIds, 'secret ID')} that it issued`,
   )
-  if (batchTokensEndAt !== undefined) screen.print(`its last batch token expires by ${isoSecond(batchTokensEndAt)}`)
-  if (outcome !== 'drill') screen.say(`to connect the host again, run ${next.map((one) => `\`${one}\``).join(' and ')}`)
+  if (outcome === 'drill') printReach(revoked.reach, screen)
+  printRemaining(revoked, screen)
+  if (outcome !== 'drill' && next.length > 0)
+    screen.say(`to connect the host again, run ${next.map((one) => `\`${one}\``).join(' and ')}`)
   return 0
+}
+
+function printFollowUp(done: FollowedUp, isAccepted: boolean, screen: Screen): number {
+  const { of, reach, remaining } = done
+  screen.document(done)
+  if (reach.length > 0) printReach(reach, screen)
+  printRemaining(done, screen)
+  if (remaining.length === 0)
+    screen.say(isAccepted ? 'accepted' : `every secret that ${visible(of)} could read is replaced`)
+  return reach.some(({ state }) => state === 'failed') ? 1 : 0
+}
+
+function printSection(head: string, lines: readonly string[], screen: Screen): void {
+  screen.print(
+    [head, ...(lines.length === 0 ? ['none'] : lines.map((line) => visible(screen.calls(line))))].join('\n  '),
+  )
+}
+
+function printReach(reach: Revoked['reach'], screen: Screen): void {
+  const lines = reach.flatMap(({ entry, text, sources }) => [
+    `${entry}  ${text}`,
+    ...sources.map((line) => `  ${line}`),
+  ])
+  printSection('exposed entries:', lines, screen)
+}
+
+function printRemaining({ of, remaining }: Pick<Revoked, 'of' | 'remaining'>, screen: Screen): void {
+  const lines = remaining.flatMap(({ message, hint }) => [message, `  ${hint}`])
+  if (lines.length > 0) printSection('access that has NOT ended yet:', [...lines, acceptHint(of)], screen)
 }

@@ -1,0 +1,63 @@
+/** Describes what a revoked host or person can still use, with the step that ends it. Pure. */
+import { shellQuote } from '../../airflow/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
+import { abridged, plural } from '../../base/text/plural.ts'
+import { isoSecond } from '../../base/text/time.ts'
+import { namePrefix } from '../../hub/index.ts'
+import { titleOf } from '../entries/entry.ts'
+import { nameOf } from '../entries/find.ts'
+import type { OpenHub } from '../runtime/open-hub.ts'
+import type { ExposedEntry, Remaining } from './remaining.ts'
+
+export interface NextStep {
+  readonly message: string
+  readonly hint: string
+}
+
+const MAX_NAMES = 8
+
+const revokeCall = (of: string, flag: string): string => `\`plenum revoke ${visible(shellQuote(of))} ${flag}\``
+
+export const acceptHint = (of: string): string => `to accept the risk instead, run ${revokeCall(of, '--accept')}`
+
+export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
+  const { of, tokens, entries, deleted, suspects, mayHaveShares } = remaining
+  const who = visible(of)
+  const steps: NextStep[] = tokens.map(({ policy, expiresAt }) => {
+    const role = policy.replace(namePrefix(hub.hub), '')
+    return {
+      message: `${who} may have a token of role ${role}, which reads old and new values until ${isoSecond(expiresAt)}`,
+      hint: `wait until then, or stop that role on all hosts with \`plenum revoke role:${role}\``,
+    }
+  })
+  const add = (needs: ExposedEntry['needs'], what: string, hint: string): void => {
+    const names = entries
+      .filter((one) => one.needs === needs)
+      .map(({ entry, fields }) => nameOf(hub, entry) + (fields.length === 0 ? '' : ` (${visible(fields.join(', '))})`))
+    if (names.length > 0) steps.push({ message: `${who} could read ${what} ${abridged(names, MAX_NAMES)}`, hint })
+  }
+  const when = tokens.length === 0 ? '' : 'once the token has expired, '
+  add('set', 'the secrets of', `${when}change each on its own system, and store it with \`plenum set ID FIELD\``)
+  add('rotate', 'the current values of', `${when}run ${revokeCall(of, '--rotate')}`)
+  add(
+    'retire',
+    'the old values, not retired yet, of',
+    'run `plenum rotate ID`, with --after 0s to skip the grace period',
+  )
+  if (deleted.length > 0)
+    steps.push({
+      message: `${who} could read secrets that were deleted but not replaced: ${abridged(deleted.map(titleOf), MAX_NAMES)}`,
+      hint: 'disable them on their own systems, then accept the risk',
+    })
+  if (suspects.length > 0)
+    steps.push({
+      message: `${who} may have ${plural(suspects.length, 'secret ID')} with no recorded owner, of ${[...new Set(suspects.map(({ role }) => role))].join(', ')}`,
+      hint: `give their clients new ones, then run \`plenum credentials retire ${suspects.map(({ accessor }) => `--accessor ${accessor}`).join(' ')}\``,
+    })
+  if (mayHaveShares)
+    steps.push({
+      message: `${who} may have key shares, which open the backups and can generate a root token`,
+      hint: 'run `plenum cluster rekey --identity FILE`, with a --holder for each remaining holder',
+    })
+  return steps
+}

@@ -1,0 +1,51 @@
+/** Finds the secrets in an entry, so that a change to one of its settings does not count as replacing them. */
+import { findSecrets } from '../../airflow/detect/index.ts'
+import { jsonOf } from '../../airflow/detect/json.ts'
+import { fingerprint, type Json, sensitive } from '../../base/sensitive/index.ts'
+import { fieldsOf, splitFieldPath, textOf } from '../../hub/index.ts'
+import { readSecret, type SecretData } from '../../vault/index.ts'
+import type { Value } from '../entries/content.ts'
+import type { Entry } from '../entries/entry.ts'
+import type { Session } from '../entries/find.ts'
+import { mayPublish } from '../entries/secrecy.ts'
+import { isDistinctive } from '../replaced/secrets.ts'
+
+export interface FieldSecret {
+  readonly field: string
+  readonly value: Value
+}
+
+export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
+  const { kind, id, declared } = entry
+  const fields = fieldsOf(entry, data)
+  return [...fields].flatMap(([field, value]) => {
+    const text = textOf(value).reveal()
+    if (['', 'null'].includes(text) || field === 'description') return []
+    const inside = secretsInDocument(kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field), text)
+    if (inside.length > 0) return inside.map((one) => ({ field, value: one }))
+    const isSecret =
+      isDistinctive(entry, fields, field) ||
+      declared?.fields.get(field)?.kind === 'generate' ||
+      (kind === 'variable' && !mayPublish(entry, '', field, value))
+    return isSecret ? [{ field, value }] : []
+  })
+}
+
+function secretsInDocument(name: string, text: string): Value[] {
+  const document = jsonOf(text)
+  if (document === undefined) return []
+  const child = (node: Json, key: string | number): Json => (node as Record<string, Json>)[key] ?? null
+  return findSecrets(name, document).map(({ path }) => sensitive(path.reduce(child, document)))
+}
+
+/** A deleted version has no secrets. */
+export async function readSecretsAt(session: Session, entry: Entry, version: number): Promise<FieldSecret[]> {
+  const { client, mount, signal } = session
+  const read = await readSecret(client, mount, entry.path, { version, exactNumbers: true, signal })
+  return read.kind === 'found' ? secretsIn(entry, read.data) : []
+}
+
+/** Short, so that the digests of 10,000 entries fit in one record. */
+export function digestOf({ value }: FieldSecret, key: string): string {
+  return fingerprint(textOf(value), sensitive(Buffer.from(key, 'base64'))).slice(0, 16)
+}
