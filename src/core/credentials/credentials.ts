@@ -23,7 +23,7 @@ import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import type { PreviewOptions } from '../runtime/preview.ts'
 import { changeRecord } from '../runtime/issue-record.ts'
 import { caCopy } from './ca-copies.ts'
-import { issuerMetadata } from './issuer.ts'
+import { issuerMetadata, OWNER } from './issuer.ts'
 import { isRoleRevoked } from './revocation-guards.ts'
 import { roleFiles } from '../runtime/role-files.ts'
 import { type Endpoint, isDeclared } from '../runtime/endpoint.ts'
@@ -71,6 +71,8 @@ export interface IssueOptions extends PreviewOptions {
   readonly endpoint: Endpoint
   /** The result of `issuerId`. */
   readonly clusterId: string | undefined
+  /** The person for whom the root token acts, as `person:NAME`. */
+  readonly owner?: string | undefined
   readonly now: number
   readonly signal?: AbortSignal
 }
@@ -143,7 +145,7 @@ export function issueChange({ name }: Pick<HubRole, 'name'>, { folder }: Credent
 export async function issueOne(
   role: Pick<HubRole, 'name'>,
   files: CredentialFiles,
-  { client, hub, endpoint, clusterId, now, signal, preview }: Omit<IssueOptions, 'access'>,
+  { client, hub, endpoint, clusterId, now, signal, preview, owner }: Omit<IssueOptions, 'access'>,
   unwanted?: string,
 ): Promise<boolean> {
   const mount = AUTH_MOUNT
@@ -164,6 +166,7 @@ export async function issueOne(
   if (await isRoleRevoked(client, role.name, signal)) return false
   if (await pendingOfRole({ hub: hub.hub, target: hub.target, client, signal }, role.name)) return false
   const issuer = await issuerMetadata(hub.hub, client, signal)
+  if (owner !== undefined) issuer[OWNER] = owner
   if (preview !== undefined) {
     preview(issueChange(role, files))
     return true

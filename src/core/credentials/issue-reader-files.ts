@@ -29,13 +29,18 @@ export interface WrittenReaderFiles {
 export async function writeReaderCredentials(
   hub: OpenHub,
   access: HubAccess,
-  { endpoint, client, signal }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>>,
+  {
+    endpoint,
+    client,
+    signal,
+    owner,
+  }: Required<Pick<IssueOptions, 'endpoint' | 'client' | 'signal'>> & Pick<IssueOptions, 'owner'>,
 ): Promise<WrittenReaderFiles> {
   prepareRunFolder(hub.run)
   const { storeId } = endpoint
   const now = Date.now()
   const clusterId = await issuerId(endpoint)
-  const credentials = await issueCredentials({ client, hub, access, endpoint, clusterId, now, signal })
+  const credentials = await issueCredentials({ client, hub, access, endpoint, clusterId, now, signal, owner })
   if (endpoint.kind === 'embedded') rememberPort(hub.run, endpoint.airflowAddress ?? endpoint.address)
   const nodes = endpoint.kind === 'remote' ? await nodeAddresses(client, signal) : []
   for (const { short } of timerRoles(hub)) {

@@ -1,4 +1,5 @@
 /** Ends the secret IDs of a person who is revoked or removed, and records what else they may have. */
+import { lockoutRisk } from '../credentials/locked-roles.ts'
 import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import type { AccessStep } from '../runtime/steps.ts'
@@ -45,11 +46,13 @@ export async function planPersonEnding(session: Session, person: Leaver): Promis
     // List them again, now that the person can issue no more.
     const { ended, roles, reach, suspects } = await find()
     const accessors = suspects.map(({ accessor }) => accessor)
-    const loss = { of, roles, reach, suspects: accessors, mayHaveShares: false }
+    const machines = [...new Set(ended.flatMap(({ machine }) => machine?.toLowerCase() ?? []))]
+    const loss = { of, roles, reach, machines, suspects: accessors, mayHaveShares: false }
     await recordThenEnd(session, loss, () => retire(session, ended))
   }
   const says = [
     ...(await describeRetirement(session, planned.ended, planned.all, person.auditLogs)),
+    ...(await lockoutRisk(session, planned.roles)),
     ...(isNew ? [exposureStep(of)] : []),
   ]
   return { ...planned, says, take }

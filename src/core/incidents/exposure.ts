@@ -33,6 +33,8 @@ export interface Exposure {
   readonly rotated: readonly string[]
   /** The accessors of secret IDs whose owner is unknown. */
   readonly suspects: readonly string[]
+  /** The machines whose secret IDs were ended, in lower case. */
+  readonly machines: readonly string[]
   readonly mayHaveShares: boolean
 }
 
@@ -45,6 +47,7 @@ const EXPOSURE = z.object({
   secrets: z.record(z.string(), z.array(z.string())),
   rotated: z.array(z.string()),
   suspects: z.array(z.string()),
+  machines: z.array(z.string()),
   mayHaveShares: z.boolean(),
 })
 

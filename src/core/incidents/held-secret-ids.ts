@@ -50,11 +50,12 @@ export function heldBy({ of, isAdministrator, couldIssue }: Person, all: readonl
   const known = new Set(all.filter(isPersonal).map(({ machine }) => machine))
   const isTheirs = (one: HubSecretId): boolean =>
     ownerOf(one) === of || (isAdministrator && one.issuer === 'token:root' && !known.has(one.machine))
-  const machines = new Set(all.filter(isTheirs).map(({ machine }) => machine))
+  const theirs = all.filter(isTheirs)
   return all.flatMap((one): HeldSecretId[] => {
-    if (hostOfIssuer(one.issuer) !== undefined) return []
+    const { issuer, machine } = one
     if (ownerOf(one) === of) return [{ ...one, why: 'issued' }]
-    if (one.machine !== undefined && machines.has(one.machine)) return [{ ...one, why: 'same-machine' }]
-    return couldIssue && !isPersonal(one) ? [{ ...one, why: 'unknown' }] : []
+    if (machine !== undefined && theirs.some((other) => isIssuedOn(other, machine.toLowerCase())))
+      return [{ ...one, why: 'same-machine' }]
+    return couldIssue && !isPersonal(one) && hostOfIssuer(issuer) === undefined ? [{ ...one, why: 'unknown' }] : []
   })
 }

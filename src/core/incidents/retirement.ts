@@ -19,7 +19,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 
 /** Says what stops working without the `chosen` ones of all `secretIds`. */
 export async function describeRetirement(
-  at: Omit<Session, 'mount'>,
+  at: Session,
   chosen: readonly HubSecretId[],
   secretIds: readonly HubSecretId[],
   auditLog: readonly string[] | undefined,
@@ -60,7 +60,7 @@ function airflowWarning(use: Use | undefined): string {
 }
 
 /** @throws {CommandError | VaultError} */
-export async function retire(at: Omit<Session, 'mount'>, chosen: readonly HubSecretId[]): Promise<void> {
+export async function retire(at: Session, chosen: readonly HubSecretId[]): Promise<void> {
   if (chosen.length === 0) return
   const { client, signal } = at
   const endTokens = () => unlessDenied(() => revokeTokensOf(at, chosen))

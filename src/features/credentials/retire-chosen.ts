@@ -1,6 +1,9 @@
 /** Destroys the secret IDs that the user selects, wherever they were issued. */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { type HubSecretId, listHubSecretIds } from '../../core/credentials/secret-ids.ts'
+import { unlessDenied } from '../../core/apply/index.ts'
+import type { Session } from '../../core/entries/find.ts'
+import { listOpenExposures } from '../../core/incidents/exposure.ts'
 import { describeRetirement, retire } from '../../core/incidents/retirement.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
@@ -38,7 +41,7 @@ export async function retireSecretIds(
     signal,
     readOnly: options.preview !== undefined,
     async work(endpoint, client) {
-      const at = { ...hub, endpoint, client, observer, signal }
+      const at = { ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }
       const { secretIds, hidden } = await listHubSecretIds(at)
       const unseen = hidden.filter((role) => isAmong(choice.roles, role))
       const chosen = secretIds.filter((one) => matches(one, choice))
@@ -51,6 +54,7 @@ export async function retireSecretIds(
             hint: 'nothing was changed; run this command with the `operator` role',
           },
         )
+      if (chosen.length === 0 && (await isRevoked(at, choice))) return { outcome: 'unchanged', steps: [] }
       // Do not echo the input, because the user may have passed the secret ID itself.
       if (chosen.length === 0 || isComplete === false)
         throw new CommandError('credentials-unknown', 'no matching secret ID found; nothing was changed', {
@@ -62,10 +66,22 @@ export async function retireSecretIds(
         chosen.map(({ name }) => name),
       )
       if (options.preview === undefined) says.push(...risk)
-      else if (risk.length > 0) warn(observer, risk.join('\n'))
+      else for (const line of risk) warn(observer, line.trim())
       return executeAccessSteps(at, [{ says, take: () => retire(at, chosen) }], options)
     },
   })
+}
+
+/** Whether `plenum revoke` has already ended the secret IDs of this issuer or machine. */
+async function isRevoked(session: Session, { issuer, machine }: SecretIdChoice): Promise<boolean> {
+  const exposures = await unlessDenied(() => listOpenExposures(session))
+  const name = issuer?.toLowerCase()
+  return (
+    exposures !== 'hidden' &&
+    exposures.some(({ of, machines }) =>
+      machine === undefined ? [name, `person:${name}`].includes(of) : machines.includes(machine.toLowerCase()),
+    )
+  )
 }
 
 function matches(one: HubSecretId, { roles, accessors, issuer, machine }: SecretIdChoice): boolean {

@@ -149,7 +149,7 @@ export function retireCredentials(
         retiring.map(({ holding }) => holding.name),
       )
       if (options.preview === undefined) says.push(...risk)
-      else if (risk.length > 0) warn(observer, risk.join('\n'))
+      else for (const line of risk) warn(observer, line.trim())
       warnOfManagedChanges(hub, observer)
       const take = () => destroy(hub, client, retiring, options)
       const done = await executeAccessSteps({ hub: hub.hub, client, observer, signal }, [{ says, take }], options)

@@ -166,7 +166,11 @@ async function planHostRevocation(
     return [...last.own, ...last.others]
   }
   const take = async () =>
-    recordThenEnd(session, { of, roles: held, reach: await readable(), suspects: [], mayHaveShares: false }, end)
+    recordThenEnd(
+      session,
+      { of, roles: held, reach: await readable(), machines: [target.host], suspects: [], mayHaveShares: false },
+      end,
+    )
   return { says, issued, reach: await readable(), take }
 }
 
@@ -205,7 +209,7 @@ export async function revokeHost(
     session,
     issued.map(({ name }) => name),
   )
-  if (risk.length > 0) warn(session.observer, risk.join('\n'))
+  for (const line of risk) warn(session.observer, line.trim())
   if (!isDrill && !(await options.approve(says, session.client.address))) return undefined
   const began = performance.now()
   // As roles, because an older release rejects a whole log that has an unknown kind of name.

@@ -295,7 +295,7 @@ it('revokes one host, again after a restore, until it is invited again', async (
   expect(await logIn(hub, ...host.airflow())).toBeDefined()
   expect(await plenum(hub, 'revoke a --yes')).toMatchObject({
     status: 0,
-    text: expect.stringContaining('batch tokens'),
+    text: expect.stringContaining('may have a token of role airflow'),
   })
   expect(await logIn(hub, ...host.airflow())).toBeUndefined()
   await expect(host.renew()).rejects.toMatchObject({ code: 'host-login' })

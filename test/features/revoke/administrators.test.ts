@@ -5,10 +5,14 @@
 import { hostname } from 'node:os'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
+import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
+import { retireSecretIds } from '../../../src/features/credentials/retire-chosen.ts'
+import { readStatus } from '../../../src/features/monitor/status.ts'
 import { changePerson, liftRevocation, listPeople, renewCredentials, revoke } from '../../../src/index.ts'
 import {
   generateSecretId,
   listAccessors,
+  listSecretIds,
   listTokens,
   policiesOfAccessor,
   revokeAccessor,
@@ -150,24 +154,39 @@ it('reports that it could not check if the login may not see administrators', as
   await expect(removing('ada', operator)).rejects.toMatchObject({ code: 'people-unknown' })
 })
 
-it('lists the secret IDs that an administrator may have, even in a second run', async () => {
-  const renew = (token: string, role: string) =>
-    hub.withToken(token, () => renewCredentials(hub.open(), { ...agreeing(), roles: [role], pids: [] }))
-  await renew(ada, 'ci')
-  const older = { hub: hub.name, 'issued-by': 'plenum', serial: '0badcafe' }
-  const issue = (metadata: Record<string, string>) =>
-    generateSecretId(hub.target.client, 'approle', `${own}-ci`, { metadata })
-  await issue(older)
-  await issue({ ...older, issuer: 'person:bob', machine: 'elsewhere' })
-  await revoking('ada', bob)
-  const again = await revoking('ada', bob)
-  const ofCi = again?.issued.filter(({ role }) => role === 'ci').toSorted((a, b) => a.why.localeCompare(b.why))
-  expect(ofCi).toMatchObject([
-    { why: 'issued', issuer: 'person:ada', machine: hostname() },
-    { why: 'same-machine' },
-    { why: 'unknown', issuer: undefined },
-  ])
-  expect(again?.reach).toHaveLength(1)
+it.each([
+  ['revoking', revoking],
+  ['removing', removing],
+])("ends an administrator's secret IDs when %s them, and reports those with no owner", async (_, shutOut) => {
+  await hub.withToken(ada, async () => {
+    await renewCredentials(hub.open(), { ...agreeing(), roles: ['ci'], pids: [] })
+    await inviteAirflowHost(hub.open(), { ...agreeing(), host: 'late.test', role: 'team-trading' })
+  })
+  const token = await hub.tokenOf('ci')
+  for (const [serial, metadata] of Object.entries({
+    'of-root': { issuer: 'token:root', machine: 'first-laptop' },
+    'beside-root': { issuer: 'role:operator', machine: 'first-laptop' },
+    'kept-for-bob': { issuer: 'token:root', owner: 'person:bob', machine: 'other-laptop' },
+    'kept-of-bob': { issuer: 'person:bob', machine: 'elsewhere' },
+    'kept-of-host': { issuer: 'host:runner.test', machine: 'runner.test' },
+    'kept-unknown': {},
+  }))
+    await generateSecretId(hub.target.client, 'approle', `${own}-ci`, { metadata: { ...metadata, serial } })
+  const serials = async (role: string) =>
+    (await listSecretIds(hub.target.client, 'approle', `${own}-${role}`)).map(({ metadata }) => metadata.serial).sort()
+
+  const { steps } = await shutOut('ada', bob)
+  expect(steps.join('\n')).toContain('an Airflow that has a copy of it STOPS WORKING')
+  expect(await serials('ci')).toEqual(['kept-for-bob', 'kept-of-bob', 'kept-of-host', 'kept-unknown'])
+  for (const role of ['operator', 'team-trading', 'host.airflow.late.test']) expect(await serials(role)).toEqual([])
+  expect(await alive(token)).toEqual([false])
+  const status = async () => JSON.stringify(await readStatus(hub.open(), agreeing()))
+  expect(await status()).toContain('person:ada may have 1 secret ID with no recorded owner')
+  await retireSecretIds(hub.open(), { issuer: 'unknown' }, agreeing())
+  expect(await status()).not.toContain('no recorded owner')
+  for (const choice of [{ issuer: 'ada' }, { machine: hostname() }])
+    expect(await retireSecretIds(hub.open(), choice, agreeing())).toMatchObject({ outcome: 'unchanged' })
+  await expect(retireSecretIds(hub.open(), { issuer: 'adda' }, agreeing())).rejects.toThrow('no matching')
 })
 
 it("lets the client list accessors and read a token's policies, which are empty once it is revoked", async () => {

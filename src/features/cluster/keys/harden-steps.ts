@@ -37,6 +37,8 @@ import { writeUnlessRevoked } from '../../../core/apply/write-policy.ts'
 
 export interface Hardening extends FoundCluster {
   readonly client: VaultClient
+  /** The administrator who takes over from the root token. */
+  readonly owner: string | undefined
   readonly methods: ReadonlyMap<string, AuthMountInfo>
 }
 

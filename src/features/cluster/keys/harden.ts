@@ -78,7 +78,8 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
   return withClient(openClient(endpoint, tokens), async (client) => {
     await checkVault({ ...hub, endpoint, client, observer, signal }, 'write')
     const root: Sensitive<string> | undefined = isRoot ? await tokens.token(client) : undefined
-    const at = { ...cluster, client, methods: await readAuthMounts(client, signal) }
+    const owner = isRoot ? `person:${administrator(options.admin).name}` : undefined
+    const at = { ...cluster, client, owner, methods: await readAuthMounts(client, signal) }
     const roots = (await readTokens(at)).filter(({ policies }) => policies.includes('root'))
     const otherRoots = roots.length - Number(isRoot)
     const forHub = [
