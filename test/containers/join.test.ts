@@ -171,9 +171,10 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await inClone('plenum verify --trust')).stderr).toContain('plenum login')
   expect(await host.journal(UNIT)).not.toContain('made-up-key')
 
-  expect((await host.run('plenum revoke host:airflow.example.com --drill')).stderr).toMatch(
-    /env files keep their values[^]*every entry of role project-shop/,
-  )
+  expect(await host.run('plenum revoke host:airflow.example.com --drill')).toMatchObject({
+    stdout: expect.stringContaining('secret:shop/'),
+    stderr: expect.stringContaining('env files keep their values'),
+  })
   expect((await join('')).stderr).toMatch(/take away.*role project-shop/)
   const narrower = await join('airflow', '--compose /srv/hub --overwrite')
   expect(narrower.status, narrower.stderr).toBe(0)
