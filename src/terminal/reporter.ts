@@ -61,6 +61,7 @@ export function createReporter(screen: Messages, now: () => number = Date.now): 
       }
       // Ignore these events here, because each command prints them in its own format.
       case 'connected':
+      case 'session-only':
       case 'planned':
       case 'applied':
       case 'declared':

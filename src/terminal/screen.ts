@@ -22,6 +22,7 @@ import type { Io } from './io.ts'
 import { forTerminal, paintFor } from './paint.ts'
 import { askSecret } from './question.ts'
 import { createReporter, type Messages } from './reporter.ts'
+import { withoutIssuing } from './session-hints.ts'
 
 export interface ScreenOptions {
   readonly argv: readonly string[]
@@ -48,7 +49,8 @@ export interface Screen extends Observer, Messages {
   readonly stderrPaint: Paint
   /**
    * Adds `--hub` and `--environment` as needed to the `plenum` commands that `text` suggests (see
-   * `createHubFlagInserter`). All output methods except `print` do this automatically.
+   * `createHubFlagInserter`), and applies `withoutIssuing` after a `session-only` event. All output methods except
+   * `print` do this automatically.
    */
   calls(text: string): string
   /** Prints data to stdout, with control characters escaped. Prints nothing with `--json`: use `document` for that. */
@@ -79,7 +81,9 @@ export const FORMAT_VERSION = 1
 const INDENT = ' '.repeat('plenum: '.length)
 
 export function createScreen(options: ScreenOptions): Screen {
-  const { argv, io, json = false, quiet = false, color, calls = (text) => text } = options
+  const { argv, io, json = false, quiet = false, color, calls: withFlags = (text) => text } = options
+  let isSessionOnly = false
+  const calls = (text: string) => withFlags(isSessionOnly ? withoutIssuing(text) : text)
   const wanted = color && supportsColor(io)
   const out = paintFor(wanted && io.stdout.isTTY === true)
   const err = paintFor(wanted && io.stderr.isTTY === true)
@@ -145,6 +149,7 @@ export function createScreen(options: ScreenOptions): Screen {
     connection: () => connection,
     tell(event) {
       if (event.kind === 'connected') connection = event
+      if (event.kind === 'session-only') isSessionOnly = true
       tellEvent ??= createReporter(screen)
       tellEvent(event)
     },

@@ -16,6 +16,7 @@ import { type OperationOptions, warn } from '../runtime/observer.ts'
 import { type OpenHub, shown } from '../runtime/open-hub.ts'
 import { waitUntil } from '../../base/system/wait-until.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { isSessionOnly } from '../runtime/session-only.ts'
 
 export interface NodesOptions extends OperationOptions {
   /**
@@ -79,6 +80,7 @@ export async function findCluster(hub: OpenHub, options: NodesOptions): Promise<
     )
   const addresses = described === undefined ? declared : own
   const { keys = join(clusterPath(where), 'keys'), waitMs = 120_000, observer, signal } = options
+  if (isSessionOnly(hub)) observer.tell({ kind: 'session-only' })
   return { hub, endpoint, addresses, hasAllNodes: described !== undefined, described, keys, waitMs, observer, signal }
 }
 

@@ -26,12 +26,20 @@ export async function borrowCredentials(
   hub: OpenHub,
   { access, operator, project, signal }: Borrowing,
 ): Promise<Map<HubRole, Credentials>> {
-  const borrowed = new Map<HubRole, Credentials>()
-  if (hub.hub.teams !== 'apart' || project === undefined) return borrowed
+  if (hub.hub.teams !== 'apart' || project === undefined) return new Map()
   const lacking = access.roles
-    .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci' && role.login === undefined)
+    .filter((role) => projectOfRole(role) === project && role.purpose.kind !== 'team-ci')
     .filter((role) => readCredentials(hub.run.credentials(hub.environment, shortRoleName(role))) === undefined)
-  for (const role of lacking) {
+  return borrowEach(lacking, { access, operator, signal })
+}
+
+/** Skips the roles that log in without a secret ID, or that the token may not borrow. @throws {VaultError} */
+export async function borrowEach(
+  roles: readonly HubRole[],
+  { access, operator, signal }: Omit<Borrowing, 'project'>,
+): Promise<Map<HubRole, Credentials>> {
+  const borrowed = new Map<HubRole, Credentials>()
+  for (const role of roles.filter(({ login }) => login === undefined)) {
     const credentials = await unlessDenied(() => borrowOne(operator(), access, role, signal))
     if (typeof credentials === 'object') borrowed.set(role, credentials)
   }

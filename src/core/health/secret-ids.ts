@@ -1,12 +1,13 @@
 /** Checks that each role in use has a live secret ID. It asks Vault, so it needs no credential files. */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, isRoleInUse, shortRoleName } from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, type HubRole, isReader, isRoleInUse, shortRoleName } from '../../hub/index.ts'
 import { listSecretIds, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
 import { isLive } from '../credentials/secret-ids.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { CheckResult } from '../../hub/check-result.ts'
+import { isSessionOnly } from '../runtime/session-only.ts'
 
 const lookupPath = ({ name }: HubRole): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id-accessor/lookup`
 
@@ -36,7 +37,17 @@ export async function checkSecretIds(
       ...check,
       state: 'problem',
       message: `role ${subject} has no live secret ID, so its clients cannot log in`,
-      hint: `run \`${commandLineFor('up', session)}\` to issue one, and give it to the role's clients, or invite their host again. If \`plenum revoke\` lists the role, lift the revocation first`,
+      hint: `${issueHint(session, role)}. If \`plenum revoke\` lists the role, lift the revocation first`,
     }
   })
+}
+
+function issueHint(hub: OpenHub, role: HubRole): string {
+  if (!isSessionOnly(hub))
+    return `run \`${commandLineFor('up', hub)}\` to issue one, and give it to the role's clients, or invite their host again`
+  const invite = `invite their host with \`${commandLineFor('credentials invite', hub)} --host NAME`
+  const name = shortRoleName(role)
+  if (role.purpose.kind !== 'project')
+    return `${invite}${isReader(role.purpose) && name !== 'airflow' ? ` ${name}` : ''}\``
+  return `${invite} --project ${role.purpose.project}\`. Without Compose, run \`${commandLineFor(`credentials renew ${name}`, hub)}\` and move the role's folder there`
 }

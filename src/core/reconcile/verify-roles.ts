@@ -17,6 +17,7 @@ import { connect } from '../runtime/connect.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { expiryOf } from '../../vault/kv2-expiry.ts'
 import { warnOfExpiry } from './expiry.ts'
+import { isSessionOnly } from '../runtime/session-only.ts'
 
 export interface VerificationOptions extends OperationOptions {
   readonly access: HubAccess
@@ -139,7 +140,9 @@ export function missingCredentials(hub: OpenHub, role: HubRole, endpoint: Endpoi
     return new Elsewhere("only this host's timer has the login", 'the running containers are checked instead')
   return new Elsewhere(
     `no credentials in ${shown(dirname(files.folder))}`,
-    'verify this role on the machine where `plenum up` wrote its credentials',
+    isSessionOnly(hub)
+      ? '`plenum status` shows whether the hosts that have joined can log in'
+      : 'verify this role on the machine where `plenum up` wrote its credentials',
   )
 }
 

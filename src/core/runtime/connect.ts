@@ -66,6 +66,7 @@ import { onConfirmedPort } from './service/running.ts'
 import { servicePaths } from './service/store.ts'
 import { sessionTokens } from './session-tokens.ts'
 import { helperTokens, lastHelperResult } from './token-helper.ts'
+import { isSessionOnly } from './session-only.ts'
 
 /** A command that can run unattended and has its own role. */
 export type Job = 'sync' | keyof typeof TIMER
@@ -161,7 +162,7 @@ function vaultLoginTokens(env: ProcessEnvSource, endpoint: Endpoint, hub?: OpenH
   if (hub === undefined)
     throw new CommandError('token-missing', `no Vault token found${why}`, { hint: 'set VAULT_TOKEN' })
   throw new CommandError('token-missing', `not logged in to ${hub.environment}${why}`, {
-    hint: `run \`${commandLineFor('login', hub)}\`, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
+    hint: `run \`${commandLineFor('login', hub)}\`${isSessionOnly(hub) ? ' (as an administrator, with --admin)' : ''}, set VAULT_TOKEN, or declare \`auth\` for the environment in plenum.yaml`,
   })
 }
 

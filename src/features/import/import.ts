@@ -25,6 +25,7 @@ import { type ChangedFile, type Declared, requireImported } from './import-hub.t
 import { arrivedEntries, type ImportOutcome } from './outcome.ts'
 import type { OpenedImport } from './opened-import.ts'
 import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { isSessionOnly } from '../../core/runtime/session-only.ts'
 
 export interface ImportRunOptions extends OperationOptions {
   readonly overwrite?: boolean | undefined
@@ -102,7 +103,7 @@ export async function importEntries(
       keepOnDemand(hub)
       // Issue any missing credentials first. Verification logs in as each client, and a new hub has no client
       // credentials yet.
-      await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
+      if (!isSessionOnly(hub)) await writeReaderCredentials(hub, planned.access, { endpoint, client, signal })
       const proof = await verifyImport(hub, arrived, { endpoint, kubectl: options.kubectl, observer, signal })
       return { applied, leftAlone, proof }
     },

@@ -15,6 +15,8 @@ import {
   flattenData,
   type HubAccess,
   type HubRole,
+  isReader,
+  isRoleInUse,
   isSampleFile,
   type ResolvedEntry,
   type ResolvedField,
@@ -37,6 +39,9 @@ import { type DeclaredEntries, declaredEntries } from './declared-entries.ts'
 import { begunHistory, type HistoryOptions, olderVersions } from './history.ts'
 import { type OperationOptions, withStep } from '../../core/runtime/observer.ts'
 import { connect } from '../../core/runtime/connect.ts'
+import { borrowEach } from '../../core/credentials/borrowed-credentials.ts'
+import { isSessionOnly } from '../../core/runtime/session-only.ts'
+import { withClient } from '../../vault/with-client.ts'
 
 export interface ImportPlan {
   readonly plan: Plan
@@ -203,9 +208,16 @@ export async function verifyImport(
     return path === undefined ? [] : [{ kind, id, project, path, data }]
   })
   const tokens = await requestRoleTokens(hub, kubectl)
+  const used = access.roles.filter((role) => isReader(role.purpose) || isRoleInUse(hub.hub, role))
+  const borrowed = isSessionOnly(hub)
+    ? await withClient(connect(hub, { as: 'operator', endpoint }), (user) =>
+        borrowEach(used, { access, operator: () => user, signal }),
+      )
+    : undefined
   const clientFor = (role: HubRole): VaultClient => {
     const missing = missingToken(hub, role, tokens)
-    if (missing === undefined) return connect(hub, { as: role, endpoint, jwt: tokens.get(role.name)?.jwt })
+    if (missing === undefined)
+      return connect(hub, { as: role, endpoint, issued: borrowed?.get(role), jwt: tokens.get(role.name)?.jwt })
     if (!requiresReaders) return connect(hub, { as: 'operator', endpoint })
     throw new CommandError('platform-token-missing', `cannot log in as role ${role.name}: ${missing.text}`, {
       hint:

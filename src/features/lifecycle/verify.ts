@@ -54,6 +54,7 @@ import { applyPlan } from '../../core/apply/index.ts'
 import { planSettings } from '../../core/health/drift.ts'
 import type { LookupFinding } from '../../core/verify/findings.ts'
 import { shellQuote } from '../../airflow/index.ts'
+import { isSessionOnly } from '../../core/runtime/session-only.ts'
 
 /** With `kubectl`, roles log in with tokens from the cluster, and the release's workloads are checked and asked. */
 export interface VerifyHubOptions extends OperationOptions, ReleaseOptions, AirflowOptions {
@@ -214,8 +215,8 @@ function requireSomeLogin(session: Session, user: UserLogin, readers: readonly H
         hint: 'the token may have expired: run `plenum whoami` to check it, and use one with the `ci` or `operator` role',
       },
     )
-  // A joined host never has the roles' folders, so the remedy there is a login.
-  if (user.code !== 'token-missing' || session.served?.host !== undefined) throw user
+  // A joined host and a session-only machine never have the roles' folders, so the remedy there is a login.
+  if (user.code !== 'token-missing' || session.served?.host !== undefined || isSessionOnly(session)) throw user
   for (const role of readers) if (role.login === undefined) requireCredentials(session, role, session.endpoint.storeId)
 }
 

@@ -36,7 +36,7 @@ export const KEY_COMMANDS = [
     description:
       "Checks the audit devices. Creates the hub's mount, policies, roles and credentials. Also sets up a rate limit, a login method for users, and an administrator account. Revokes the root token once the administrator has logged in. Writes no secret values.",
     options: HARDEN_OPTIONS,
-    examples: ['plenum cluster harden -e prod --identity platform.key'],
+    examples: ['plenum cluster harden -e prod --no-credentials --identity platform.key'],
     run: async (options, screen) => (await commands()).harden(options, screen),
   }),
   defineCommand({

@@ -60,6 +60,8 @@ export interface HardenOptions
   readonly rateLimit?: number | undefined
   /** The OIDC client for user logins. Default: users log in with passwords. */
   readonly oidc?: OidcClient | undefined
+  /** Whether this machine gets the roles' secret IDs and Airflow's settings. Default true. */
+  readonly credentials?: boolean | undefined
 }
 
 export interface Hardened extends AccessChanged {
@@ -91,14 +93,14 @@ export async function hardenCluster(hub: OpenHub, options: HardenOptions): Promi
     ]
     const last = await administratorSteps(at, root, options)
     const isIdle = [...forHub, ...last].every(({ says }) => says.length === 0)
-    const { preview } = options
-    if (isIdle && preview !== undefined) await previewSetUp(at, preview)
-    let issued = isIdle && preview === undefined ? await setUpCluster(at) : []
+    const { preview, credentials = true } = options
+    if (isIdle && preview !== undefined) await previewSetUp(at, credentials, preview)
+    let issued = isIdle && preview === undefined ? await setUpCluster(at, credentials) : []
     const setUpStep = step(
       !isIdle,
-      "write the user policies, any missing credentials, and Airflow's settings",
+      `write the user policies${credentials ? ", any missing credentials, and Airflow's settings" : ''}`,
       async () => {
-        issued = await setUpCluster(at)
+        issued = await setUpCluster(at, credentials)
       },
     )
     const approve: HardenOptions['approve'] = async (steps, address) => {
@@ -152,16 +154,18 @@ async function logInToHarden(
   return { tokens: staticToken(token), isRoot: false }
 }
 
-async function setUpCluster(at: Hardening): Promise<string[]> {
+async function setUpCluster(at: Hardening, issues: boolean): Promise<string[]> {
   const { hub, observer } = at
   await publishHub(hub.hub, { ...at, target: hub.target })
+  if (!issues) return []
   const { credentials, settings } = await writeReaderCredentials(hub, accessOf(hub.hub, hub.target), at)
   for (const warning of settings.warnings) warn(observer, warning)
   return [...credentials.issued, ...(await issueTimerCredentials(at))]
 }
 
 /** Reports the changes that `setUpCluster` would make. The hub's roles must already exist. */
-async function previewSetUp(at: Hardening, preview: Preview): Promise<void> {
+async function previewSetUp(at: Hardening, issues: boolean, preview: Preview): Promise<void> {
+  if (!issues) return preview('update the user policies and the catalog if they are out of date')
   const { hub, endpoint } = at
   const access = accessOf(hub.hub, hub.target)
   await issueCredentials({ ...at, access, clusterId: await issuerId(endpoint), now: Date.now(), preview })
