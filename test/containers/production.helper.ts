@@ -46,9 +46,9 @@ export function firstLogin(shown: string): string | undefined {
   return field && `${FIRST_LOGIN[field as keyof Login]}\r`
 }
 
-/** Asks a new Airflow process for the rotated connection. */
-export async function lookUpLogin(airflow: Host): Promise<Login> {
-  const { status, stdout, stderr } = await airflow.asAirflow('airflow connections get shop_db --output json')
+/** Asks a new Airflow process for a connection's login. */
+export async function lookUpLogin(airflow: Host, id: string = 'shop_db'): Promise<Login> {
+  const { status, stdout, stderr } = await airflow.asAirflow(`airflow connections get ${id} --output json`)
   expect(status, stdout + stderr).toBe(0)
   const [{ login, password }] = JSON.parse(stdout.trim().split('\n').at(-1) ?? '')
   return { login, password }
