@@ -70,8 +70,9 @@ const TABLE = parseTable({
   'core/apply': 'core/plan core/records core/store hub vault node:path zod',
   'core/audit-log': 'core/cluster core/runtime vault node:crypto node:fs node:fs/promises node:path node:zlib',
   'core/backups':
-    'base/system core/records core/runtime hub vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:zlib aws4fetch zod',
-  'core/cluster': 'base/system core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
+    'base/system core/records core/runtime hub server server/barrier server/snapshot vault node:crypto node:fs node:fs/promises node:path node:timers/promises node:util node:zlib aws4fetch zod',
+  'core/cluster':
+    'base/system core/records core/runtime server/hcl vault node:crypto node:fs node:net node:path node:tls yaml zod',
   'core/credentials':
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/env-files core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',

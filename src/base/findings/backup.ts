@@ -106,7 +106,7 @@ export const BACKUP = {
   'backup-unproven': {
     happened:
       'warning: the backup was stored, but the restore test could not run. One of these is unavailable: the key shares, the seal, the server binary or a sandbox',
-    fix: 'provide what the message reports as missing, then run `plenum backup prove`',
+    fix: 'provide what the message reports as missing, then run `plenum backup prove --from LOCATION --identity FILE`',
   },
   'backup-unrecorded': {
     happened:

@@ -37,7 +37,7 @@ export async function sealKeyIdOf(snapshot: Buffer): Promise<string | undefined>
  * Returns a length-delimited field of a protobuf message. The message must contain only length-delimited fields and
  * varints.
  */
-function protobufField(message: Buffer, wanted: number): Buffer | undefined {
+export function protobufField(message: Buffer, wanted: number): Buffer | undefined {
   const reader = new VarintReader(message)
   while (reader.at < message.length) {
     const [tag, value] = [reader.next(), reader.next()]

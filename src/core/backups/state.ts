@@ -34,6 +34,10 @@ export interface BackupState {
   readonly restoreUnfinished?: true | undefined
   /** When Vault was last restored, by its own clock. */
   readonly restoredAt?: number | undefined
+  /** Identifies the server's key shares at the last backup or rekey, for logins that cannot take a snapshot. */
+  readonly fingerprint?: string | undefined
+  /** Set from a rekey until the next backup. */
+  readonly isRekeyed?: true | undefined
 }
 
 const RECORDED = z.object({ name: z.string(), place: z.string(), takenAt: z.number(), sequence: z.int().optional() })
@@ -45,6 +49,8 @@ const RECORD: VaultRecord<BackupState> = {
     failed: RECORDED.extend({ code: z.string() }).optional(),
     restoreUnfinished: z.literal(true).optional(),
     restoredAt: z.number().optional(),
+    fingerprint: z.string().optional(),
+    isRekeyed: z.literal(true).optional(),
   }),
   empty: {},
   ifDamaged: refuseDamagedRecord,

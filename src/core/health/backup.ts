@@ -19,7 +19,7 @@ const DRILL = `a drill is due, because the maintenance service ran no test. Run 
  * runs its own Vault takes its own.
  */
 export async function checkBackup({ session, backup, isStopped }: CheckContext): Promise<Outcome> {
-  const { last, lastLost, proven, provenLost, failed, restoreUnfinished } = await backup()
+  const { last, lastLost, proven, provenLost, failed, restoreUnfinished, isRekeyed } = await backup()
   const planned = session.target.maintenance?.backup
   const isRequired =
     (planned ?? readClusterFolder({ hub: session.hub.file, environment: session.environment })) !== undefined
@@ -50,6 +50,7 @@ export async function checkBackup({ session, backup, isStopped }: CheckContext):
   if (failure !== undefined) findings.push(problem(`the restore test failed: ${failure}`, fix))
   if (last === undefined) findings.push(isRequired ? problem(`no backup: ${NONE}`, fix) : routine(NONE, fix, { gap }))
   else if (age.value > LIMITS.backupAge) findings.push(outdated('backup', age, fix))
+  else if (isRekeyed) findings.push(problem('no backup since the rekey, so the new shares open none', fix))
   if (!isTestOff && (isUntested ? isRequired && last !== undefined : isTestOld))
     findings.push(outdated('restore test', testAge, pod ? keysHint(pod) : planned ? DRILL : BACK_UP))
   return {

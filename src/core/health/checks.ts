@@ -15,6 +15,7 @@ import { isDenied } from './denied.ts'
 import { checkDisks } from './disks.ts'
 import { checkDrift } from './drift.ts'
 import { checkDagIds, checkEntries } from './entries.ts'
+import { checkKeyShares } from './key-shares.ts'
 import { checkLastProbe, isPassedProbe } from './last-probe.ts'
 import { checkMaintenance } from './maintenance.ts'
 import { checkMasking } from './masking.ts'
@@ -54,6 +55,7 @@ export type CheckName =
   | 'backend'
   | 'rotations'
   | 'backup'
+  | 'key-shares'
   | 'maintenance'
   | 'disks'
   | 'review'
@@ -113,6 +115,11 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
   },
   rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
   backup: { title: 'backups', run: checkBackup, needsOperator: true },
+  'key-shares': {
+    title: "the holders' files",
+    run: ({ session }) => checkKeyShares(session),
+    appliesTo: ({ target }) => target.kind === 'remote',
+  },
   maintenance: {
     title: 'the maintenance service',
     run: checkMaintenance,

@@ -1,6 +1,12 @@
 /** Reads what Airflow's hosts have reported. */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { hostOfShortRole, hostRecordsFolder, hostRoleName } from '../../hub/host-roles.ts'
+import {
+  type HostName,
+  hostOfShortRole,
+  type HostPurpose,
+  hostRecordsFolder,
+  hostRoleName,
+} from '../../hub/host-roles.ts'
 import { listSecrets, readPolicy } from '../../vault/index.ts'
 import { capabilitiesOn } from '../apply/index.ts'
 import type { Session } from '../entries/find.ts'
@@ -9,17 +15,26 @@ import { readRecord } from '../records/vault-record.ts'
 import type { KnownHost } from './host-findings.ts'
 
 /** Returns every host that has ever joined, or none if the login may not list them. @throws {VaultError} */
-export async function readAirflowHosts(session: Session): Promise<KnownHost[]> {
+export async function listHosts(
+  session: Session,
+  purpose: HostPurpose,
+): Promise<(HostName & { isRevoked: boolean })[]> {
   const { hub, target, client, mount, signal } = session
   if (target.kind !== 'remote') return []
   const path = `${mount}/metadata/${hostRecordsFolder(hub)}/`
   if ((await capabilitiesOn(client, [path], signal))(path, 'list') !== true) return []
   const logins = (await listSecrets(client, mount, hostRecordsFolder(hub), signal))
     .flatMap((name) => hostOfShortRole(`host.${name}`) ?? [])
-    .filter(({ purpose }) => purpose === 'airflow')
-  return mapBounded(logins, client.pace, async (login) => {
-    const { content: report, cas } = await readRecord(hostReport(login.host), session)
-    const isRevoked = (await readPolicy(client, hostRoleName(hub, login), signal)) === undefined
-    return { host: login.host, report, hasReported: cas > 0, isRevoked }
+    .filter((login) => login.purpose === purpose)
+  return mapBounded(logins, client.pace, async (login) => ({
+    ...login,
+    isRevoked: (await readPolicy(client, hostRoleName(hub, login), signal)) === undefined,
+  }))
+}
+
+export async function readAirflowHosts(session: Session): Promise<KnownHost[]> {
+  return mapBounded(await listHosts(session, 'airflow'), session.client.pace, async ({ host, isRevoked }) => {
+    const { content: report, cas } = await readRecord(hostReport(host), session)
+    return { host, report, hasReported: cas > 0, isRevoked }
   })
 }

@@ -35,6 +35,7 @@ export interface RenewHostOptions {
   deliver?(): void
   /** Reported to Vault, for `plenum status`. */
   readonly unconnected?: readonly string[] | undefined
+  readonly share?: string | undefined
   /** Reported likewise. Default: what was last reported. */
   readonly lowDisks?: readonly string[] | undefined
 }
@@ -159,17 +160,18 @@ async function renewLogin(at: Renewal): Promise<SecretIdInfo | undefined> {
 }
 
 function recordExpiry(
-  { login, client, signal, unconnected = [], lowDisks }: Renewal,
+  { login, client, signal, unconnected = [], lowDisks, share }: Renewal,
   info: SecretIdInfo,
 ): Promise<void> {
   const { accessor, createdAt, expiresAt = 0 } = info
   const hub = { name: login.hub, vault: { mount: login.mount } }
   return changeVaultRecord(hostExpiry(login), { client, hub, signal }, (stored) =>
     stored.accessor === accessor &&
+    stored.share === share &&
     String(stored.unconnected ?? []) === String(unconnected) &&
     (lowDisks === undefined || String(stored.lowDisks ?? []) === String(lowDisks))
       ? undefined
-      : { accessor, createdAt, expiresAt, unconnected, lowDisks: lowDisks ?? stored.lowDisks },
+      : { accessor, createdAt, expiresAt, unconnected, share, lowDisks: lowDisks ?? stored.lowDisks },
   )
 }
 

@@ -14,7 +14,11 @@ export interface HostExpiry {
   readonly unconnected?: readonly string[] | undefined
   /** The folders of a maintenance host whose disks are nearly full. */
   readonly lowDisks?: readonly string[] | undefined
+  /** The digest of a maintenance host's first key share, or `NO_SHARE`. Earlier releases report neither. */
+  readonly share?: string | undefined
 }
+
+export const NO_SHARE = 'none'
 
 const UNKNOWN: HostExpiry = { accessor: '', createdAt: 0, expiresAt: 0 }
 
@@ -22,7 +26,7 @@ export function hostExpiry(host: HostName): VaultRecord<HostExpiry> {
   return {
     pathOf: (hub) => hostRecordPath(hub, host),
     schema: {
-      safeParse: ({ accessor, createdAt, expiresAt, unconnected, lowDisks }) =>
+      safeParse: ({ accessor, createdAt, expiresAt, unconnected, lowDisks, share }) =>
         typeof accessor === 'string' && isTime(createdAt) && isTime(expiresAt)
           ? {
               data: {
@@ -31,6 +35,7 @@ export function hostExpiry(host: HostName): VaultRecord<HostExpiry> {
                 expiresAt,
                 ...namesIn('unconnected', unconnected),
                 ...namesIn('lowDisks', lowDisks),
+                ...(typeof share === 'string' && { share }),
               },
             }
           : {},

@@ -8,7 +8,7 @@ import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { Engine } from '../../vault/index.ts'
 import type { Fetched } from './find.ts'
 import { activeParts, leasedPaths } from './model/snapshot-keys.ts'
-import { readRaftSnapshot } from './raft-snapshot.ts'
+import { readRaftSnapshot } from '../../core/backups/raft-snapshot.ts'
 
 const PATHS_SHOWN = 5
 const EFFECTS =

@@ -2,16 +2,16 @@
  * The keys needed to open a backup. A recipient's private key decrypts the file. The server's seal or key shares then
  * unlock the snapshot inside.
  */
-import { join } from 'node:path'
 import type { Identities } from '../../base/encryption/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { openKeyFiles } from '../cluster/index.ts'
-import { clusterPath } from '../../core/cluster/folder.ts'
+import { distinctShares, openShareSets } from '../cluster/index.ts'
+import { keyFolderOf } from '../../core/cluster/key-folder.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import type { Observer } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { BackupError } from '../../core/backups/errors.ts'
 import type { Backup } from '../../core/backups/stored.ts'
+import { isOpenedBy } from '../../core/backups/snapshot-seal.ts'
 
 export interface BackupKeys {
   readonly identities?: Identities | undefined
@@ -27,9 +27,26 @@ export interface BackupKeys {
   readonly observer: Observer
 }
 
-/** Returns exactly as many distinct key shares as the backup needs. @throws 'backup-locked' if there are too few */
-export async function sharesOf(hub: OpenHub, { name, seal }: Backup, keys: BackupKeys): Promise<Sensitive<string>[]> {
-  const shares = new Map((keys.shares ?? (await sharesInFolder(hub, keys))).map((one) => [one.reveal(), one]))
+/** Returns exactly as many distinct key shares as the backup needs. @throws 'backup-locked' if they are too few or wrong */
+export async function sharesOf(
+  hub: OpenHub,
+  { backup, snapshot }: { readonly backup: Backup; readonly snapshot: Buffer },
+  keys: BackupKeys,
+): Promise<Sensitive<string>[]> {
+  const { identities, shares, dir } = keys
+  const { threshold } = backup.seal
+  const isFromFolder = shares === undefined && identities !== undefined && identities.files.length > 0
+  const sets = isFromFolder ? await openShareSets(keyFolderOf(hub, dir), identities) : [distinctShares(shares ?? [])]
+  const fits = async (set: Sensitive<string>[]) => (await isOpenedBy(backup, snapshot, set)) !== false
+  for (const set of sets.map((one) => one.slice(0, threshold)))
+    if (set.length === threshold && (await fits(set))) return set
+  const completed = await completeShares(backup, sets[0] ?? [], keys)
+  if (await fits(completed)) return completed
+  throw wrongShares(backup)
+}
+
+async function completeShares({ name, seal }: Backup, known: readonly Sensitive<string>[], keys: BackupKeys) {
+  const shares = new Map(known.map((one) => [one.reveal(), one]))
   const { person } = keys.observer
   while (shares.size < seal.threshold) {
     const typed = await person?.askSecret(`Share ${shares.size + 1} of ${seal.threshold} (leave empty to cancel)`)
@@ -46,21 +63,11 @@ export async function sharesOf(hub: OpenHub, { name, seal }: Backup, keys: Backu
   return [...shares.values()].slice(0, seal.threshold)
 }
 
-async function sharesInFolder(
-  { hub, environment }: OpenHub,
-  { identities, dir }: BackupKeys,
-): Promise<Sensitive<string>[]> {
-  if (identities === undefined || identities.files.length === 0) return []
-  try {
-    return await openKeyFiles(join(clusterPath({ hub: hub.file, environment, dir }), 'keys'), 'share', identities)
-  } catch (error) {
-    if (error instanceof CommandError && error.code === 'cluster-keys-closed') return []
-    throw error
-  }
-}
-
 export function wrongShares({ name }: Backup): BackupError {
-  return new BackupError('backup-locked', `these key shares do not unlock ${name}`)
+  return new BackupError(
+    'backup-locked',
+    `these key shares do not unlock ${name}: they are from before or after a rekey, or from another server`,
+  )
 }
 
 /**

@@ -16,7 +16,7 @@ import type { Backup } from '../../core/backups/stored.ts'
  * restore test. Damaged and misdated backups do not count.
  */
 type Outcome =
-  | { readonly kind: 'taken'; readonly proven: Backup | undefined }
+  | { readonly kind: 'taken'; readonly proven: Backup | undefined; readonly fingerprint: string | undefined }
   | { readonly kind: 'proven' }
   | { readonly kind: 'failed'; readonly code: string }
 
@@ -78,7 +78,13 @@ function stateAfter(state: BackupState, place: string, backup: Backup, outcome: 
   if (outcome.kind === 'taken') {
     const found = outcome.proven?.proof && { ...recorded(outcome.proven), provenAt: outcome.proven.proof.at }
     const isElsewhere = proven !== undefined && proven.place !== place && !isInFuture(proven, now)
-    return { ...state, last: one, proven: isElsewhere ? proven : found }
+    return {
+      ...state,
+      last: one,
+      proven: isElsewhere ? proven : found,
+      fingerprint: outcome.fingerprint,
+      isRekeyed: undefined,
+    }
   }
   if (proven?.name !== one.name && isOlderThan(proven)) return state
   const isStillFailed = failed?.name !== one.name && isOlderThan(failed)

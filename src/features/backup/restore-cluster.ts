@@ -64,7 +64,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
       },
     )
   guardNeighbours(hub, isInUse, given)
-  const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, backup, given) } : given
+  const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, fetched, given) } : given
   if (isInUse) return replace(cluster, fetched, options)
   const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, undefined, options))]
   if (!(await options.approve([`restore everything from ${name} into the new nodes`], cluster.endpoint.address)))

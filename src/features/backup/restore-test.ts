@@ -83,7 +83,7 @@ export async function prove(session: Session, place: Destination, fetched: Fetch
       if (session.endpoint.kind !== 'embedded') return against(session.client)
       // The comparison must list the whole mount, which the `operator` role cannot do on the embedded server. So
       // compare the backup with a temporary copy of the store, where Plenum has a root token.
-      return (await import('./scratch-store.ts')).withCopyOfStore(session, backup, keys, against)
+      return (await import('./scratch-store.ts')).withCopyOfStore(session, fetched, keys, against)
     })
     if (session.isDryRun === true) return { ...backup, proof }
     await writeDescription(place, { ...backup, proof })

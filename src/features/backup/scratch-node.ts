@@ -28,7 +28,7 @@ import type { Fetched } from './find.ts'
 import { initialiseFor, install, serveInstalled, singleNode } from './install.ts'
 import { type BackupKeys, isUntestable, sharesOf, wrongShares } from './keys.ts'
 import { isLeftOut } from './model/snapshot-keys.ts'
-import { copyForSealCheck, copyWithout, type RaftSnapshot, readRaftSnapshot } from './raft-snapshot.ts'
+import { copyForSealCheck, copyWithout, type RaftSnapshot, readRaftSnapshot } from '../../core/backups/raft-snapshot.ts'
 import { openSandbox } from './sandbox.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import { chooseProgram, requirePassive } from './scratch-program.ts'
@@ -66,7 +66,7 @@ export async function withScratchNode<T>(
     let node
     let isServing = false
     try {
-      const shares = backup.seal.type === 'shamir' ? await sharesOf(session, backup, keys) : keys.shares
+      const shares = backup.seal.type === 'shamir' ? await sharesOf(session, fetched, keys) : keys.shares
       writePrivateFile(join(folder, 'server.hcl'), scratchConfig(server, port, seal))
       const variables = { ...env, ...sandbox?.env, TMPDIR: folder }
       node = await startNode({ program: sandbox?.command ?? program, folder, env: variables, processEnv })
@@ -117,7 +117,7 @@ async function scratchAt(session: Session, port: number, socketPath: string | un
 async function logInToScratch(
   session: Session,
   scratch: FoundCluster,
-  { backup, login }: Fetched,
+  { backup, snapshot, login }: Fetched,
   keys: BackupKeys,
 ): Promise<TokenProvider> {
   const { endpoint, mount } = session
@@ -137,7 +137,7 @@ async function logInToScratch(
       if (!(error instanceof VaultError && ['vault-denied', 'vault-bad-request'].includes(error.code))) throw error
     }
   }
-  const shares = await sharesOf(session, backup, keys)
+  const shares = await sharesOf(session, { backup, snapshot }, keys)
   const root = await withClient(openNode(scratch, scratch.endpoint.address), (client) =>
     generateRoot(client, 'generate-root', shares).catch(explainWrongShares),
   )

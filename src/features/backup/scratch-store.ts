@@ -18,22 +18,17 @@ import type { Backup } from '../../core/backups/stored.ts'
 type Content = Awaited<ReturnType<typeof readStored>>
 type Work<T> = (client: VaultClient) => Promise<T>
 
-export async function withScratchStore<T>(
-  hub: OpenHub,
-  { backup, snapshot }: Fetched,
-  keys: BackupKeys,
-  work: Work<T>,
-): Promise<T> {
+export async function withScratchStore<T>(hub: OpenHub, fetched: Fetched, keys: BackupKeys, work: Work<T>): Promise<T> {
   const batches: Content[] = []
-  await readSnapshot(new Blob([snapshot]).stream(), async (entries) => void batches.push(entries))
-  return serve(batches.flat(), backup, () => keyOf(hub, backup, keys), work)
+  await readSnapshot(new Blob([fetched.snapshot]).stream(), async (entries) => void batches.push(entries))
+  return serve(batches.flat(), fetched.backup, () => keyOf(hub, fetched, keys), work)
 }
 
 /**
  * Like `withScratchStore`, but serves a copy of the live embedded store. The copy is unsealed with the backup's key.
  */
-export async function withCopyOfStore<T>(hub: OpenHub, backup: Backup, keys: BackupKeys, work: Work<T>): Promise<T> {
-  return serve(await readStored(hub.run.vault), backup, () => keyOf(hub, backup, keys), work)
+export async function withCopyOfStore<T>(hub: OpenHub, fetched: Fetched, keys: BackupKeys, work: Work<T>): Promise<T> {
+  return serve(await readStored(hub.run.vault), fetched.backup, () => keyOf(hub, fetched, keys), work)
 }
 
 async function serve<T>(content: Content, backup: Backup, findKey: () => Promise<Buffer>, work: Work<T>): Promise<T> {
@@ -68,11 +63,12 @@ export function requireKeyFile(hub: OpenHub, backup: Backup, options: BackupKeys
   return seal
 }
 
-async function keyOf(hub: OpenHub, backup: Backup, keys: BackupKeys): Promise<Buffer> {
+async function keyOf(hub: OpenHub, fetched: Fetched, keys: BackupKeys): Promise<Buffer> {
+  const { backup } = fetched
   const file = keys.seal ?? hub.config.unsealKey(backup.origin)
   if (keys.seal !== undefined || existsSync(file)) return readKeyFile(file, backup.origin)
   const quorum = new Quorum()
-  for (const share of await sharesOf(hub, backup, keys)) quorum.add(decodeShare(share.reveal()))
+  for (const share of await sharesOf(hub, fetched, keys)) quorum.add(decodeShare(share.reveal()))
   const key = await quorum.combine()
   if (key === undefined) throw wrongShares(backup)
   return key

@@ -39,6 +39,7 @@ import type { BackupState } from '../../core/backups/state.ts'
 import { hasUnfinishedRestore, UNFINISHED_RESTORE } from '../../core/backups/unfinished-restore.ts'
 import { isRestoreTestDue, backupsToRemove } from './model/retention.ts'
 import { type Backup, backupName, fileOf, removeStored, store } from '../../core/backups/stored.ts'
+import { fingerprintOf } from '../../core/backups/snapshot-seal.ts'
 
 export interface BackupOptions extends BackupPlaceOptions, BackupKeys {
   /** The keys to encrypt for: `age1…` recipients, or files of public age or PGP keys. */
@@ -85,7 +86,8 @@ export function takeBackup(hub: OpenHub, options: BackupOptions): Promise<Backup
   return withNewBackup(hub, { ...options, isDryRun: false }, async (session, taken) => {
     const { place, saved, proven } = taken
     let { backup } = saved
-    await record(session, place, backup, { kind: 'taken', proven })
+    const fingerprint = hub.target.kind === 'remote' ? await fingerprintOf(backup, saved.snapshot) : undefined
+    await record(session, place, backup, { kind: 'taken', proven, fingerprint })
     if (options.prove === true) backup = await runRequestedRestoreTest(session, place, saved, options)
     else if (taken.isTestDue) backup = await runDueRestoreTest(session, place, saved, options)
     const pruned = await prune(place, backup, taken.expiredBy(backup))
@@ -329,7 +331,8 @@ async function runDueRestoreTest(
     return await prove(session, place, saved, { ...keys, observer: { tell: (event) => keys.observer.tell(event) } })
   } catch (error) {
     if (!isUntestable(error)) throw error
-    const hint = error instanceof CommandError ? error.hint : 'run `plenum backup prove`'
+    const hint =
+      error instanceof CommandError ? error.hint : `run \`plenum backup prove --from ${place.address} --identity FILE\``
     warn(keys.observer, `the backup is stored but untested: ${error.message}`, hint, 'backup-unproven')
     return saved.backup
   }

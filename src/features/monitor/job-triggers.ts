@@ -12,14 +12,14 @@ import type { Triggers } from './model/jobs.ts'
 export async function readTriggers(session: Session): Promise<Triggers> {
   const { client, mount, hub, target, signal } = session
   if (target.maintenance?.backup === undefined) return {}
-  const { last, lastLost, proven } = await readBackupStatus(client, session)
+  const { last, lastLost, proven, isRekeyed } = await readBackupStatus(client, session)
   const log = (await readSecretVersions(client, mount, revocationLogPath(hub), signal))?.versions.at(-1)
   // After a restore to a new host, Vault's record names a backup that this host may not have.
   const isNewHost = readableDestinations(session).length === 0
   const isUntested = -secondsUntil(proven?.takenAt ?? 0) > LIMITS.restoreTestAge
   const keys = isUntested && target.maintenance.backup.test_every > 0 ? keysVersion(session) : undefined
   return {
-    backup: isNewHost ? 'new host' : lastLost ? last?.name : keys,
+    backup: isNewHost ? 'new host' : lastLost || isRekeyed ? last?.name : keys,
     revocations: log && `${log.version} ${log.createdAt}`,
   }
 }

@@ -1,7 +1,10 @@
 /** Keeps the credentials of an installed maintenance service fresh. Every instance does this, also a standby. */
 import { existsSync } from 'node:fs'
+import { readIfExists } from '../../core/cluster/folder.ts'
+import { keyDigest } from '../../core/cluster/key-folder.ts'
 import { readHostLogin } from '../../core/hosts/login-file.ts'
 import { renewalPeriodMs, renewHost } from '../../core/hosts/renew.ts'
+import { NO_SHARE } from '../../core/records/host-expiry.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { serviceFiles } from './job-inputs.ts'
 
@@ -17,7 +20,7 @@ const IN_FLIGHT_MS = 30_000
 
 /** Returns undefined unless `plenum monitor join` installed this copy of the hub. */
 export function ownRenewalOf({ hub, run, environment }: OpenHub): OwnRenewal | undefined {
-  const loginFile = serviceFiles(hub.folder).login
+  const { login: loginFile, shares } = serviceFiles(hub.folder)
   if (!existsSync(loginFile)) return undefined
   const folderOf = (role: string): string => run.credentials(environment, role).folder
   const mayRetire = (replacedAt: number): boolean => Date.now() - replacedAt > IN_FLIGHT_MS
@@ -26,7 +29,9 @@ export function ownRenewalOf({ hub, run, environment }: OpenHub): OwnRenewal | u
     host,
     everyMs: renewalPeriodMs(lifetimeMs),
     async run(signal, lowDisks) {
-      const [denied] = (await renewHost({ loginFile, folderOf, mayRetire, lowDisks }, signal)).denied
+      const first = readIfExists(shares)?.split('\n')[0]
+      const share = first ? keyDigest(first) : NO_SHARE
+      const [denied] = (await renewHost({ loginFile, folderOf, mayRetire, lowDisks, share }, signal)).denied
       if (denied !== undefined) throw denied.error
     },
   }

@@ -1,10 +1,11 @@
-/** `plenum cluster init`, `unseal`, `harden` and `root-token`. */
+/** `plenum cluster init`, `unseal`, `harden`, `rekey` and `root-token`. */
 import type { OidcClient } from '../keys/harden-steps.ts'
 import { hardenCluster } from '../keys/harden.ts'
 import { initCluster, previewInit } from '../keys/init.ts'
 import type { KeyFile } from '../keys/key-files.ts'
 import type { NodesOptions } from '../../../core/cluster/nodes.ts'
 import { firstRootToken, newRootToken, previewNewRootToken } from '../keys/root-token.ts'
+import { rekeyCluster } from '../keys/rekey.ts'
 import { DEFAULT_ADMIN } from '../keys/administrator.ts'
 import { previewUnseal, unsealCluster } from '../keys/unseal.ts'
 import { usageError } from '../../../base/findings/failure.ts'
@@ -15,7 +16,7 @@ import { concludeDryRun, startDryRun } from '../../../terminal/dry-run.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
-import type { HardenFlags, InitFlags, NodesFlags, RootTokenFlags, UnsealFlags } from './options.ts'
+import type { HardenFlags, InitFlags, NodesFlags, RekeyFlags, RootTokenFlags, UnsealFlags } from './options.ts'
 
 export function atNodes<T>(
   flags: NodesFlags,
@@ -121,6 +122,29 @@ async function oidcOf(
     'the OIDC client settings are incomplete',
     'pass --oidc-issuer, --oidc-client-id and --oidc-secret-file together',
   )
+}
+
+export async function rekey(flags: RekeyFlags, screen: Screen): Promise<number> {
+  const dryRun = startDryRun(flags, screen)
+  const done = await atNodes(flags, screen, (hub, how) =>
+    rekeyCluster(hub, {
+      ...how,
+      holders: flags.holder,
+      threshold: flags.threshold,
+      shares: sharesOf(flags, screen),
+      approve: approving(flags, screen),
+      preview: dryRun?.preview,
+    }),
+  )
+  if (dryRun !== undefined) return dryRun.conclude()
+  if (done === undefined) {
+    screen.say('nothing was changed')
+    return 1
+  }
+  screen.document(done)
+  screen.say('the shares are replaced: replace every copy of the key folder, then run `plenum status`')
+  if (flags.identity === undefined) screen.say('keep the shares that you entered: backups from their time need them')
+  return 0
 }
 
 export async function rootToken(flags: RootTokenFlags, screen: Screen): Promise<number> {

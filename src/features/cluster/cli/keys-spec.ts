@@ -1,7 +1,14 @@
 /** Defines the commands of `plenum cluster` that talk to running nodes. */
 import { defineCommand } from '../../../terminal/command.ts'
 import { CLUSTER_LOGIN_COMMANDS } from '../../login/cli/index.ts'
-import { HARDEN_OPTIONS, INIT_OPTIONS, ROOT_TOKEN_OPTIONS, STATUS_OPTIONS, UNSEAL_OPTIONS } from './options.ts'
+import {
+  HARDEN_OPTIONS,
+  INIT_OPTIONS,
+  REKEY_OPTIONS,
+  ROOT_TOKEN_OPTIONS,
+  STATUS_OPTIONS,
+  UNSEAL_OPTIONS,
+} from './options.ts'
 
 const commands = () => import('./cluster-keys.ts')
 
@@ -47,6 +54,18 @@ export const KEY_COMMANDS = [
     options: STATUS_OPTIONS,
     examples: ['plenum cluster status -e prod', 'plenum cluster status -e prod --wait 1m --json'],
     run: async (options, screen) => (await import('./cluster-status.ts')).status(options, screen),
+  }),
+  defineCommand({
+    name: 'rekey',
+    summary: "Replace the key shares and the holders' files",
+    description:
+      "Needs an administrator's login and enough of the current shares. Keeps the old files for earlier backups. If the command is interrupted, run it again.",
+    options: REKEY_OPTIONS,
+    examples: [
+      'plenum cluster rekey -e prod --identity platform.key --holder platform.pub --holder safe.pub',
+      'plenum cluster rekey -e prod --shares current-shares.txt',
+    ],
+    run: async (options, screen) => (await commands()).rekey(options, screen),
   }),
   ...CLUSTER_LOGIN_COMMANDS,
   defineCommand({

@@ -133,6 +133,21 @@ export const STATUS_OPTIONS = {
 } as const
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
 
+export const REKEY_OPTIONS = {
+  '--holder <key>': { help: "public key of one new share's holder (default: the current holders)", repeat: true },
+  '--threshold <number>': {
+    help: 'shares required (default: unchanged; with --holder, more than half)',
+    parse: parseCount,
+  },
+  ...SHARES,
+  ...IDENTITY,
+  ...KEYS,
+  ...ANY_DIR,
+  ...YES,
+  ...DRY_RUN,
+} as const
+export type RekeyFlags = Flags<typeof REKEY_OPTIONS>
+
 export const ROOT_TOKEN_OPTIONS = {
   '--generate': 'generate a new root token from key shares',
   ...SHARES,

@@ -20,7 +20,7 @@ import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
-import { checkKeyFolder, type KeyFile, keyFileOf, prepareKeyFolder, writeKeyFile } from './key-files.ts'
+import { checkKeyFolder, type KeyFile, keyFileOf, prepareKeyFolder, writeKeyFile, writeKeySet } from './key-files.ts'
 import {
   type NodesOptions,
   findOwnCluster,
@@ -38,6 +38,7 @@ import { putIntoService } from './unseal.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { tokensFor } from '../../../core/runtime/connect.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { readFingerprint } from '../../../core/backups/snapshot-seal.ts'
 
 export interface InitOptions extends NodesOptions {
   /**
@@ -86,11 +87,13 @@ export async function initCluster(hub: OpenHub, options: InitOptions): Promise<I
   // addresses.
   if (rootToken !== undefined) forgetSession(hub, cluster.endpoint)
   await putIntoService(cluster, () => Promise.resolve(keys))
-  if (first.seal?.storageType === 'raft')
-    await awaitVoters(
-      cluster,
-      rootToken === undefined ? tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint }) : staticToken(rootToken),
-    )
+  const tokens =
+    rootToken === undefined ? tokensFor(hub, { as: 'operator', endpoint: cluster.endpoint }) : staticToken(rootToken)
+  if (first.seal?.storageType === 'raft') await awaitVoters(cluster, tokens)
+  if (files.every(({ unwritten }) => unwritten === undefined)) {
+    const fingerprint = await withClient(openClient(cluster.endpoint, tokens), readFingerprint)
+    writeKeySet(cluster.keys, files, keys, { fingerprint, replacedAt: 0, threshold: split.threshold })
+  }
   return { ...split, kind: shareKindOf(first), files, nodes: cluster.addresses }
 }
 
@@ -129,7 +132,10 @@ function shareKindOf({ seal }: NodeState): Initialised['kind'] {
   return seal?.type === 'shamir' ? 'unseal' : 'recovery'
 }
 
-function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 2) + 1 }: InitInput): KeySplit {
+export function splitOf({
+  holders: { length: shares },
+  threshold = Math.floor(shares / 2) + 1,
+}: Pick<InitInput, 'holders' | 'threshold'>): KeySplit {
   if (shares > 0 && shares < 256 && threshold <= shares && threshold >= Math.min(2, shares))
     return { shares, threshold }
   throw usageError(
@@ -138,7 +144,7 @@ function splitOf({ holders: { length: shares }, threshold = Math.floor(shares / 
   )
 }
 
-async function readHolder(given: string): Promise<Recipient[]> {
+export async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
   // Test encryption with the public keys now. If it failed after initialisation, the key shares would be lost.
   await encryptFor(recipients, Buffer.alloc(1))

@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - Nothing is written in plaintext.
- * - No file is overwritten, because old backups need the old shares.
+ * - No share is overwritten, because old backups need the old shares.
  * - A key that cannot be written is returned to the caller, still encrypted, because a cluster returns its keys only
  *   once.
  */
@@ -15,6 +15,10 @@ import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { readWithinLimit } from '../../../base/text/index.ts'
 import { CommandError, describeFailure } from '../../../base/findings/failure.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
+import { writeDurably } from '../../../base/system/private-files.ts'
+import { readText } from '../../../core/cluster/folder.ts'
+import { KEY_SET_FILE, keyDigest, keyFilesIn, type KeyKind, shareFolders } from '../../../core/cluster/key-folder.ts'
+import type { KeySet } from '../../../core/records/key-set.ts'
 
 export interface KeyFile {
   readonly file: string
@@ -26,8 +30,6 @@ export interface KeyFile {
   /** Set only if the file could not be written. `message` is the only copy of the encrypted key. */
   readonly unwritten?: { readonly why: string; readonly message: string }
 }
-
-type Kind = 'share' | 'root-token'
 
 /** Checks that the folder is writable and contains no older keys, before any key is generated. */
 export function prepareKeyFolder(folder: string): void {
@@ -53,7 +55,7 @@ export function checkKeyFolder(folder: string): void {
 }
 
 function requireNoKeys(folder: string): void {
-  if (filesOf(folder, 'share').length + filesOf(folder, 'root-token').length > 0)
+  if (keyFilesIn(folder, 'share').length + keyFilesIn(folder, 'root-token').length > 0)
     throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
       hint: "choose another folder with --keys; keep the existing keys, because the earlier cluster's backups need them",
     })
@@ -63,6 +65,10 @@ export function keyFileOf(folder: string, name: string, recipients: readonly Rec
   return { file: join(folder, `${name}.${kindOf(recipients)}`), holder: recipients.map(({ id }) => id) }
 }
 
+export function keyMessage(recipients: readonly Recipient[], key: Sensitive<string>): Promise<Buffer> {
+  return encryptFor(recipients, Buffer.from(`${key.reveal()}\n`), { armor: true })
+}
+
 export async function writeKeyFile(
   folder: string,
   name: string,
@@ -70,7 +76,7 @@ export async function writeKeyFile(
   key: Sensitive<string>,
 ): Promise<KeyFile> {
   const { file, holder } = keyFileOf(folder, name, recipients)
-  const message = await encryptFor(recipients, Buffer.from(`${key.reveal()}\n`), { armor: true })
+  const message = await keyMessage(recipients, key)
   try {
     writeFileSync(file, message, { mode: 0o600, flag: 'wx', flush: true })
     return { file, holder }
@@ -85,15 +91,10 @@ export async function writeKeyFile(
 /** Returns the keys that `identities` can decrypt. @throws {CommandError} if there are none */
 export async function openKeyFiles(
   folder: string,
-  kind: Kind,
+  kind: KeyKind,
   identities: Identities,
 ): Promise<[Sensitive<string>, ...Sensitive<string>[]]> {
-  const opened = []
-  for (const file of filesOf(folder, kind)) {
-    const clear = await decryptWith(identities, readWithinLimit(file))
-    if (clear !== undefined) opened.push(sensitive(clear.toString().trim()))
-  }
-  const [first, ...others] = opened
+  const [first, ...others] = await decryptFiles(folder, kind, identities)
   if (first !== undefined) return [first, ...others]
   throw new CommandError(
     'cluster-keys-closed',
@@ -104,7 +105,38 @@ export async function openKeyFiles(
   )
 }
 
-function filesOf(folder: string, kind: Kind): string[] {
-  const names = existsSync(folder) ? readdirSync(folder).sort() : []
-  return names.filter((name) => name.startsWith(kind) && /\.(?:age|pgp)$/.test(name)).map((name) => join(folder, name))
+/** Returns the shares that `identities` can decrypt: those in the key folder, then those in each subfolder. */
+export async function openShareSets(folder: string, identities: Identities): Promise<Sensitive<string>[][]> {
+  const sets = []
+  for (const one of shareFolders(folder)) sets.push(distinctShares(await decryptFiles(one, 'share', identities)))
+  return sets
+}
+
+export function distinctShares(shares: readonly Sensitive<string>[]): Sensitive<string>[] {
+  return [...new Map(shares.map((share) => [share.reveal(), share])).values()]
+}
+
+async function decryptFiles(folder: string, kind: KeyKind, identities: Identities): Promise<Sensitive<string>[]> {
+  const opened = []
+  for (const file of keyFilesIn(folder, kind)) {
+    const clear = await decryptWith(identities, readWithinLimit(file))
+    if (clear !== undefined) opened.push(sensitive(clear.toString().trim()))
+  }
+  return opened
+}
+
+/** Describes the shares in `keys`, whose files come first in `files`. */
+export function writeKeySet(
+  folder: string,
+  files: readonly KeyFile[],
+  keys: readonly Sensitive<string>[],
+  about: Omit<KeySet, 'shares'>,
+): KeySet {
+  const shares = files.slice(0, keys.length).map(({ file, holder }, at) => ({
+    holder,
+    share: keyDigest(keys[at]?.reveal() ?? ''),
+    file: keyDigest(readText(file)),
+  }))
+  writeDurably(join(folder, KEY_SET_FILE), `${JSON.stringify({ version: 1, ...about, shares }, undefined, 2)}\n`)
+  return { ...about, shares }
 }

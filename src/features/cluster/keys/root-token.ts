@@ -20,7 +20,7 @@ import { requestVault } from '../../../vault/typed-request.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
 import { CommandError, ProblemsError } from '../../../base/findings/failure.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
-import { openKeyFiles } from './key-files.ts'
+import { distinctShares, openKeyFiles } from './key-files.ts'
 import {
   type NodesOptions,
   findOwnCluster,
@@ -90,8 +90,7 @@ async function withRootGeneration<T>(
   const node = nodes.find(({ state }) => state === 'active') ?? nodes.find(({ state }) => state === 'standby')
   if (node?.seal === undefined) throw new ProblemsError(problemsOfNodes(nodes))
   const { threshold } = node.seal
-  const given = await sharesFrom(cluster, options)(threshold)
-  const shares = [...new Map(given.map((share) => [share.reveal(), share])).values()]
+  const shares = distinctShares(await sharesFrom(cluster, options)(threshold))
   // If the user's session has expired, continue without a token. Vault may be configured to accept key shares without
   // one.
   const current = currentTokens(cluster)

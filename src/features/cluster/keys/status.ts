@@ -37,6 +37,7 @@ import { isPlenumServer } from './single-server.ts'
 import { currentTokens } from './root-token.ts'
 import { waitUntil } from '../../../base/system/wait-until.ts'
 import { withClient } from '../../../vault/with-client.ts'
+import { checkKeyShares } from '../../../core/health/key-shares.ts'
 
 export interface ClusterStatus extends ClusterDetails, Verdict {
   readonly nodes: readonly Omit<SeenNode, 'error' | 'logIndex' | 'certificateStarts'>[]
@@ -163,6 +164,13 @@ async function readClusterDetails(
     part(() => listRootTokens(client, signal, { onUnreadable: (all) => skipped.push(unreadableTokensProblem(all)) })),
     part(() => readLockedRoles(hub, { endpoint, client, signal })),
   ])
+  const session = { ...hub, endpoint, client, signal, observer: cluster.observer, mount: hub.hub.vault.mount }
+  const keys = await part(() => checkKeyShares(session, cluster.keys))
+  for (const { state, message, hint } of keys?.findings ?? []) {
+    const found = { code: 'cluster-keys-outdated', message, hint: hint ?? undefined } as const
+    if (state === 'problem') errors.push(found)
+    else skipped.push(state === 'not-checked' ? { ...found, message: `not checked: ${message}` } : found)
+  }
   const credentials = holdings?.map(({ credential }) =>
     credential.state !== 'ended' && locked.some(({ role }) => role === credential.role)
       ? { ...credential, state: 'locked' as const }

@@ -168,9 +168,13 @@ export async function submitShares(
   for (const share of shares) if ((await unseal(client, share, signal).catch(explainWrongShares)).progress === 0) return
 }
 
-export function explainWrongShares(cause: unknown): never {
+export function isRejectedShare(error: unknown): error is VaultError {
   const wrong = /invalid key|must be a valid|authentication failed|failed to compute|verif|does not match|decrypt/
-  if (!(cause instanceof VaultError) || !wrong.test(cause.errors.join())) throw cause
+  return error instanceof VaultError && wrong.test(error.errors.join())
+}
+
+export function explainWrongShares(cause: unknown): never {
+  if (!isRejectedShare(cause)) throw cause
   throw new CommandError(
     'unseal-shares',
     `${cause.address} rejected the key shares: at least one does not belong to this cluster`,

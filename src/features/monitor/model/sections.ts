@@ -17,7 +17,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   drift: ['unfinished', 'revocations', 'drift', 'revoked-values'],
   credentials: ['credentials', 'role-files', 'role-secret-id', 'managed-settings', 'service-env', 'disks'],
   rotations: ['rotations'],
-  backup: ['backup'],
+  backup: ['backup', 'key-shares'],
   maintenance: ['maintenance'],
   airflow: ['airflow', 'airflow-address', 'container-state', 'masking', 'backend'],
 }

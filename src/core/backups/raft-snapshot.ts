@@ -6,9 +6,9 @@
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
 import { archiveEnd, BLOCK, fileHeader, paddingOf, parseHeader } from '../../server/snapshot/tar.ts'
-import { sha256 } from '../../core/backups/archive.ts'
-import { BackupError } from '../../core/backups/errors.ts'
-import { VarintReader } from '../../core/backups/varints.ts'
+import { sha256 } from './archive.ts'
+import { BackupError } from './errors.ts'
+import { VarintReader } from './varints.ts'
 
 const MAX_UNPACKED_SIZE = 2 ** 31 - 1
 const KEY_TAG = 0x0a
@@ -22,7 +22,12 @@ export interface RaftSnapshot {
   readonly meta: Buffer
   readonly state: Buffer
   readonly sealedSums: Buffer
-  readonly entries: readonly { readonly key: string; readonly start: number; readonly end: number }[]
+  readonly entries: readonly {
+    readonly key: string
+    readonly start: number
+    readonly keyEnd: number
+    readonly end: number
+  }[]
 }
 
 /** @throws {BackupError} 'backup-damaged' unless the files match their checksums */
@@ -93,7 +98,7 @@ function entriesOf(state: Buffer): RaftSnapshot['entries'] | undefined {
     if (state[reader.at++] !== KEY_TAG) return undefined
     const keyEnd = reader.next() + reader.at
     if (!(keyEnd <= end && end <= state.length)) return undefined
-    entries.push({ key: state.toString('utf8', reader.at, keyEnd), start, end })
+    entries.push({ key: state.toString('utf8', reader.at, keyEnd), start, keyEnd, end })
     reader.at = end
   }
   return entries
