@@ -1,11 +1,11 @@
 /** `plenum monitor invite`: sets up the roles of the maintenance service, and wraps what its host needs. */
-import { join, relative, resolve } from 'node:path'
+import { relative, resolve } from 'node:path'
 import type { Identities } from '../../base/encryption/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { isExecutable } from '../../base/system/programs.ts'
 import { readStoredFile } from '../../base/text/index.ts'
-import { clusterPath } from '../../core/cluster/folder.ts'
+import { keyFolderOf, readKeySet } from '../../core/cluster/key-folder.ts'
 import { writeTimerRole } from '../../core/credentials/timer-login.ts'
 import { backupTimerRole, monitorRole, rotateRole } from '../../core/credentials/timer-roles.ts'
 import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
@@ -18,6 +18,8 @@ import {
   describeInvitation,
   requireInvitable,
 } from '../../core/hosts/invite.ts'
+import { KEY_SET } from '../../core/records/key-set.ts'
+import { changeRecord } from '../../core/records/vault-record.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { REDEPLOY } from '../../hub/heartbeat-format.ts'
 import { accessOf, roleOf } from '../../hub/index.ts'
@@ -56,6 +58,8 @@ export async function inviteMaintenanceHost(
     const details = sensitive(JSON.parse(JSON.stringify({ ...delivery, variables: variables?.reveal(), shares })))
     const invitation = await createInvitation(session, { ...order, details })
     await recordApproval(session, pinned)
+    // `cluster init` could not write this record, because the hub had no mount yet.
+    await changeRecord(KEY_SET, session, (stored) => (stored ? undefined : readKeySet(keyFolderOf(open))))
     await changePublished(session, async () => ({ maintenance: declarationsDigest(open) }))
     return invitation
   })
@@ -101,7 +105,7 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: Inv
 async function unsealShares(session: Session, given: NonNullable<InviteOptions['autoUnseal']>): Promise<string[]> {
   const { type, threshold } = await sealStatus(session.client, session.signal)
   if (type !== 'shamir') throw usageError(`this Vault unseals itself with its ${type} seal`, 'omit --auto-unseal')
-  const keys = join(clusterPath({ hub: session.hub.file, environment: session.environment }), 'keys')
+  const keys = keyFolderOf(session)
   const found =
     given.shares ?? (given.identities.files.length > 0 ? await openKeyFiles(keys, 'share', given.identities) : [])
   const shares = [...new Set(found.map((share) => share.reveal().trim()))]
