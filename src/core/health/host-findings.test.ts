@@ -40,8 +40,16 @@ it('forgets a revoked host, unless it was the last one and Airflow was not verif
   expect(judged([gone], { verifiedAt: 2 })).toBe('')
 })
 
-it('counts no report from before a restore', () => {
-  expect(judged([host('a')], { restoredAt: STORED.at + 1 })).toMatch(/^not-checked: .*since the restore$/)
+it('fails after a restore until Airflow has read on every host', () => {
+  const unread = 'problem: Airflow on a has not read from Vault since the restore'
+  const restoredAt = STORED.at - 1
+  expect(judged([host('a')], { restoredAt })).toBe(PASSED)
+  expect(judged([host('a', { at: restoredAt }), host('b')], { restoredAt })).toBe(unread)
+  for (const answeredAt of [restoredAt, undefined])
+    expect(judged([host('a', { ...unasked, answeredAt })], { restoredAt })).toMatch(/^problem: on a, stopped/)
+  const silent = host('a', {}, { report: undefined, hasReported: false })
+  expect(judged([silent], { restoredAt })).toBe(unread)
+  expect(judged([silent], { restoredAt, verifiedAt: STORED.at })).toMatch(/^note: host a has never/)
 })
 
 const missed = (...subjects) => ({ findings: [{ state: 'problem', message: 'no value', hint: '', subjects }] })

@@ -55,13 +55,22 @@ function joinAgain(host: string, { environment }: Situation): string {
 
 function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Finding[] {
   const { hub, environment, now, restoredAt } = at
-  const journal = `run \`journalctl -u ${hostUnitName('airflow', hub.name, environment)}\` there`
+  const unit = hostUnitName('airflow', hub.name, environment)
+  const journal = `run \`journalctl -u ${unit}\` there`
+  const unread = problem(
+    `Airflow on ${host} has not read from Vault since the restore`,
+    `if the CA is new, ${joinAgain(host, at)}, then restart Airflow; otherwise run \`systemctl start ${unit}\` there`,
+  )
+  // `verify` stands in only for a host whose Airflow has never answered.
+  const isUnread = restoredAt > 0 && (report?.answeredAt ?? at.verifiedAt) <= restoredAt
+  if (!hasReported && isUnread) return [{ ...unread, hint: `upgrade Plenum there, then ${joinAgain(host, at)}` }]
   if (!hasReported)
     return [note(`host ${host} has never reported its lookups`, `upgrade Plenum there, then ${joinAgain(host, at)}`)]
   if (report === undefined)
     return [problem(`the report of host ${host} cannot be read`, `upgrade Plenum, or ${journal}`)]
   if (report.at > now + SLACK_MS)
     return [problem(`the report of host ${host} is dated in the future`, "compare this machine's clock with Vault's")]
+  if (report.at <= restoredAt) return [unread]
   const isLongAgo = (time: number): boolean => now - time > MISSED_REPORTS * report.everyMs + SLACK_MS
   if (isLongAgo(report.at))
     return [
@@ -70,7 +79,6 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
         `${journal}; if the host is gone, run \`plenum revoke host:${host}\``,
       ),
     ]
-  if (report.at <= restoredAt) return [notChecked(`${NOT_ASKED}: host ${host} has not reported since the restore`)]
   const checkedAt = new Date(report.at).toISOString()
   const findings = ofReport(host, report, at)
   const { answeredAt = report.at } = report
@@ -78,7 +86,7 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
     findings.push(note('Airflow has stopped answering', findings[0]?.hint ?? journal))
   return findings.map((one) => ({
     ...one,
-    state: one.state === 'not-checked' && isLongAgo(answeredAt) ? 'problem' : one.state,
+    state: one.state === 'not-checked' && (isUnread || isLongAgo(answeredAt)) ? 'problem' : one.state,
     message: `on ${host}, ${one.message}`,
     checkedAt,
   }))

@@ -22,9 +22,9 @@ import { addToVaultLog, readVaultLog } from '../../core/backups/vault-log.ts'
 import { changeBackupState, readBackupState } from '../../core/backups/state.ts'
 import type { Backup } from '../../core/backups/stored.ts'
 import { removeUnfinishedRestore, type UnfinishedRestore } from '../../core/backups/unfinished-restore.ts'
-import { inSession, type Session } from '../../core/entries/find.ts'
+import type { Session } from '../../core/entries/find.ts'
 import { writeLocalRecord } from '../../core/health/local-record.ts'
-import { shareRestore } from '../../core/health/restored.ts'
+import { sharePendingRestore } from '../../core/health/restored.ts'
 import { mergeRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { commandLineFor, type OpenHub } from '../../core/runtime/open-hub.ts'
@@ -119,22 +119,11 @@ export async function finishRestore(
           `OPEN: ${describeRevocation(target)} after the backup, but may be usable again until the restore is finished`,
         )
   }
-  if (restore.entries === undefined) await recordRestore(hub, options, outcome.unfinished === null)
+  if (restore.entries === undefined) {
+    writeLocalRecord({ ...hub, observer }, 'restored', { at: Date.now(), isPending: true })
+    if (outcome.unfinished === null) await sharePendingRestore(hub, options)
+  }
   return { revocationLog, ...outcome }
-}
-
-/** Only warns if the restored Vault rejects the login. */
-async function recordRestore(
-  hub: OpenHub,
-  { observer, signal }: RestoreBackupOptions,
-  isFinished: boolean,
-): Promise<void> {
-  writeLocalRecord({ ...hub, observer }, 'restored', { at: Date.now() })
-  if (!isFinished || hub.target.kind !== 'remote') return
-  await inSession(hub, { observer, signal }, 'change', shareRestore).catch((error: unknown) => {
-    signal.throwIfAborted()
-    warn(observer, `other machines may show Airflow's results from before the restore: ${reasonOf(error)}`)
-  })
 }
 
 /**

@@ -8,6 +8,7 @@ import { CommandError, usageError } from '../../base/findings/failure.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { isoMinute } from '../../base/text/time.ts'
 import { unlessDenied } from '../../core/apply/index.ts'
+import { sharePendingRestore } from '../../core/health/restored.ts'
 import { type Endpoint, endpointOf, isDeclared, isLoopback, openClient } from '../../core/runtime/endpoint.ts'
 import { type Identity, identityOf } from '../../core/runtime/identity.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
@@ -60,6 +61,7 @@ export async function logIn(hub: OpenHub, options: LoginOptions): Promise<Logged
     const failure = await tryRevoke(at, previous)
     if (failure !== undefined) warn(observer, `your previous session was not revoked: ${failure}`)
   }
+  await sharePendingRestore(hub, options)
   return { address, session, identity }
 }
 
