@@ -219,9 +219,9 @@ const config: ViteUserConfig = defineConfig({
       ...(process.env['PLENUM_TEST_ENGINE_RESTART']
         ? [pooled('reboot', ['test/containers/reboot.soak.ts'], { testTimeout: 1_800_000 })]
         : []),
-      ...(process.env['PLENUM_TEST_CLUSTER'] || process.env['PLENUM_TEST_EARLIER'] || process.env['PLENUM_TEST_YEAR']
+      ...(['CLUSTER', 'EARLIER', 'YEAR', 'DRILL'].some((name) => process.env[`PLENUM_TEST_${name}`])
         ? [
-            pooled('hosts', ['test/containers/{cluster,cluster-routine,upgrade,year}.soak.ts'], {
+            pooled('hosts', ['test/containers/{cluster,cluster-routine,rekey,upgrade,year}.soak.ts'], {
               testTimeout: 1_500_000,
             }),
           ]

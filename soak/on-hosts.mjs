@@ -22,6 +22,11 @@ export function year({ note, print }) {
     print('docs/operate/single-server.md: a year passed without a chore or an alert, and each fault was named.')
 }
 
+export function rekey({ note, print }) {
+  if (hasHosts('rekey', note) && passes('rekey', { PLENUM_TEST_DRILL: '1' }))
+    print('After a rekey and the loss of the server and the laptop, a task opened its database.')
+}
+
 export function upgrade({ note, print }) {
   if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildEarlier() }))
     print(`An installation by the guide of ${EARLIER} was upgraded without a change in Airflow.`)
