@@ -1,4 +1,3 @@
-import { describe } from 'vitest'
 import { rekeyCases } from '../support/rekey.helper.ts'
 
-describe.for(['shamir', 'static'] as const)('with the %s seal', (seal) => rekeyCases('openbao', seal))
+rekeyCases('openbao')

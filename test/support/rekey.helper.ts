@@ -79,7 +79,7 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
   }
   async function verdict(env = {}): Promise<string> {
     const { checks } = JSON.parse((await plenum('status --json', 'any', env)).stdout)
-    const own = checks.filter(({ code }) => code === 'key-shares' || code === 'cluster-keys-outdated')
+    const own = checks.filter(({ code }) => code === 'key-shares')
     return own.map(({ state, message }) => `${state}: ${message}`).join('\n')
   }
   async function restart(isEmptied = false): Promise<void> {

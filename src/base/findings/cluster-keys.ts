@@ -38,7 +38,7 @@ export const CLUSTER_KEYS = {
     happened: 'none of the specified private keys can decrypt the key share or root token',
     fix: "pass the holder's private key with `--identity`, and the key folder with `--keys`",
   },
-  'cluster-keys-outdated': {
+  'key-shares': {
     happened: "the key shares in the holders' files, or on a host, may not be the ones that the server needs",
     fix: 'get the key folder from the last rekey, or run `plenum cluster rekey`. Invite a host again with `--auto-unseal`',
   },

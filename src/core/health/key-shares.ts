@@ -16,7 +16,6 @@ import { listHosts } from './host-reports.ts'
 import { DENIED, type Finding, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
 
 const SNAPSHOT = 'sys/storage/raft/snapshot'
-const OUTDATED = { code: 'cluster-keys-outdated' }
 const RENEW = 'run `plenum cluster rekey --identity FILE --holder KEY`'
 const IF_RESTORED = `if you restored a backup from before a rekey, ${RENEW}`
 const UNFIT = "the holders' files no longer fit the server"
@@ -26,7 +25,7 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
   const [unfinished] = unfinishedRekeys(folder)
   if (unfinished !== undefined) {
     const message = `a rekey is unfinished, and the server may need the shares in ${shown(unfinished)}`
-    return { findings: [problem(message, RENEW, OUTDATED)] }
+    return { findings: [problem(message, RENEW)] }
   }
   const files = keyFilesIn(folder, 'share')
   const recordPath = `${mount}/data/${KEY_SET.pathOf(hub)}`
@@ -44,7 +43,7 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
     fingerprint !== undefined && seen !== undefined && fingerprint.split('@')[1] === seen.split('@')[1]
   if (fitting === undefined && sets.some(isComparable)) {
     const hint = `run \`plenum cluster rekey --shares FILE\` with the current shares; ${IF_RESTORED}`
-    return { findings: [problem(`${UNFIT}: its key shares were replaced outside Plenum`, hint, OUTDATED)] }
+    return { findings: [problem(`${UNFIT}: its key shares were replaced outside Plenum`, hint)] }
   }
   const findings = await outdatedCopies(session, files, fitting ?? (sets[0] as KeySet))
   if (seen !== undefined && fitting === undefined) findings.push(...unchecked('the seal key has changed').findings)
@@ -66,16 +65,16 @@ async function outdatedCopies(session: Session, files: readonly string[], set: K
   const isCurrent = (path: string): boolean => set.shares.some(({ file }) => file === keyDigest(readText(path)))
   const outdated = files.flatMap((path) => (isCurrent(path) ? [] : shown(path)))
   const fetch = `replace the folder with the one from the last rekey; ${IF_RESTORED}`
-  if (outdated.length > 0) findings.push(problem(`${UNFIT}: ${abridged(outdated, 3)}`, fetch, OUTDATED))
+  if (outdated.length > 0) findings.push(problem(`${UNFIT}: ${abridged(outdated, 3)}`, fetch))
   if ((await sealStatus(client, signal)).type !== 'shamir') return findings
   for (const host of await listHosts(session, 'maintenance')) {
     const { share: held } = (await readRecord(hostExpiry(host), session)).content
     if (host.isRevoked || held === NO_SHARE || set.shares.some(({ share }) => share === held)) continue
     const hint = `run \`${inviteCommand({ ...host, environment })} --auto-unseal --identity FILE\`, and join with that invitation`
     const fault = 'outdated key shares, which cannot unseal Vault after a restart'
-    if (held !== undefined) findings.push(problem(`host ${host.host} has ${fault}`, hint, OUTDATED))
+    if (held !== undefined) findings.push(problem(`host ${host.host} has ${fault}`, hint))
     else if (set.replacedAt > 0)
-      findings.push(problem(`host ${host.host} may have ${fault}`, 'upgrade Plenum there to find out', OUTDATED))
+      findings.push(problem(`host ${host.host} may have ${fault}`, 'upgrade Plenum there to find out'))
   }
   return findings
 }

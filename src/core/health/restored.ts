@@ -26,7 +26,7 @@ export async function shareRestore(session: Session): Promise<void> {
 
 /** Only warns if the restored Vault rejects the login. The next login then calls this again. */
 export async function sharePendingRestore(hub: OpenHub, { observer, signal }: OperationOptions): Promise<void> {
-  if (hub.target.kind !== 'remote' || readLocalRecord(hub, 'restored', LOCAL)?.isPending !== true) return
+  if (readLocalRecord(hub, 'restored', LOCAL)?.isPending !== true) return
   await inSession(hub, { observer, signal }, 'change', shareRestore).catch((error: unknown) => {
     signal.throwIfAborted()
     const message = `other machines may show Airflow's results from before the restore: ${reasonOf(error)}`

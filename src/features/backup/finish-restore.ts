@@ -120,7 +120,8 @@ export async function finishRestore(
         )
   }
   if (restore.entries === undefined) {
-    writeLocalRecord({ ...hub, observer }, 'restored', { at: Date.now(), isPending: true })
+    const isPending = hub.target.kind === 'remote' || undefined
+    writeLocalRecord({ ...hub, observer }, 'restored', { at: Date.now(), isPending })
     if (outcome.unfinished === null) await sharePendingRestore(hub, options)
   }
   return { revocationLog, ...outcome }

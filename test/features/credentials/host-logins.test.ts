@@ -120,7 +120,7 @@ it('counts a report that only its host can write, until Vault is restored', asyn
   const status = async () => (await plenum(hub, 'status --json --trust')).stdout
   expect(await status()).toMatch(/lookups succeeded on a [^]*host b has never reported/)
   await inSession(hub.open(), how, 'change', shareRestore)
-  expect(await status()).toContain('host a has not reported since the restore')
+  expect(await status()).toMatch(/on a has not read from Vault since the restore[^]*on b has not read/)
 })
 
 it('rejects bad input without repeating it', async () => {

@@ -155,7 +155,7 @@ async function startWithAny(rekey: Rekey, candidates: readonly Sensitive<string>
     }
   }
   await rekey.cancel()
-  throw new CommandError('cluster-keys-outdated', 'the server rejected these key shares; nothing was changed', {
+  throw new CommandError('key-shares', 'the server rejected these key shares; nothing was changed', {
     hint: 'pass the shares from the last rekey with --shares',
   })
 }

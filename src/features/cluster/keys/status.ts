@@ -167,7 +167,7 @@ async function readClusterDetails(
   const session = { ...hub, endpoint, client, signal, observer: cluster.observer, mount: hub.hub.vault.mount }
   const keys = await part(() => checkKeyShares(session, cluster.keys))
   for (const { state, message, hint } of keys?.findings ?? []) {
-    const found = { code: 'cluster-keys-outdated', message, hint: hint ?? undefined } as const
+    const found = { code: 'key-shares', message, hint: hint ?? undefined } as const
     if (state === 'problem') errors.push(found)
     else skipped.push(state === 'not-checked' ? { ...found, message: `not checked: ${message}` } : found)
   }

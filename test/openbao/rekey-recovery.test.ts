@@ -1,0 +1,3 @@
+import { rekeyCases } from '../support/rekey.helper.ts'
+
+rekeyCases('openbao', 'static')
