@@ -136,7 +136,7 @@ it(
 )
 
 it(
-  'needs shares for a restore test and a restore, and resumes a restore that wrong shares stopped',
+  'needs shares for a restore test and a restore, and resumes an interrupted restore',
   async () => {
     const { hub, how, root, rootToken, keys, warnings, loseNodes, preview, identity } = await production('shamir')
     expect((await takeBackup(hub, how)).backup.proof).toBeUndefined()
@@ -163,6 +163,19 @@ it(
     expect((await vault.sealStatus(root)).initialized).toBe(false)
     const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))
     await expect(restoreBackup(hub, { ...how, shares: wrong })).rejects.toMatchObject({ code: 'backup-locked' })
+    expect((await vault.sealStatus(root)).initialized).toBe(false)
+    const { request } = vault.VaultClient.prototype
+    let isUploaded = false
+    const spy = vi.spyOn(vault.VaultClient.prototype, 'request').mockImplementation(async function (
+      this: vault.VaultClient,
+      ...call
+    ) {
+      isUploaded ||= call[1].endsWith('snapshot-force')
+      if (isUploaded && call[1] === 'sys/unseal') throw new Error('cut off')
+      return request.apply(this, call)
+    })
+    await expect(restoreBackup(hub, { ...how, shares: keys })).rejects.toThrow('cut off')
+    spy.mockRestore()
     // The restored nodes do not recognize the token, so the revocation must wait for another login.
     expect(await restoreBackup(hub, { ...how, shares: keys })).toMatchObject({
       outcome: 'restored',
