@@ -322,7 +322,13 @@ describe('a node that unseals itself', () => {
     await vi.waitFor(() => signIn(c.hub, how), { timeout: 60_000, interval: 500 })
     expect(await failureOf(hardenCluster(c.hub, how))).toMatch(/^cluster-no-recovery-keys/)
     await initCluster(c.hub, how)
-    expect(readdirSync(c.at('cluster/prod/keys'))).toEqual(['.gitignore', 'share-1.age', 'share-2.age', 'share-3.pgp'])
+    expect(readdirSync(c.at('cluster/prod/keys'))).toEqual([
+      '.gitignore',
+      'key-set.json',
+      'share-1.age',
+      'share-2.age',
+      'share-3.pgp',
+    ])
     const issuer = await startOidcIssuer()
     onTestFinished(() => issuer.close())
     await hardenCluster(c.hub, {
