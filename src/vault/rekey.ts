@@ -12,7 +12,7 @@ export interface Rekey {
   /** Whether an earlier attempt is still open. */
   readonly isStarted: boolean
   /** Cancels any open attempt, and generates new shares. `verify` makes them the valid ones. */
-  start(current: Shares, split: KeySplit): Promise<{ keys: Shares; verify(): Promise<void> }>
+  start(current: Shares, split: KeySplit): Promise<{ keys: Shares; verify: () => Promise<void> }>
   cancel(): Promise<void>
 }
 

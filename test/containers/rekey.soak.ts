@@ -28,8 +28,11 @@ let typed = 0
 afterAll(site.remove)
 
 const again = (pattern: RegExp): string[] => commandsIn(GUIDE).filter((command) => pattern.test(command))
-const expectGreen = () => expect.poll(() => statusOn(laptop), PATIENT).toEqual({ status: 0, text: expect.any(String) })
 const red = (text: string) => ({ status: 1, text: expect.stringContaining(text) })
+
+async function expectGreen(): Promise<void> {
+  await expect.poll(() => statusOn(laptop), PATIENT).toEqual({ status: 0, text: expect.any(String) })
+}
 
 function type(commands: readonly string[]): Promise<string> {
   typed += commands.length
@@ -40,7 +43,7 @@ it('sets up production', async () => {
   const hosts = await site.start({ laptop: ['operator'], vault: [], airflow: ['airflow'], db: ['postgres'] })
   ;[laptop, server, airflow, database] = hosts
   await prepareHub(laptop, database, { every: '90d' })
-  await follow(laptop, GUIDE, { answer: firstLogin })
+  expect(await follow(laptop, GUIDE, { answer: firstLogin })).not.toContain('canary')
   await expectGreen()
 })
 
