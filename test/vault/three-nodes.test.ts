@@ -89,6 +89,9 @@ it('serves the hub, does not warn about standbys, and reviews access across a fa
   for (const name of NODES) await c.nodes.start(name)
   await plenum(`cluster unseal ${HOLDERS}`)
   expect(await plenum('up --yes')).toContain('1 of 1 lookups succeeded from this machine')
+  // The interrupted init could not describe its files.
+  expect(await plenum('cluster status --wait 100s')).toContain("not checked whether the holders' files fit")
+  await plenum(`cluster rekey ${HOLDERS} --holder a.pub --holder b.pub --holder c.pub --yes`)
   const since = new Date().toISOString()
   const active = async () => (await clusterStatus(c.hub, c.how())).nodes.findIndex(({ state }) => state === 'active')
   const first = await active()
