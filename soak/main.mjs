@@ -13,7 +13,7 @@ import { full } from './full.mjs'
 import { kill } from './kill.mjs'
 import { load } from './load.mjs'
 import { moments } from './moments.mjs'
-import { production, rekey, routine, upgrade, year } from './on-hosts.mjs'
+import { incidents, production, rekey, routine, upgrade, year } from './on-hosts.mjs'
 import { kubernetes, pods, reboot } from './on-platform.mjs'
 import { realSimulation, simulation } from './simulation.mjs'
 import { tokens } from './tokens.mjs'
@@ -33,6 +33,7 @@ const PARTS = {
   production,
   routine,
   year,
+  incidents,
   rekey,
   upgrade,
   pods,

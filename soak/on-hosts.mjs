@@ -22,6 +22,11 @@ export function year({ note, print }) {
     print('docs/operate/single-server.md: a year passed without a chore or an alert, and each fault was named.')
 }
 
+export function incidents({ note, print }) {
+  if (hasHosts('incidents', note) && passes('incidents', { PLENUM_TEST_DRILL: '1' }))
+    print("docs/operate/incidents.md: nothing on a stolen host or a leaver's laptop opened Vault or the database.")
+}
+
 export function rekey({ note, print }) {
   if (hasHosts('rekey', note) && passes('rekey', { PLENUM_TEST_DRILL: '1' }))
     print('After a rekey and the loss of the server and the laptop, a task opened its database.')
