@@ -144,11 +144,11 @@ it('ends the access of a stolen Airflow host', async () => {
   await startHosts()
   await install()
   const copy = await copyOf({ from: airflow, to: outside, database, paths: PATHS, passwords: {} })
-  expect(await copy.useInVault()).toEqual(
-    expect.arrayContaining([`login of copy/var/lib/${RENEWAL}/login.json`, `token of copy/etc/${RENEWAL}/secret_id`]),
+  expect.soft(await copy.useInVault()).toEqual(
+    expect.arrayContaining([`login of copy/var/lib/${RENEWAL}/login.json`, `token of copy/etc/${RENEWAL}/backend_kwargs.json`]),
   )
-  expect(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
-  expect(copy.hasRead(await signingKey())).toBe(true)
+  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
+  expect.soft(copy.hasRead(await signingKey())).toBe(true)
   await airflow.delete()
   ;[airflow] = await site.start({ airflow: ['airflow'] })
   // The clock finds the new host by its name.
@@ -181,9 +181,9 @@ it('ends the access of an administrator who had set up production with `plenum u
   await laptop.run('age --decrypt --identity ~/plenum.key --output ~/root-token cluster/prod/keys/root-token.age')
   const copy = await copyOf({ from: laptop, to: outside, database, paths: PATHS, passwords: { admin: ADMIN_PASSWORD } })
   const held = [/login of admin/, /token of .*sessions/, /token of .*airflow\/secret_id/, /token of .*ci\/secret_id/]
-  expect(await copy.useInVault()).toEqual(expect.arrayContaining(held.map((name) => expect.stringMatching(name))))
-  expect(await copy.useInDatabase()).toEqual(['broker', 'etl_a', 'rotator'])
-  expect(copy.hasRead(await signingKey())).toBe(true)
+  expect.soft(await copy.useInVault()).toEqual(expect.arrayContaining(held.map((name) => expect.stringMatching(name))))
+  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a', 'rotator'])
+  expect.soft(copy.hasRead(await signingKey())).toBe(true)
   expect([await unsealsWithCopy(laptop), await copyOpensLastBackup()]).toEqual([true, true])
 
   await drill(desk, commands, asSecond)
