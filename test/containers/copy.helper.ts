@@ -59,7 +59,11 @@ export async function copyOf({ from, to, database, paths, passwords }: Copying):
   const tokens = new Map(Object.entries<string>(found.tokens))
   const logins = [
     ...Object.entries<object>(found.logins).map(([name, body]) => ({ name, path: 'auth/approle/login', body })),
-    ...Object.entries(passwords).map(([name, password]) => ({ name, path: `auth/userpass/login/${name}`, body: { password } })),
+    ...Object.entries(passwords).map(([name, password]) => ({
+      name,
+      path: `auth/userpass/login/${name}`,
+      body: { password },
+    })),
   ]
   const values = new Map<string, Partial<Login>>()
   return {

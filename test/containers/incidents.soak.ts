@@ -8,7 +8,8 @@ import { type Answer, type Host, newSite, type Role, type Site } from './hosts.h
 import { FIRST_LOGIN, HUB, isAccepted, lookUpLogin, RENEWAL, statusOn } from './production.helper.ts'
 
 const GUIDE = blocksIn(pagePart('operate/single-server.md', { to: '## Maintain the server' }))
-const commandsOf = (page: string, heading: string) => commandsIn(blocksIn(pagePart(`operate/${page}.md`, { from: `## ${heading}` })))
+const commandsOf = (page: string, heading: string) =>
+  commandsIn(blocksIn(pagePart(`operate/${page}.md`, { from: `## ${heading}` })))
 const PATIENT = { timeout: 180_000, interval: 2000 }
 const TOKEN_MS = 61 * 60_000
 const PATHS = [
@@ -41,13 +42,23 @@ const prompted: Answer = (shown) => {
   const value = PROMPTS[/◆ +(.*)\n.*$/.exec(shown)?.[1] ?? '']
   return value && `${value}\r`
 }
-const withPassword = (password: string): Answer => (shown) => agree(shown)?.replace(ADMIN_PASSWORD, password)
+const withPassword =
+  (password: string): Answer =>
+  (shown) =>
+    agree(shown)?.replace(ADMIN_PASSWORD, password)
 
 /** Returns the additional hosts. */
 async function startHosts(more: Record<string, Role[]> = {}): Promise<Host[]> {
   site = newSite()
   typed = []
-  const hosts = await site.start({ laptop: ['operator'], vault: [], airflow: ['airflow'], db: ['postgres'], outside: [], ...more })
+  const hosts = await site.start({
+    laptop: ['operator'],
+    vault: [],
+    airflow: ['airflow'],
+    db: ['postgres'],
+    outside: [],
+    ...more,
+  })
   ;[laptop, server, airflow, database, outside] = hosts
   clock = await fakeClock(hosts)
   await database.run('systemctl restart postgresql@15-main')
@@ -60,7 +71,12 @@ async function install(command?: (line: string) => string): Promise<void> {
   const [{ text }] = blocksIn(pagePart('guides/rotation.md', { from: '## Add a rotation rule' }))
   const { projects } = parse(text)
   delete projects.trading.secrets
-  projects.trading.connections.broker = { conn_type: 'postgres', host: database.name, login: 'broker', password: { prompt: 'broker password' } }
+  projects.trading.connections.broker = {
+    conn_type: 'postgres',
+    host: database.name,
+    login: 'broker',
+    password: { prompt: 'broker password' },
+  }
   await laptop.run('git init --quiet')
   await declare(laptop, { version: 1, hub: HUB, airflow: { version: '3.3', provider: '4.8' }, projects })
   const settings = { environments: { prod: { maintenance: { interval: '5s' } } } }
@@ -107,7 +123,8 @@ async function expectEnded(on: Host, status: string, copy: Copy): Promise<void> 
   expect.soft(await copy.useInVault()).toEqual([])
   expect.soft(await copy.useInDatabase()).toEqual([])
   expect.soft(copy.hasRead(await signingKey())).toBe(false)
-  for (const id of ['warehouse', 'broker']) expect(await isAccepted(database, await lookUpLogin(airflow, id))).toBe(true)
+  for (const id of ['warehouse', 'broker'])
+    expect(await isAccepted(database, await lookUpLogin(airflow, id))).toBe(true)
   process.stderr.write(`${typed.length} commands, and one password changed in the database:\n  ${typed.join('\n  ')}\n`)
 }
 
@@ -138,30 +155,6 @@ async function copyOpensLastBackup(): Promise<boolean> {
   return (await outside.attempt(decrypt, { stdin })).status === 0
 }
 
-it('ends the access of a stolen Airflow host', async () => {
-  const [revoke, rotate, status, ...unknown] = commandsOf('incidents', 'Revoke a host')
-  expect(unknown).toEqual([])
-  await startHosts()
-  await install()
-  const copy = await copyOf({ from: airflow, to: outside, database, paths: PATHS, passwords: {} })
-  expect.soft(await copy.useInVault()).toEqual(
-    expect.arrayContaining([`login of copy/var/lib/${RENEWAL}/login.json`, `token of copy/etc/${RENEWAL}/backend_kwargs.json`]),
-  )
-  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
-  expect.soft(copy.hasRead(await signingKey())).toBe(true)
-  await airflow.delete()
-  ;[airflow] = await site.start({ airflow: ['airflow'] })
-  // The clock finds the new host by its name.
-  await fakeClock([airflow])
-
-  await drill(laptop, [revoke])
-  await waitForTokens(laptop, copy)
-  await drill(laptop, [rotate])
-  await drill(laptop, commandsOf('credentials', "Connect Airflow's host"))
-  await replaceBrokerPassword(laptop)
-  await expectEnded(laptop, status, copy)
-})
-
 it('ends the access of an administrator who had set up production with `plenum up`', async () => {
   const commands = commandsOf('incidents', 'Remove an administrator')
   const [rotate, status] = commands.splice(-2)
@@ -169,11 +162,14 @@ it('ends the access of an administrator who had set up production with `plenum u
   const asSecond = withPassword('canary-password-of-second')
   const [desk] = await startHosts({ desk: ['operator'] })
   const holder = (await desk.run('age-keygen -o ~/plenum.key; age-keygen -y ~/plenum.key')).stdout.trim()
+  // Either administrator can decrypt the one share.
+  await laptop.run(`age-keygen -o ~/plenum.key; age-keygen -y ~/plenum.key >~/holders; echo ${holder} >>~/holders`)
   await install((line) =>
     line
+      .replace('age-keygen -o', 'age-keygen -y')
       .replace(' --no-credentials', '')
       .replace('plenum apply', 'plenum up')
-      .replace('--holder age1…', `$& --holder ${holder} --threshold 1`),
+      .replace('--holder age1…', '--holder ~/holders'),
   )
   await laptop.type('plenum cluster harden -e prod --admin second', asSecond)
   const { stdout: stdin } = await laptop.run('tar --create plenum.yaml ca.pem cluster | base64')
@@ -196,4 +192,33 @@ it('ends the access of an administrator who had set up production with `plenum u
   await expectEnded(desk, status, copy)
   expect.soft([await unsealsWithCopy(desk), await copyOpensLastBackup()]).toEqual([false, false])
   expect((await desk.run('find ~ -name secret_id')).stdout).toBe('')
+})
+
+it('ends the access of a stolen Airflow host', async () => {
+  const [revoke, rotate, status, ...unknown] = commandsOf('incidents', 'Revoke a host')
+  expect(unknown).toEqual([])
+  await startHosts()
+  await install()
+  const copy = await copyOf({ from: airflow, to: outside, database, paths: PATHS, passwords: {} })
+  expect
+    .soft(await copy.useInVault())
+    .toEqual(
+      expect.arrayContaining([
+        `login of copy/var/lib/${RENEWAL}/login.json`,
+        `token of copy/etc/${RENEWAL}/backend_kwargs.json`,
+      ]),
+    )
+  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
+  expect.soft(copy.hasRead(await signingKey())).toBe(true)
+  await airflow.delete()
+  ;[airflow] = await site.start({ airflow: ['airflow'] })
+  // The clock finds the new host by its name.
+  await fakeClock([airflow])
+
+  await drill(laptop, [revoke])
+  await waitForTokens(laptop, copy)
+  await drill(laptop, [rotate])
+  await drill(laptop, commandsOf('credentials', "Connect Airflow's host"))
+  await replaceBrokerPassword(laptop)
+  await expectEnded(laptop, status, copy)
 })
