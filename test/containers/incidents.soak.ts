@@ -155,6 +155,36 @@ async function copyOpensLastBackup(): Promise<boolean> {
   return (await outside.attempt(decrypt, { stdin })).status === 0
 }
 
+it('ends the access of a stolen Airflow host', async () => {
+  const [revoke, rotate, status, ...unknown] = commandsOf('incidents', 'Revoke a host')
+  expect(unknown).toEqual([])
+  await startHosts()
+  await install()
+  const copy = await copyOf({ from: airflow, to: outside, database, paths: PATHS, passwords: {} })
+  expect
+    .soft(await copy.useInVault())
+    .toEqual(
+      expect.arrayContaining([
+        `login of copy/var/lib/${RENEWAL}/login.json`,
+        `token of copy/etc/${RENEWAL}/backend_kwargs.json`,
+      ]),
+    )
+  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
+  expect.soft(copy.hasRead(await signingKey())).toBe(true)
+  await airflow.delete()
+  ;[airflow] = await site.start({ airflow: ['airflow'] })
+  // The clock finds the new host by its name.
+  await fakeClock([airflow])
+
+  await drill(laptop, [revoke])
+  // Before the jump, because the fake uptime hides a later restart.
+  await drill(laptop, commandsOf('credentials', "Connect Airflow's host"))
+  await waitForTokens(laptop, copy)
+  await drill(laptop, [rotate])
+  await replaceBrokerPassword(laptop)
+  await expectEnded(laptop, status, copy)
+})
+
 it('ends the access of an administrator who had set up production with `plenum up`', async () => {
   const commands = commandsOf('incidents', 'Remove an administrator')
   const [rotate, status] = commands.splice(-2)
@@ -192,33 +222,4 @@ it('ends the access of an administrator who had set up production with `plenum u
   await expectEnded(desk, status, copy)
   expect.soft([await unsealsWithCopy(desk), await copyOpensLastBackup()]).toEqual([false, false])
   expect((await desk.run('find ~ -name secret_id')).stdout).toBe('')
-})
-
-it('ends the access of a stolen Airflow host', async () => {
-  const [revoke, rotate, status, ...unknown] = commandsOf('incidents', 'Revoke a host')
-  expect(unknown).toEqual([])
-  await startHosts()
-  await install()
-  const copy = await copyOf({ from: airflow, to: outside, database, paths: PATHS, passwords: {} })
-  expect
-    .soft(await copy.useInVault())
-    .toEqual(
-      expect.arrayContaining([
-        `login of copy/var/lib/${RENEWAL}/login.json`,
-        `token of copy/etc/${RENEWAL}/backend_kwargs.json`,
-      ]),
-    )
-  expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a'])
-  expect.soft(copy.hasRead(await signingKey())).toBe(true)
-  await airflow.delete()
-  ;[airflow] = await site.start({ airflow: ['airflow'] })
-  // The clock finds the new host by its name.
-  await fakeClock([airflow])
-
-  await drill(laptop, [revoke])
-  await waitForTokens(laptop, copy)
-  await drill(laptop, [rotate])
-  await drill(laptop, commandsOf('credentials', "Connect Airflow's host"))
-  await replaceBrokerPassword(laptop)
-  await expectEnded(laptop, status, copy)
 })
