@@ -116,6 +116,7 @@ export type UnsealFlags = Flags<typeof UNSEAL_OPTIONS>
 export const HARDEN_OPTIONS = {
   ...IDENTITY,
   ...ADMINISTRATOR,
+  '--no-credentials': 'issue no secret ID to this machine; hosts get their own by invitation',
   '--rate-limit <number>': { help: 'maximum requests per second from one address (default: 5000)', parse: parseCount },
   '--oidc-issuer <url>': 'OIDC provider that users log in with (default: password login)',
   '--oidc-client-id <id>': "the cluster's client ID at the OIDC provider",
@@ -132,6 +133,21 @@ export const STATUS_OPTIONS = {
   '--wait <duration>': { help: 'how long to wait for errors to clear (default: do not wait)', parse: parseDuration },
 } as const
 export type StatusFlags = Flags<typeof STATUS_OPTIONS>
+
+export const REKEY_OPTIONS = {
+  '--holder <key>': { help: "public key of one new share's holder (default: the current holders)", repeat: true },
+  '--threshold <number>': {
+    help: 'shares required (default: unchanged; with --holder, more than half)',
+    parse: parseCount,
+  },
+  ...SHARES,
+  ...IDENTITY,
+  ...KEYS,
+  ...ANY_DIR,
+  ...YES,
+  ...DRY_RUN,
+} as const
+export type RekeyFlags = Flags<typeof REKEY_OPTIONS>
 
 export const ROOT_TOKEN_OPTIONS = {
   '--generate': 'generate a new root token from key shares',
