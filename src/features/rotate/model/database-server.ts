@@ -93,15 +93,19 @@ export function failureIn(error: unknown): Failure | undefined {
   return error instanceof ProviderError && error.cause instanceof AirflowDatabaseError ? error.cause.failure : undefined
 }
 
-export async function run<T>(dsn: ServerDsn, work: (session: Session) => Promise<T>): Promise<T> {
+export async function run<T>(
+  dsn: ServerDsn & { readonly isAdmin?: boolean },
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
   try {
     return await onServer(dsn, work)
   } catch (cause) {
     if (!(cause instanceof AirflowDatabaseError)) throw cause
-    if (cause.failure === 'login') throw new RejectedError(cause.message, { cause })
-    if (cause.failure === 'locked') throw new BlockedError(cause.message, cause.hint ?? '', { cause })
+    const message = dsn.isAdmin === true ? `the rule's \`admin\` cannot log in: ${cause.message}` : cause.message
+    if (cause.failure === 'login') throw new RejectedError(message, { cause })
+    if (cause.failure === 'locked') throw new BlockedError(message, cause.hint ?? '', { cause })
     if (cause.failure === 'expired')
-      throw new BlockedError(cause.message, 'set a new password in the database, store it with `plenum set`', { cause })
+      throw new BlockedError(message, 'set a new password in the database, store it with `plenum set`', { cause })
     const isDenied = cause.failure === 'permission'
     throw new ProviderError(
       isDenied ? 'the database user or the admin user is missing a required privilege' : cause.message,

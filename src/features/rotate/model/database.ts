@@ -29,7 +29,7 @@ interface Database {
 
 export function databaseRotator({ kind, connection, admin: adminConnection, users }: Database): Rotator {
   const own = dsnOf(kind, connection)
-  const admin = adminConnection && dsnOf(kind, adminConnection)
+  const admin = adminConnection && { ...dsnOf(kind, adminConnection), isAdmin: true }
   if (admin !== undefined) requireValidAdmin(admin, own, users)
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
   const always: Rotator = {
