@@ -15,9 +15,9 @@ export interface SettingsReview {
 }
 
 /** One string, because OpenBao limits the number of strings in a request. */
-const APPROVED: VaultRecord<{ readonly json: string }> = {
+const APPROVED: VaultRecord<{ readonly json: string; readonly withShares?: string[] | undefined }> = {
   pathOf: (hub) => `${ownFolder(hub)}/pinned`,
-  schema: z.object({ json: z.string() }),
+  schema: z.object({ json: z.string(), withShares: z.array(z.string()).optional() }),
   empty: { json: '' },
   ifDamaged: () => ({ json: '' }),
 }
@@ -32,7 +32,16 @@ export async function reviewSettings(session: Session, pinned: PinnedSettings): 
   return { changes, isFirst: beat.cas === 0 || beat.content?.declarations === declarationsDigest(session) }
 }
 
-export function recordApproval(session: Session, pinned: PinnedSettings): Promise<void> {
+/** Whether an invitation has sent the host unseal shares. Earlier releases did not record that. */
+export async function wasSentShares(session: Session, host: string): Promise<boolean> {
+  return (await readRecord(APPROVED, session)).content.withShares?.includes(host) === true
+}
+
+/** `sharesTo` is the host to which this invitation sends unseal shares. */
+export function recordApproval(session: Session, pinned: PinnedSettings, sharesTo?: string): Promise<void> {
   const json = JSON.stringify(pinned)
-  return changeRecord(APPROVED, session, (stored) => (stored.json === json ? undefined : { json }))
+  return changeRecord(APPROVED, session, ({ json: before, withShares = [] }) => {
+    if (sharesTo !== undefined && !withShares.includes(sharesTo)) return { json, withShares: [...withShares, sharesTo] }
+    return before === json ? undefined : { json, withShares }
+  })
 }

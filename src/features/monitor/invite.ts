@@ -18,13 +18,14 @@ import {
   describeInvitation,
   requireInvitable,
 } from '../../core/hosts/invite.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { REDEPLOY } from '../../hub/heartbeat-format.ts'
 import { accessOf, roleOf } from '../../hub/index.ts'
 import { listenAddressOf } from '../../hub/maintenance-schema.ts'
 import { sealStatus } from '../../vault/index.ts'
 import { openKeyFiles, requireWorkingShares } from '../cluster/index.ts'
-import { recordApproval, reviewSettings, type SettingsReview } from './approved-settings.ts'
+import { recordApproval, reviewSettings, type SettingsReview, wasSentShares } from './approved-settings.ts'
 import { settingsOf } from './maintenance.ts'
 import { filesOfService } from './service-copy.ts'
 
@@ -50,12 +51,13 @@ export async function inviteMaintenanceHost(
   const { timers, order, delivery } = await planInvitation(open, options)
   const pinned = pinnedSettings(open)
   return inChangeSession(open, options, async (session) => {
+    await warnOfCommandsBesideShares(session, options)
     if (!(await options.approve(await reviewSettings(session, pinned)))) return undefined
     const shares = autoUnseal && (await unsealShares(session, autoUnseal))
     for (const role of timers) await writeTimerRole(open, role, session)
     const details = sensitive(JSON.parse(JSON.stringify({ ...delivery, variables: variables?.reveal(), shares })))
     const invitation = await createInvitation(session, { ...order, details })
-    await recordApproval(session, pinned)
+    await recordApproval(session, pinned, shares && options.host)
     await changePublished(session, async () => ({ maintenance: declarationsDigest(open) }))
     return invitation
   })
@@ -67,6 +69,7 @@ export async function previewMaintenanceInvitation(open: OpenHub, options: Invit
   const changes: string[] = []
   const preview = (change: string): void => void changes.push(change)
   await inChangeSession(open, { ...options, preview }, async (session) => {
+    await warnOfCommandsBesideShares(session, options)
     await options.approve(await reviewSettings(session, pinnedSettings(open)))
     for (const role of timers) await writeTimerRole(open, role, session)
   })
@@ -96,6 +99,19 @@ async function planInvitation(open: OpenHub, { host, lifetimeMs, observer }: Inv
     backupFolder: backup?.to.startsWith('/') === true ? resolve(backup.to) : undefined,
   }
   return { timers, delivery, order: { purpose: 'maintenance', host, lifetimeMs, roles: [...timers, ...sync] } as const }
+}
+
+async function warnOfCommandsBesideShares(
+  session: Session,
+  { host, autoUnseal, observer }: InviteOptions,
+): Promise<void> {
+  if (!session.hub.entries.some(({ rotate }) => rotate?.by === 'command')) return
+  if (autoUnseal === undefined && !(await wasSentShares(session, host))) return
+  warn(
+    observer,
+    `rotation commands will run on ${host} beside the unseal shares of ${autoUnseal ? 'this' : 'an earlier'} invitation, which give full control of Vault`,
+    'review each script as you would an administrator, or rotate those entries `by: hand`',
+  )
 }
 
 async function unsealShares(session: Session, given: NonNullable<InviteOptions['autoUnseal']>): Promise<string[]> {

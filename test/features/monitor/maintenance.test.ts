@@ -264,7 +264,23 @@ it('sends another backup key only after it was shown and confirmed', async () =>
   expect(await invite()).toMatchObject({ status: 2, stdout: '', stderr })
   expect(await invite('--yes', '-q')).toMatchObject({ status: 0, stderr })
   const stored = await (await api('secret/data/plenum/harbour/pinned')).json()
-  expect(stored.data.data).toEqual({ version: 1, json: expect.stringContaining('"backup key backup.pub":"sha256:') })
+  expect(stored.data.data).toEqual({
+    version: 1,
+    json: expect.stringContaining('"backup key backup.pub":"sha256:'),
+    withShares: ['one'],
+  })
+})
+
+it('warns if rotation commands will run beside unseal shares', async () => {
+  const preview = async (...flags: string[]) =>
+    (await plenum('monitor', 'invite', '--dry-run', '--host', ...flags)).stderr
+  expect(await preview('one')).not.toContain('beside the unseal shares')
+  const key = { generate: {}, rotate: { by: 'command', command: ['true'] } }
+  declare({ more: { tugs: { variables: { key } } } })
+  expect(await preview('one')).toContain('beside the unseal shares of an earlier invitation')
+  expect(await preview('two')).not.toContain('beside the unseal shares')
+  expect(await preview('two', '--auto-unseal')).toContain('beside the unseal shares of this invitation')
+  declare()
 })
 
 it('refuses to unseal automatically with too few or wrong shares, or to send a file from outside the hub', async () => {
