@@ -3,6 +3,7 @@ import { isSecretField, isSensitiveName, parseJsonText } from '../../airflow/ind
 import { classifyName, isSecretHost } from '../../airflow/detect/index.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import { type DeclaredEntry, splitFieldPath, textOf } from '../../hub/index.ts'
+import { LOGIN_SETTINGS } from '../../hub/rotation-admins.ts'
 
 export interface EntryName extends Pick<DeclaredEntry, 'kind' | 'id'> {
   readonly project?: string | undefined
@@ -17,7 +18,8 @@ export type Fields = ReadonlyMap<string, Sensitive<Json>>
 export function isSecretValue(entry: EntryName, fields: Fields, field: string): boolean {
   const value = fields.get(field)
   if (value === undefined) return false
-  if (entry.kind === 'secret') return true
+  const isLogin = fields.has('login') && (fields.has('password') || fields.has('private_key_content'))
+  if (entry.kind === 'secret' && !(isLogin && LOGIN_SETTINGS.includes(field))) return true
   const verdict = classify(entry, field, value)
   if (entry.kind === 'variable') {
     if (isSensitiveName(entry.id)) return verdict !== 'configuration'
