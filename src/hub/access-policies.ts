@@ -11,11 +11,13 @@
  *   list each role by its full name.
  */
 import { outsideRefusal } from './allow-list.ts'
+import { entriesOfProject } from './entry-groups.ts'
 import { envVarsOf } from './env-vars.ts'
 import { OBJECT_KINDS, objectFolder, optionKey, ownFolder, projectFolder } from './layout.ts'
 import type { Hub } from './hub.ts'
 import type { PolicyRule } from './policy-text.ts'
 import type { RolePurpose } from './role.ts'
+import { isAdminSecret, servedSecrets } from './rotation-admins.ts'
 
 export const AUTH_MOUNT = 'approle'
 export const ROLES: string = `auth/${AUTH_MOUNT}/role`
@@ -67,12 +69,13 @@ export function envVarRules(hub: Hub, purpose: RolePurpose): PolicyRule[] {
   )
 }
 
+/** A project that holds a rotation's admin gets its other secrets by name, instead of the folder. */
 export function projectRules(hub: Hub, project: string): PolicyRule[] {
-  const { vault } = hub
-  const folder = projectFolder(hub, project)
-  return [
-    { path: { below: `${vault.mount}/data/${folder}` }, capabilities: ['read'], why: "the project's own secrets" },
-  ]
+  const data = `${hub.vault.mount}/data`
+  const why = "the project's own secrets"
+  if (entriesOfProject(hub.entries, project).some((one) => isAdminSecret(hub, one)))
+    return servedSecrets(hub, project).map(({ path }) => mayRead(`${data}/${path}`, why))
+  return [{ path: { below: `${data}/${projectFolder(hub, project)}` }, capabilities: ['read'], why }]
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Finds where a rotation connects, and the entries that might share its database user, based only on plenum.yaml. Pure. */
+import { splitFieldPath } from './field-path.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
+import { isAdminOf } from './rotation-admins.ts'
 
 /** The Airflow options that contain the URL of Airflow's own database. */
 export const DATABASE_OPTIONS: readonly string[] = [
@@ -29,11 +31,21 @@ export function mayShareUser(hub: Hub, rotated: DeclaredEntry, other: DeclaredEn
   return login === undefined || own.some((user) => user === undefined || user === login)
 }
 
-/** Returns the connections with which the entry's rule logs in to a database. */
+/** Returns the entries with which the entry's rule logs in to a database. */
 export function targetsOf({ entries }: Hub, entry: DeclaredEntry): DeclaredEntry[] {
-  const { by = '', admin } = entry.rotate ?? {}
+  const { by = '' } = entry.rotate ?? {}
   if (!['postgres', 'mysql', 'snowflake'].includes(by)) return []
-  return [entry, ...entries.filter(({ kind, id }) => kind === 'connection' && id === admin)]
+  return [entry, ...entries.filter((other) => isAdminOf(entry, other))]
+}
+
+/** Names an entry's fields as in a connection. A service secret is flat: its `sslmode` is `extra.sslmode`. */
+export function asConnection<T>(kind: DeclaredEntry['kind'], fields: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
+  if (kind !== 'secret') return fields
+  // A Snowflake connection has its address in `extra`, next to the account.
+  const own = ['conn_type', 'schema', 'login', 'password', ...(fields.has('account') ? [] : ['host', 'port'])]
+  return new Map(
+    [...fields].map(([name, value]) => [own.includes(name) ? name : `extra.${splitFieldPath(name)[0]}`, value]),
+  )
 }
 
 /** Whether a connection's field decides which server gets a password, or whose password changes. */

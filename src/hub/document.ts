@@ -49,6 +49,8 @@ export interface HubDocument {
   readonly hubEnvFiles?: readonly string[]
   /** Returns the override that was applied to the entry at this path. */
   readonly overrideAt?: (path: DocPath) => Override | undefined
+  /** Whether an override, even of an unread project, has a rotation rule whose admin is a secret of this project. */
+  readonly namesAdminIn?: (project: string) => boolean
   /** Returns the comment that records the shape of the entry at this path. */
   readonly shapeCommentAt?: (path: DocPath) => string | undefined
 }

@@ -11,7 +11,8 @@ import { explainMissing, explainUnknown } from './explain-keys.ts'
 import type { Complaint, DocPath, Findings } from './messages.ts'
 import { PORT_TEXT } from './port.ts'
 import { isRotationRule } from './rotation-rule.ts'
-import { VAULT_TARGET } from './schema.ts'
+import { LOGIN_SETTINGS } from './rotation-admins.ts'
+import { LOGIN_SETTING, VAULT_TARGET } from './schema.ts'
 import { didYouMean, isMapping, readValue, type ValueContext, valueAt } from './value.ts'
 
 type Issue = z.core.$ZodIssue
@@ -157,6 +158,7 @@ function explainSecret(raw: Json, path: DocPath, findings: Findings): void {
   for (const [field, value] of Object.entries(raw)) {
     const keyword = value === true ? 'external' : isRotationRule(value) ? 'rotate' : undefined
     if (field === 'rotate' && keyword === field) continue
+    if ('login' in raw && LOGIN_SETTINGS.includes(field) && LOGIN_SETTING.safeParse(value).success) continue
     const hint = keyword === undefined ? undefined : didYouMean(field, [keyword])
     if (hint === undefined) explainValue(value, [...path, field], 'text', findings)
     else findings.errorAtKey([...path, field], { code: 'hub-unknown-key', text: 'unknown key', hint })

@@ -389,7 +389,7 @@ export interface RotationRule {
   /** Set if the rule lists its fields. `field` is then the first one. */
   readonly fields?: readonly string[]
   /**
-   * The id of the connection used to change the passwords of `users`. If undefined, the database user changes its own
+   * The id of the entry used to change the passwords of `users`. If undefined, the database user changes its own
    * password.
    */
   readonly admin: string | undefined

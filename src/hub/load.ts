@@ -68,8 +68,12 @@ export function loadHub(options: LoadOptions): HubResult {
   if (written === undefined) return { kind: 'errors', errors: findings.errors, warnings: findings.warnings }
   const draft = normalise(written, document, file, environment)
   // A `vault` reference may point at another team's entry. The path of that entry can only be determined from the other
-  // team's file, so reload the hub with all files.
-  if (alone !== undefined && document.unread !== undefined && draft.entries.some(copiesValue))
+  // team's file, so reload the hub with all files. The same goes for another team's rule whose admin is in this project.
+  if (
+    alone !== undefined &&
+    document.unread !== undefined &&
+    (draft.entries.some(copiesValue) || document.namesAdminIn?.(alone))
+  )
     return loadHub({ ...options, references: { project: alone } })
   const layers = references === 'unchecked' ? undefined : readEnvLayers(draft.hub.envFiles, env, files)
   const project = typeof references === 'string' ? undefined : references.project

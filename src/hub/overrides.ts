@@ -59,6 +59,7 @@ export function withOverrides(base: HubDocument, sources: OverrideSources): HubD
     has: (path) => valueAt(merged, path) !== undefined || (!layer.decides(path) && base.has(path)),
     leftOut: layer.leftOut,
     hubEnvFiles: [plain['env_files']].flat().filter((path) => typeof path === 'string'),
+    namesAdminIn: (project) => layer.namesAdminIn(project),
     overrideAt: (path) => layer.overrideAt(path),
     shapeCommentAt: (path) => layer.shapeCommentAt(path) ?? base.shapeCommentAt?.(path),
   }
@@ -98,6 +99,10 @@ class Layer {
         merged[name] = this.#project(name, project, sections, hasTeams)
     }
     return merged
+  }
+
+  namesAdminIn(project: string): boolean {
+    return JSON.stringify(this.#written ?? null).includes(`"admin":"${project}/`)
   }
 
   overrideAt(path: DocPath): Override | undefined {

@@ -6,6 +6,7 @@ import { supportsPathLists } from '../airflow/index.ts'
 import type { HubRole, RolePurpose } from './role.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 import { type Layout, objectFolder, type ObjectKind, SHARED, vaultNameOf } from './layout.ts'
+import { isAdmin, servedSecrets } from './rotation-admins.ts'
 
 export function isReader({ kind }: RolePurpose): boolean {
   return kind === 'airflow' || kind === 'shared' || kind === 'team'
@@ -67,15 +68,14 @@ export function isRoleInUse(hub: Hub, { purpose }: Pick<HubRole, 'purpose'>): bo
   const isForAirflow = ({ kind, envVars }: DeclaredEntry): boolean => kind !== 'secret' || envVars !== undefined
   if (purpose.kind === 'team')
     return airflow.options.size > 0 || entries.some((entry) => isForAirflow(entry) && isMeantFor(purpose, entry))
-  if (purpose.kind === 'project')
-    return entries.some(({ kind, project }) => kind === 'secret' && project === purpose.project)
+  if (purpose.kind === 'project') return servedSecrets(hub, purpose.project).length > 0
   return isReader(purpose) || purpose.kind === 'page' || purpose.kind === 'writer'
 }
 
-/** Whether a project has nothing but the `admin` connections of rotation rules, which no task needs. */
+/** Whether a project has nothing but the admins of rotation rules, which no task needs. */
 export function isAdminProject({ entries }: Pick<Hub, 'entries'>, name: string): boolean {
   const own = entries.filter(
     ({ project, sharedWith = [] }) => project === name || (sharedWith !== 'all' && sharedWith.includes(name)),
   )
-  return own.length > 0 && own.every(({ id }) => entries.some(({ rotate }) => rotate?.admin === id))
+  return own.length > 0 && own.every((one) => isAdmin({ entries }, one))
 }

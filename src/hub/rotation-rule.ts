@@ -30,7 +30,7 @@ const RULE = z.strictObject({
     }),
   admin: name.optional().meta({
     description:
-      'The id of the connection that Plenum logs in with to change the passwords or keys of the users in `users`.',
+      'The service secret, as PROJECT/NAME, with the login that changes the passwords or keys of `users`. A connection ID also works, but tasks can read a connection.',
   }),
   users: z
     .array(name)

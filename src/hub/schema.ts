@@ -22,6 +22,7 @@ import { parsePort, PORT_RANGE } from './port.ts'
 import { isRotationRule, ROTATE } from './rotation-rule.ts'
 import { ALLOW, ALLOW_KEYS, SHARING, TEAMS, VAULT_NAME } from './teams-schema.ts'
 import type { WrittenHub, WrittenVaultTarget } from './written.ts'
+import { LOGIN_SETTINGS } from './rotation-admins.ts'
 
 /** The minimum and maximum length of a generated value, inclusive. */
 export const LENGTH_RANGE = { least: 8, most: 1024 } as const
@@ -195,10 +196,17 @@ const variable = z.union([z.strictObject({ external }), ...anyValue.options]).me
 })
 
 const rotatedSecret = z.object({ rotate: ROTATE.refine(isRotationRule) }).catchall(z.union(references))
-const secret = z.union([z.strictObject({ external }), z.record(z.string(), z.union(references)), rotatedSecret]).meta({
-  description:
-    "A service secret, used by the project's own services and not by Airflow. Every field must be a reference.",
-})
+export const LOGIN_SETTING: z.ZodType = z.union([text, z.int()])
+const loginSecret = z
+  .object(Object.fromEntries(LOGIN_SETTINGS.map((name) => [name, LOGIN_SETTING.optional()])))
+  .extend({ login: LOGIN_SETTING, rotate: ROTATE.refine(isRotationRule).optional() })
+  .catchall(z.union(references)) as z.ZodType<Record<string, Json>>
+const secret = z
+  .union([z.strictObject({ external }), z.record(z.string(), z.union(references)), rotatedSecret, loginSecret])
+  .meta({
+    description:
+      "A service secret, used by the project's own services and not by Airflow. Every field must be a reference, except a login and its settings, such as host and port.",
+  })
 
 const project = z
   .strictObject({

@@ -39,6 +39,7 @@ import {
 } from '../../hub/access-policies.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { pipelinesIn } from '../../hub/readers.ts'
+import { isAdminOf } from '../../hub/rotation-admins.ts'
 
 export interface TimerRole extends Pick<HubRole, 'name' | 'settings'> {
   /** The name of the role's credential folder. */
@@ -136,7 +137,7 @@ export function monitorRole({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): T
 
 /**
  * Returns the role of the scheduled rotation job. The role may write only entries that have a rotation rule. It may
- * also read the admin connections that those rules use, and any entry that might share a database user with a rotated
+ * also read the admins that those rules use, and any entry that might share a database user with a rotated
  * entry. Its secret ID never expires, so rotations keep working without the scheduled `renew` job.
  */
 export function rotateRole(hub: Hub): TimerRole {
@@ -145,10 +146,7 @@ export function rotateRole(hub: Hub): TimerRole {
   const rotated = hub.entries.filter(({ rotate }) => rotate !== undefined)
   const read = hub.entries.filter(
     (other) =>
-      other.rotate === undefined &&
-      rotated.some(
-        (one) => (other.kind === 'connection' && other.id === one.rotate?.admin) || mayShareUser(hub, one, other),
-      ),
+      other.rotate === undefined && rotated.some((one) => isAdminOf(one, other) || mayShareUser(hub, one, other)),
   )
   const own = `${ownFolder(hub)}/rotation`
   const rules: PolicyRule[] = [

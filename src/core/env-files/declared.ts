@@ -4,6 +4,7 @@ import { splitFieldPath } from '../../hub/field-path.ts'
 import { type Hub, projectFolder, type RolePurpose } from '../../hub/index.ts'
 import type { ListedVariable } from '../../vault/listed-variables.ts'
 import type { ServiceFile } from '../../vault/service-folder.ts'
+import { servedSecrets } from '../../hub/rotation-admins.ts'
 
 const SETTINGS = ['host', 'port', 'schema', 'login']
 
@@ -26,9 +27,10 @@ export function declaredSecrets(
   project: string,
 ): Pick<ServiceFile, 'mount' | 'path' | 'secrets' | 'binary' | 'envVars'> {
   const path = projectFolder(hub, project)
-  const secrets = hub.entries
-    .filter((entry) => entry.kind === 'secret' && entry.project === project)
-    .map((entry) => ({ name: entry.path.slice(path.length + 1), fields: [...entry.fields] }))
+  const secrets = servedSecrets(hub, project).map((entry) => ({
+    name: entry.path.slice(path.length + 1),
+    fields: [...entry.fields],
+  }))
   const envVars = listedVariables(hub, { kind: 'project', project })
   return {
     mount: hub.vault.mount,

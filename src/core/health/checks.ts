@@ -21,6 +21,7 @@ import { checkMasking } from './masking.ts'
 import { DENIED, note, notChecked, type Outcome, problemsOf, resultOf } from './outcome.ts'
 import { checkRevocations } from './revocations.ts'
 import { checkRoleLogins } from './role-logins.ts'
+import { checkRotationAdmins } from './rotation-admins.ts'
 import { checkRotations } from './rotations.ts'
 import { checkMembers } from './server.ts'
 import { checkUnfinished } from './unfinished.ts'
@@ -53,6 +54,7 @@ export type CheckName =
   | 'masking'
   | 'backend'
   | 'rotations'
+  | 'rotation-admins'
   | 'backup'
   | 'maintenance'
   | 'disks'
@@ -112,6 +114,12 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     appliesTo: ({ hub }) => hub.airflow.backend === undefined && readsKwargsCommand(hub.airflow.version),
   },
   rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
+  'rotation-admins': {
+    title: "the rotations' admins",
+    run: checkRotationAdmins,
+    needsOperator: true,
+    appliesTo: ({ hub }) => hub.entries.some(({ rotate }) => rotate?.admin !== undefined),
+  },
   backup: { title: 'backups', run: checkBackup, needsOperator: true },
   maintenance: {
     title: 'the maintenance service',

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { relative, sep } from 'node:path'
-import { isTargetField, targetsOf } from '../../hub/database-users.ts'
+import { asConnection, isTargetField, targetsOf } from '../../hub/database-users.ts'
 import { type DeclaredEntry, describeReference, type Hub, type VaultTarget } from '../../hub/index.ts'
 import type { PinnedSettings } from '../../hub/pinned-changes.ts'
 import { type HubSources, serviceSources } from './hub-copy.ts'
@@ -50,7 +50,7 @@ function ofRule(hub: Hub, entry: DeclaredEntry): Setting[] {
     [`${kind} ${id}: copies`, copies?.toSorted()],
     ...[entry, ...targetsOf(hub, entry)].map((one): Setting => [`${one.kind} ${one.id}: path`, hub.teams && one.path]),
     ...targetsOf(hub, entry).flatMap((target) =>
-      [...target.fields]
+      [...asConnection(target.kind, target.fields)]
         .filter(([field]) => isTargetField(field))
         .map(
           ([field, one]): Setting => [

@@ -33,6 +33,7 @@ import type { StandIn } from './stand-in.ts'
 import { entriesOfProject } from '../../hub/entry-groups.ts'
 import { addHint } from '../../hub/external.ts'
 import { CHECK } from '../audit-log/record.ts'
+import { isAdmin } from '../../hub/rotation-admins.ts'
 
 /**
  * The name of an entry that never exists, used to check that Vault returns 404 for missing entries. On a 403, Airflow's
@@ -161,7 +162,11 @@ function projectChecks(hub: Hub, role: HubRole, project: string): Check[] {
     ...others.map(({ name }) =>
       check('refused', 'GET', `${mount}/data/${projectFolder(hub, name)}/${NONEXISTENT_ENTRY}`),
     ),
-    ...own.map((entry) => check('found', 'GET', `${mount}/data/${entry.path}`, { mount, entry })),
+    ...own.map((entry) =>
+      isAdmin(hub, entry)
+        ? check('refused', 'GET', `${mount}/data/${entry.path}`)
+        : check('found', 'GET', `${mount}/data/${entry.path}`, { mount, entry }),
+    ),
   ]
 }
 

@@ -134,7 +134,7 @@ function hasData(hub: OpenHub): boolean {
 /** Returns the sections that require the `operator` role, without what concerns only this machine. */
 export async function readHubSections(session: Session, survey: Survey | undefined): Promise<StatusSection[]> {
   const outcomes = await measure(session, {
-    checks: ['credentials', 'role-secret-id', 'rotations', 'backup', 'unfinished'],
+    checks: ['credentials', 'role-secret-id', 'rotations', 'rotation-admins', 'backup', 'unfinished'],
     survey,
   })
   return sectionsOf(outcomes, Date.now()).filter(({ name }) => outcomes.has(name))

@@ -1,7 +1,7 @@
 /** Keeps the maintenance service from sending a password to a server that only a pipeline has named. Pure. */
 import { sensitive } from '../../base/sensitive/index.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
-import { isTargetField } from '../../hub/database-users.ts'
+import { asConnection, isTargetField } from '../../hub/database-users.ts'
 import { textOf } from '../../hub/index.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
@@ -9,11 +9,12 @@ import { ProviderError } from './model/rotator.ts'
 /** Only a field that plenum.yaml writes out or omits can be compared. @throws {ProviderError} */
 export function requirePinnedTarget(entry: Entry, stored: Connection): void {
   const { declared } = entry
-  if (declared === undefined || declared.external || declared.fields.has('uri')) return
-  const differing = [...new Set([...stored.keys(), ...declared.fields.keys()])].filter(isTargetField).filter((name) => {
-    const [field, value] = [declared.fields.get(name), stored.get(name)?.reveal() ?? '']
-    if (field === undefined)
-      return value !== '' && ![...declared.fields.keys()].some((one) => name.startsWith(`${one}.`))
+  if (declared === undefined || declared.external) return
+  const fields = asConnection(declared.kind, declared.fields)
+  if (fields.has('uri')) return
+  const differing = [...new Set([...stored.keys(), ...fields.keys()])].filter(isTargetField).filter((name) => {
+    const [field, value] = [fields.get(name), stored.get(name)?.reveal() ?? '']
+    if (field === undefined) return value !== '' && ![...fields.keys()].some((one) => name.startsWith(`${one}.`))
     return (
       field.kind === 'literal' && typeof field.value !== 'object' && textOf(sensitive(field.value)).reveal() !== value
     )

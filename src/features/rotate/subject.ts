@@ -29,6 +29,8 @@ import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { requirePinnedTarget } from './pinned-target.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { lacksKey, snowflakeRotator } from './model/snowflake.ts'
+import { kindOfAdmin } from '../../hub/rotation-admins.ts'
+import { asConnection } from '../../hub/database-users.ts'
 
 export interface Subject {
   readonly entry: Entry
@@ -127,17 +129,18 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
       PLENUM_ROTATE_ID: entry.id,
       PLENUM_ROTATE_ENV: session.environment,
     })
-  const adminEntry = admin === undefined ? undefined : await findEntry(session, `connection:${admin}`)
-  // The admin connection must be declared in plenum.yaml, because any project could claim to own an undeclared entry.
+  const adminEntry = admin === undefined ? undefined : await findEntry(session, `${kindOfAdmin(admin)}:${admin}`)
+  // The admin must be declared in plenum.yaml, because any project could claim to own an undeclared entry.
   if (adminEntry !== undefined && adminEntry.declared === undefined)
     throw new ProviderError('the admin connection is not declared in plenum.yaml')
-  const adminFields = adminEntry && textsOf(await readWhole(session, adminEntry))
+  const adminFields = adminEntry && asConnection(adminEntry.kind, textsOf(await readWhole(session, adminEntry)))
+  const connection = asConnection(entry.kind, textsOf(content))
   if (isServiceCopy(session)) {
-    requirePinnedTarget(entry, textsOf(content))
+    requirePinnedTarget(entry, connection)
     if (adminEntry && adminFields) requirePinnedTarget(adminEntry, adminFields)
   }
-  if (by === 'snowflake') return snowflakeRotator(textsOf(content), adminFields, users[0])
-  return databaseRotator({ kind: by, connection: textsOf(content), admin: adminFields, users })
+  if (by === 'snowflake') return snowflakeRotator(connection, adminFields, users[0])
+  return databaseRotator({ kind: by, connection, admin: adminFields, users })
 }
 
 export function holds({ current, content }: Subject, { login, value, others }: Credential): boolean {

@@ -1,5 +1,5 @@
 /**
- * Checks that plenum.yaml contains no plaintext secrets, as detected by `src/airflow/detect`. Passwords and the fields
+ * Checks that plenum.yaml contains no plaintext secrets, as detected by `src/airflow/detect`. Passwords and most fields
  * of service secrets are not checked here, because `schema.ts` already rejects literals for them. Values in `{ literal:
  * … }` are exempt, because the author has declared them not secret.
  *

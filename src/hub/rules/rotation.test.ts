@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { load, loaded, ownFile, shownMessages } from '../hub-text.helper.ts'
+import { projectRules } from '../access-policies.ts'
+import { HEAD, load, loaded, ownFile, shownMessages } from '../hub-text.helper.ts'
 import { connection, option, secret, variable } from './one-line.helper.ts'
 
 const KEPT = 'password: { generate: {} }'
@@ -70,4 +71,31 @@ it.each([
       /rotate\.command and rotate\.admin are not allowed in a project file|a project file, .* database rotation rule cannot use .* its (?:login|extra\.role) field/,
     )
   expect(load(text + overrides(keys), { ...team('')[1], references: 'unchecked' }).kind).toBe('hub')
+})
+
+const WITH_ADMIN = `{ conn_type: postgres, ${KEPT}, rotate: { by: postgres, admin: dba/root, users: [a] } }`
+const ROOT = `secrets: { root: { host: db, login: root, ${KEPT} } }`
+
+it.each([
+  'env_vars: { WORD: { secret: root, field: password } }',
+  'variables: { word: { vault: { path: projects/dba/root, field: password } } }',
+])('refuses to serve an admin through %s', (use) => {
+  const text = `${HEAD}projects: { trading: { connections: { a: ${WITH_ADMIN} } }, dba: { ${ROOT}, ${use} } }`
+  expect(shownMessages(load(text)).join()).toContain("a rotation's admin cannot be used")
+})
+
+it("withholds the admin of another team's rule when only the admin's project is loaded", () => {
+  const [text, world] = ownFile(`owner: a\nconnections: { a: { conn_type: postgres, ${KEPT} } }`)
+  const overrides = `environments: { dev: { vault: embedded, overrides: { trading: { connections: { a: ${WITH_ADMIN} } } } } }`
+  const references = { project: 'dba', alone: true }
+  const hub = loaded(`${text}  dba: { ${ROOT} }\nteams: apart\n${overrides}`, { ...world, references })
+  expect(projectRules(hub, 'dba')).toEqual([])
+})
+
+it.each([
+  ['password', '{ host: db, login: root, password: open }'],
+  ['host', `{ host: db, ${KEPT} }`],
+  ['host', `{ host: "root:hunter2hunter2@db", login: root, ${KEPT} }`],
+])('rejects only the plaintext %s of the secret %s', (name, fields) => {
+  expect(shownMessages(load(secret(fields)))).toEqual([expect.stringMatching(`a.${name}: .*plaintext`)])
 })

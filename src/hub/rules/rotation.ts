@@ -12,6 +12,7 @@ import { derived } from '../../base/collections/derived.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { findProject } from '../layout.ts'
 import { fieldsKeptByRule, isKeptInVault, SNOWFLAKE_TARGET } from '../rotation-methods.ts'
+import { isAdminOf, isAdminSecret } from '../rotation-admins.ts'
 
 const entriesById = derived(({ entries }: Hub) => groupBy(entries, ({ id }) => id))
 
@@ -31,12 +32,13 @@ export function checkRotation({ draft: { hub, entries }, findings }: RuleContext
   for (const { entry, path } of entries) {
     const { rotate } = entry
     const wrong =
-      rotate &&
-      (projectFileProblem(hub, entry, rotate) ??
-        snowflakeProblem(entry, rotate) ??
-        rotatedValueProblem(hub, entry, rotate) ??
-        ruleKeysProblem(entry, rotate) ??
-        adminProblem(hub, entry, rotate))
+      servedAdminProblem(hub, entry) ??
+      (rotate &&
+        (projectFileProblem(hub, entry, rotate) ??
+          snowflakeProblem(entry, rotate) ??
+          rotatedValueProblem(hub, entry, rotate) ??
+          ruleKeysProblem(entry, rotate) ??
+          adminProblem(hub, entry, rotate)))
     if (wrong !== undefined) findings.error({ path, on: 'key' }, { code: 'hub-rotate', text: wrong[0], hint: wrong[1] })
   }
 }
@@ -114,7 +116,7 @@ function snowflakeProblem({ kind, fields }: DeclaredEntry, { by, field, users }:
   return users.length > 1 ? ['`by: snowflake` takes one user', 'a Snowflake user has two keys to alternate'] : undefined
 }
 
-function ruleKeysProblem({ kind }: DeclaredEntry, rule: RotationRule): RotationProblem {
+function ruleKeysProblem({ kind, fields: declared }: DeclaredEntry, rule: RotationRule): RotationProblem {
   const { by, field, fields = [], admin, users, command } = rule
   if (fields.length > 1 && by !== 'hand')
     return ['only `by: hand` can rotate a list of fields', 'set rotate.field to one field']
@@ -124,14 +126,28 @@ function ruleKeysProblem({ kind }: DeclaredEntry, rule: RotationRule): RotationP
       '`by: command` and the `command` key must be used together',
       'for example  { by: command, command: [./rotate.sh] }',
     ]
-  if (isDatabase && (kind !== 'connection' || field !== 'password'))
-    return [`\`by: ${by}\` can only rotate the password of a connection`, 'use  by: command']
+  const hasLogin = kind === 'connection' || (declared.has('host') && declared.has('login'))
+  if (isDatabase && (!hasLogin || field !== 'password'))
+    return [
+      `\`by: ${by}\` can only rotate the password of a connection, or of a secret with a host and a login`,
+      'use  by: command',
+    ]
   if ((admin !== undefined) !== users.length > 0 || (admin !== undefined && !isDatabase && by !== 'snowflake'))
     return [
       '`admin` and `users` must be used together, and only with `by: postgres`, `by: mysql` or `by: snowflake`',
-      'for example  { by: postgres, admin: dba, users: [a, b] }',
+      'for example  { by: postgres, admin: dba/admin, users: [a, b] }',
     ]
   return undefined
+}
+
+function servedAdminProblem(hub: Hub, entry: DeclaredEntry): RotationProblem {
+  if (!isAdminSecret(hub, entry)) return undefined
+  const isOption = [...hub.airflow.options.values()].includes(entry.id)
+  if (entry.envVars === undefined && !isOption && !copiesByPath(hub).has(entry.path)) return undefined
+  return [
+    "a rotation's admin cannot be used in env_vars, airflow.options or a vault reference, where tasks or services could read it",
+    'give them a separate login',
+  ]
 }
 
 function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: RotationRule): RotationProblem {
@@ -139,13 +155,13 @@ function adminProblem(hub: Hub, entry: DeclaredEntry, { admin, users }: Rotation
   const isDeclared =
     entriesById(hub)
       .get(admin)
-      ?.some((one) => one !== entry && one.kind === 'connection') === true
-  // The `rotate.admin` connection may be declared in a project file that this command did not read. If the hub has
+      ?.some((one) => one !== entry && isAdminOf(entry, one)) === true
+  // The `rotate.admin` entry may be declared in a project file that this command did not read. If the hub has
   // project files, leave the check until the rotation runs.
   if (!isDeclared && hub.projects.every(({ file }) => file === undefined))
     return [
-      'rotate.admin must be the id of another declared connection',
-      'declare a connection with permission to change passwords',
+      'rotate.admin must be the id of another declared connection or service secret',
+      "declare the admin's login under `secrets`, and name it as PROJECT/NAME",
     ]
   const all = hub.entries.flatMap(({ rotate }) => (rotate?.admin === admin ? rotate.users : []))
   return users.some((user) => all.indexOf(user) !== all.lastIndexOf(user))

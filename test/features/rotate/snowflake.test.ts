@@ -142,6 +142,16 @@ it("uses an admin only at its own address, and only for the rule's user", async 
   expect(slots()).toEqual([undefined, await storedKey(hub)])
 })
 
+it('uses an admin that is a service secret', async () => {
+  const { extra, ...login } = keyed('admin', 'other key')
+  const { authenticator: _, ...fields } = extra
+  const admin = { ...login, ...fields, rotate: { by: 'hand', field: 'private_key_content' } }
+  const rotate = { by: 'snowflake', admin: 'platform/admin', users: ['"Night ""loader"""'] }
+  const hub = await having({ rotate }, { secrets: { admin } })
+  user.modifies = []
+  expect(await hub.rotate('snow', NOW)).toMatchObject(ROTATED)
+})
+
 it("rotates with the timer's role, which sees another connection with the same key", async () => {
   const rotate = { by: 'snowflake', every: '0s' }
   const twin = { ...keyed('loader', 'own key'), password: { prompt: 'phrase' } }

@@ -16,7 +16,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   entries: ['entries', 'values', 'dag-ids'],
   drift: ['unfinished', 'revocations', 'drift', 'revoked-values'],
   credentials: ['credentials', 'role-files', 'role-secret-id', 'managed-settings', 'service-env', 'disks'],
-  rotations: ['rotations'],
+  rotations: ['rotations', 'rotation-admins'],
   backup: ['backup'],
   maintenance: ['maintenance'],
   airflow: ['airflow', 'airflow-address', 'container-state', 'masking', 'backend'],
