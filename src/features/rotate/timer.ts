@@ -79,7 +79,7 @@ export async function warnOfSharedUsers(session: Session & PreviewOptions): Prom
   let unrelated = hub.entries.filter((other) => rotated.some((one) => mayShareUser(hub, one, other)))
   for (const entry of rotated) {
     try {
-      await requireOwnUser(session, await readSubject(session, `connection:${entry.id}`))
+      await requireOwnUser(session, await readSubject(session, `${entry.kind}:${entry.id}`))
     } catch (error) {
       unrelated = []
       if (error instanceof ProviderError)
