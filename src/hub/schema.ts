@@ -196,7 +196,9 @@ const variable = z.union([z.strictObject({ external }), ...anyValue.options]).me
 })
 
 const rotatedSecret = z.object({ rotate: ROTATE.refine(isRotationRule) }).catchall(z.union(references))
-export const LOGIN_SETTING: z.ZodType = z.union([text, z.int()])
+export const LOGIN_SETTING: z.ZodType = anything
+  .refine((value) => Number.isInteger(value) || text.safeParse(value).success)
+  .meta({ description: 'A setting of the login, as in a connection: a literal or a reference.' })
 const loginSecret = z
   .object(Object.fromEntries(LOGIN_SETTINGS.map((name) => [name, LOGIN_SETTING.optional()])))
   .extend({ login: LOGIN_SETTING, rotate: ROTATE.refine(isRotationRule).optional() })

@@ -100,6 +100,10 @@ export const APPLY = {
     happened: 'a role in use has no live secret ID',
     fix: "run `plenum up` to issue one, and give it to the role's clients",
   },
+  'rotation-admins': {
+    happened: "tasks or services can read a rotation rule's `admin`",
+    fix: 'keep it in [a service secret](access.md#rotation-admins), run `plenum apply`, then rotate it',
+  },
   'verify-backend': {
     happened:
       'with `--airflow`, both Plenum and Airflow looked up the same entry with the same Vault role, but got different results',

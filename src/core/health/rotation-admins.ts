@@ -11,13 +11,15 @@ import type { CheckContext } from './context.ts'
 import type { EntryStates } from './entry-states.ts'
 import { type Finding, note, notChecked, type Outcome, problem } from './outcome.ts'
 
-export async function checkRotationAdmins({ session, states }: CheckContext): Promise<Outcome> {
+export async function checkRotationAdmins({ session, states, rotations }: CheckContext): Promise<Outcome> {
   const admins = session.hub.entries.filter((one) => isAdmin(session.hub, one))
   const secrets = admins.filter(({ kind }) => kind === 'secret')
   const notes = admins.filter(({ kind }) => kind === 'connection').map(connectionNote)
   if (secrets.length === 0) return { findings: notes }
   const { stored } = await states()
-  const moved = secrets.flatMap((one) => movedNote(session.hub, one, stored) ?? [])
+  const rotated = (await rotations()).filter(({ kind, rotatedAt }) => kind === 'secret' && rotatedAt !== null)
+  const unchanged = secrets.filter((one) => rotated.every(({ id }) => id !== one.id))
+  const moved = unchanged.flatMap((one) => movedNote(session.hub, one, stored) ?? [])
   return { findings: [...(await findReaders(session, secrets)), ...notes, ...moved] }
 }
 
@@ -29,12 +31,12 @@ function connectionNote({ id, project }: DeclaredEntry): Finding {
 }
 
 /** Tasks can read the earlier versions of a removed connection. Only its name shows that it was the admin. */
-function movedNote(hub: Hub, { id, project, path }: DeclaredEntry, stored: EntryStates['stored']): Finding | undefined {
+function movedNote(hub: Hub, { id, project }: DeclaredEntry, stored: EntryStates['stored']): Finding | undefined {
   const name = id.slice(project.length + 1)
   const former = pathsOfObject(hub, 'connection', { id: name, project }).path
   const wasConnection = stored.get(former) !== undefined && hub.entries.every((one) => one.path !== former)
-  if (!wasConnection || stored.get(path)?.versions.at(-1)?.version !== 1) return undefined
-  return note(`${id} has not changed since tasks could read it as connection ${name}`, `run \`plenum rotate ${id}\``)
+  if (!wasConnection) return undefined
+  return note(`${id} was not rotated since tasks could read it as connection ${name}`, `run \`plenum rotate ${id}\``)
 }
 
 /** Judges by the roles and policies in Vault, which an earlier release or an older checkout may have written. */

@@ -276,11 +276,12 @@ it('warns if rotation commands will run beside unseal shares', async () => {
     (await plenum('monitor', 'invite', '--dry-run', '--host', ...flags)).stderr
   expect(await preview('one')).not.toContain('beside the unseal shares')
   const key = { generate: {}, rotate: { by: 'command', command: ['true'] } }
+  const before = readFileSync(at('hub/plenum.yaml'))
   declare({ more: { tugs: { variables: { key } } } })
   expect(await preview('one')).toContain('beside the unseal shares of an earlier invitation')
   expect(await preview('two')).not.toContain('beside the unseal shares')
   expect(await preview('two', '--auto-unseal')).toContain('beside the unseal shares of this invitation')
-  declare()
+  writeFileSync(at('hub/plenum.yaml'), before)
 })
 
 it('refuses to unseal automatically with too few or wrong shares, or to send a file from outside the hub', async () => {

@@ -6,7 +6,9 @@ import { inChangeSession } from '../../../src/core/entries/find.ts'
 import { declaredSecrets } from '../../../src/core/env-files/declared.ts'
 import { readStatus } from '../../../src/features/monitor/status.ts'
 import { permissionsIn } from '../../../src/features/revoke/policies.ts'
+import { warnOfSharedUsers } from '../../../src/features/rotate/timer.ts'
 import { revoke } from '../../../src/index.ts'
+import { agreeing } from '../../support/people.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
 import { accepts, FIRST, NOW, type Provider, refused, ROTATED, RotatingHub } from '../../support/rotation.helper.ts'
 import { field } from '../../support/target.helper.ts'
@@ -49,8 +51,11 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     await hub.having(trading('root'), { connections: { root: { conn_type: 'postgres', ...loginAs('dba') } } })
     expect(await adminFindings(hub)).toEqual([expect.stringMatching(/^note: .*is a connection, which tasks can read/)])
     await hub.having(trading(ADMIN), { secrets: { root: root() } })
-    expect(await adminFindings(hub)).toEqual([expect.stringMatching(/^note: .*has not changed since/)])
+    expect(await adminFindings(hub)).toEqual([expect.stringMatching(/^note: .*was not rotated since/)])
     await hub.run((open, how) => inChangeSession(open, how, (at) => writeTimerRole(open, rotateRole(open.hub), at)))
+    const warnings = []
+    await inChangeSession(hub.open(), agreeing(warnings), warnOfSharedUsers)
+    expect(warnings).toEqual([])
     for (const name of [ADMIN, 'db']) expect(await hub.as('rotate', () => hub.rotate(name, NOW))).toMatchObject(ROTATED)
     for (const login of ['dba', 'etl_a']) expect(await accepts(server, { login, password: FIRST })).toBe(false)
     expect([await adminFindings(hub), await hub.problems(), await hub.pending()]).toEqual([[], [], []])
