@@ -23,6 +23,7 @@ import { checkMasking } from './masking.ts'
 import { DENIED, note, notChecked, type Outcome, problemsOf, resultOf } from './outcome.ts'
 import { checkRevocations } from './revocations.ts'
 import { checkRoleLogins } from './role-logins.ts'
+import { checkRotationAdmins } from './rotation-admins.ts'
 import { checkRotations } from './rotations.ts'
 import { checkMembers } from './server.ts'
 import { checkUnfinished } from './unfinished.ts'
@@ -56,6 +57,7 @@ export type CheckName =
   | 'masking'
   | 'backend'
   | 'rotations'
+  | 'rotation-admins'
   | 'backup'
   | 'key-shares'
   | 'maintenance'
@@ -117,6 +119,12 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     appliesTo: ({ hub }) => hub.airflow.backend === undefined && readsKwargsCommand(hub.airflow.version),
   },
   rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
+  'rotation-admins': {
+    title: "the rotations' admins",
+    run: checkRotationAdmins,
+    needsOperator: true,
+    appliesTo: ({ hub }) => hub.entries.some(({ rotate }) => rotate?.admin !== undefined),
+  },
   backup: { title: 'backups', run: checkBackup, needsOperator: true },
   'key-shares': {
     title: "the holders' files",
