@@ -55,6 +55,8 @@ export class SnowflakeStandIn {
   readonly extra = { account: 'acme-main', host: 'localhost', port: 0 }
   /** Makes Plenum and the driver trust the stand-in, and keeps the driver from looking for a cloud's metadata service. */
   readonly env: Record<string, string>
+  /** If set, the SQL API answers every request with HTTP 401 and this body. */
+  refusal: object | undefined
   readonly #server
   readonly #sessions = new Map<string, SnowflakeUser>()
   readonly #results = new Map<string, object>()
@@ -129,6 +131,7 @@ export class SnowflakeStandIn {
 
   async #sqlApi(path: string, headers, { statement }) {
     if (!headers['user-agent'] || headers['x-snowflake-authorization-token-type'] !== 'KEYPAIR_JWT') return [400, {}]
+    if (this.refusal !== undefined) return [401, this.refusal]
     const user = this.#signer(headers.authorization.replace('Bearer ', ''))
     if (user === undefined) return [401, BAD_JWT]
     if (statement === undefined) return [200, this.#results.get(path.split('/').at(-1))]

@@ -115,6 +115,23 @@ it('retries and polls, and does not take another failure for a rejected key', as
     expect(await hub.run(checkRotations)).toMatchObject([{ status }])
 })
 
+it('counts only a JWT error as a rejected key, and never quotes the response', async ({ onTestFinished }) => {
+  onTestFinished(() => (snowflake.refusal = undefined))
+  const hub = await having()
+  for (const [code, status, words] of [
+    ['390422', 'untested', 'IP address (HTTP 401, code 390422)'],
+    ['390102', 'untested', 'locked'],
+    ['399999', 'untested', 'refused the login (HTTP 401, code 399999)'],
+    ['made-up-secret', 'untested', 'refused the login (HTTP 401)'],
+    ['394304', 'stale', 'rejected the key'],
+  ]) {
+    snowflake.refusal = { code, message: 'made-up-secret' }
+    const checks = await hub.run(checkRotations)
+    expect(checks).toMatchObject([{ status, reason: expect.stringContaining(words) }])
+    expect(JSON.stringify(checks)).not.toContain('made-up-secret')
+  }
+})
+
 it('does not say that a key works if the hook may refuse it', async () => {
   const hub = await having()
   await hub.set('snow', 'extra.authenticator', null)

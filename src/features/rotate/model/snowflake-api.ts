@@ -117,19 +117,29 @@ function unreachable(error: Error): never {
   throw new ProviderError(`cannot connect to Snowflake (${code}): ${advice}`, { cause: error })
 }
 
+/** JWT_TOKEN_INVALID, and the codes that say what is wrong with the token. */
+const JWT_ERROR = /^(?:390144|39430[0-6])$/
+const NO_ROLE = 'the role in extra.role is not granted to the Snowflake user'
+const CAUSES = new Map([
+  ['390101', 'the Snowflake user is disabled'],
+  ['390102', 'the Snowflake user is temporarily locked'],
+  ['390186', NO_ROLE],
+  ['390189', NO_ROLE],
+  ['390422', "Snowflake's network policy does not allow this machine's IP address"],
+])
+
 function errorOf({ status, code = '' }: Answer): ProviderError {
   const detail = `HTTP ${status}${/^\d{6}$/.test(code) ? `, code ${code}` : ''}`
-  if (status === 401)
+  if (JWT_ERROR.test(code))
     return new RejectedError(
       `Snowflake rejected the key (${detail}); a wrong login, account or clock has the same effect`,
     )
   if (code === '003001' || code === '002003')
     return new PrivilegeError(`the Snowflake user does not exist, or the role has no privileges on it (${detail})`)
-  if (code === '390186' || code === '390189')
-    return new ProviderError(`the role in extra.role is not granted to the Snowflake user (${detail})`)
+  if (CAUSES.has(code)) return new ProviderError(`${CAUSES.get(code)} (${detail})`)
   return new ProviderError(
-    status === 403
-      ? `Snowflake refused this machine (${detail}): check the account and its network policy`
+    status === 401 || status === 403
+      ? `Snowflake refused the login (${detail}): check the account, its network policy and the user's LOGIN_HISTORY`
       : `unexpected response from Snowflake (${detail})`,
   )
 }
