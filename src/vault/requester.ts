@@ -23,3 +23,13 @@ export interface VaultRequester {
    */
   request(method: VaultMethod, path: string, options?: VaultRequestOptions): Promise<VaultAnswer>
 }
+
+/** Returns a requester for the repairs that a command must finish even after it has lost its lease. */
+export function withoutBeforeWrite(client: VaultRequester): VaultRequester {
+  return {
+    address: client.address,
+    pace: client.pace,
+    repeatsCheckedWrites: client.repeatsCheckedWrites,
+    request: (method, path, options) => client.request(method, path, { ...options, skipsBeforeWrite: true }),
+  }
+}

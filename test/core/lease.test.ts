@@ -7,7 +7,7 @@ import { withVault } from '../../src/core/runtime/with-vault.ts'
 import * as plenum from '../../src/index.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'
 import { withoutIndexRules } from '../../src/hub/index-rules.ts'
-import { readPolicy, writePolicy } from '../../src/vault/index.ts'
+import { readPolicy, VaultClient, writePolicy } from '../../src/vault/index.ts'
 
 useTwoVaults()
 afterEach(() => vi.restoreAllMocks())
@@ -85,6 +85,38 @@ it.each(['lease', 'leases/ships'])('stops a stalled holder after another command
   }
   await expect(leased(two, {}, work)).rejects.toMatchObject({ code: 'lease-lost' })
   expect(await two.stored('prod', 'variables/late')).toBeUndefined()
+})
+
+/** Applies a new variable, and stalls between its data and its metadata while `meanwhile` runs. */
+async function stalledApply(meanwhile) {
+  const two = await newHub()
+  two.put('plenum.yaml', two.text().replace('flag: blue', 'flag: blue, berth: first'))
+  const request = Reflect.get(VaultClient.prototype, 'request')
+  const spy = vi.spyOn(VaultClient.prototype, 'request').mockImplementation(async function (method, path, options) {
+    const answer = await request.call(this, method, path, options)
+    if (method === 'POST' && /\/data\/.*berth$/.test(path)) {
+      spy.mockRestore()
+      await holdElsewhere(two, 'lease', SAMPLE.holder.renewedAt)
+      await meanwhile(two, path)
+      advance(Date, 20_000)
+    }
+    return answer
+  })
+  await Promise.allSettled([plenum.applyHub(two.open('prod'), HOW)])
+  two.put('plenum.yaml', two.text().replace('first', 'second'))
+  return (await plenum.applyHub(two.open('prod'), HOW)).plan
+}
+
+it.each([
+  ['wrote nothing', () => undefined],
+  ['adopted it', (two) => two.apply('prod')],
+])('finishes the entry of a stalled apply after the new holder %s', async (_, meanwhile) => {
+  expect(await stalledApply(meanwhile)).toMatchObject({ drifted: [], changes: [{ action: 'update' }] })
+})
+
+it("does not mark another program's version when a stalled apply resumes", async () => {
+  const write = (_, path) => clientOf('prod').request('POST', path, { body: { data: { value: 'theirs' } } })
+  expect(await stalledApply(write)).toMatchObject({ drifted: [{ reason: 'foreign' }], changes: [] })
 })
 
 it("keeps one team's pipeline from blocking another's", async () => {

@@ -12,10 +12,14 @@ import {
   isCopy,
   mergeMarks,
   type ResolvedEntry,
+  writtenVersion,
 } from '../../hub/index.ts'
 import { type Change, entryMarks } from '../plan/index.ts'
 import { canonicalJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
 import { isLostAnswer, readSecret, type SecretData } from '../../vault/index.ts'
+import { kvMount } from '../../vault/kv2-mount.ts'
+import { withoutBeforeWrite } from '../../vault/requester.ts'
+import { CommandError } from '../../base/findings/failure.ts'
 import {
   changedFields,
   type KvMount,
@@ -50,7 +54,16 @@ export async function writeEntry(
     const { version } = written
     const reason = `version ${version} was written without Plenum's metadata, which the next apply will add`
     const changed = differingFields(before.present, flattenData(resolved.entry.kind, data))
-    return await mark(written, resolved, writer, changed).catch((error: unknown) => failed(error, { version, reason }))
+    return await mark(written, resolved, writer, changed)
+      .catch(async (error: unknown) => {
+        if (!(error instanceof CommandError && error.code === 'lease-lost')) throw error
+        // Without its metadata, the version would look like another program's. The new holder's changes stay.
+        const kv = kvMount(withoutBeforeWrite(writer.client), writer.mount)
+        const { marks } = await requireUnchanged(kv, written)
+        if (writtenVersion(marks) === version) return { status: 'applied', version } as const
+        return mark({ ...written, marks }, resolved, { ...writer, kv }, changed)
+      })
+      .catch((error: unknown) => failed(error, { version, reason }))
   } catch (error) {
     return failed(
       error,

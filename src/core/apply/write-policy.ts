@@ -8,6 +8,7 @@
 import { CommandError } from '../../base/findings/failure.ts'
 import { hasDenial } from '../../hub/index.ts'
 import { againAfterLostAnswer, deletePolicy, readPolicy, writePolicy } from '../../vault/index.ts'
+import { withoutBeforeWrite } from '../../vault/requester.ts'
 import { type ActiveRevocations, readActive, withRecorded } from '../records/active-revocations.ts'
 import type { RecordTarget } from '../records/vault-record.ts'
 
@@ -34,13 +35,7 @@ export async function changePolicies<T>(at: PolicyWriter, work: (editPolicy: Edi
     return await work((name, edit) => rewrite(at, name, edit, written))
   } finally {
     // Neither Ctrl-C nor a lost lease may stop the repair.
-    const client: PolicyWriter['client'] = {
-      address: at.client.address,
-      pace: at.client.pace,
-      repeatsCheckedWrites: at.client.repeatsCheckedWrites,
-      request: (method, path, options) => at.client.request(method, path, { ...options, skipsBeforeWrite: true }),
-    }
-    await repair({ ...at, client, signal: undefined }, written)
+    await repair({ ...at, client: withoutBeforeWrite(at.client), signal: undefined }, written)
   }
 }
 
