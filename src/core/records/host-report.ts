@@ -24,6 +24,8 @@ export interface HostReport {
   /** The connection or variable after which the next run continues. */
   readonly cursor: string
   readonly findings: readonly ReportedFinding[]
+  /** For each env file that was compared: the variables that a running container has with an old value. */
+  readonly oldInContainers?: Readonly<Record<string, readonly string[]>> | undefined
 }
 
 const TIME = z.number().min(0).max(8e15)
@@ -34,6 +36,7 @@ const REPORT = z.object({
   role: z.string(),
   listed: z.array(z.string()),
   cursor: z.string(),
+  oldInContainers: z.record(z.string(), z.array(z.string())).optional(),
   findings: z.array(
     z.object({
       state: z.enum(['problem', 'note', 'not-checked']),

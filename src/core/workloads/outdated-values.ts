@@ -17,6 +17,17 @@ function readEnvFile(open: OpenHub, { file }: Env): Sensitive<string> | undefine
   return isReadable(path) ? sensitive(readStoredFile(path).toString()) : undefined
 }
 
+/** Returns the variables whose value in a running container of the service differs from the env file's text. */
+export function oldVariables(env: Env, containers: readonly InspectedContainer[], text: Sensitive<string>): string[] {
+  const own = containers.filter((one) => one.isRunning && one.service === env.service)
+  const lines = text.reveal().split('\n')
+  const isOld = (name: string, value: Sensitive<string> | undefined): boolean =>
+    value !== undefined && !lines.includes(ENV_LINES.compose(name, value.reveal()))
+  return env.variables.flatMap(({ name }) =>
+    own.some(({ variables }) => isOld(name, variables.get(name))) ? name : [],
+  )
+}
+
 /** `expected` is the text that the file should have. Without it, only the names are compared. */
 export function outdatedValues(
   open: OpenHub,
@@ -26,12 +37,9 @@ export function outdatedValues(
 ): { readonly message: string; readonly hint: string }[] {
   const { service, project, file } = env
   const own = containers.filter((one) => one.isRunning && one.service === service)
-  const lines = expected?.reveal().split('\n')
-  const isOld = (name: string, value: Sensitive<string> | undefined): boolean =>
-    value !== undefined && lines?.includes(ENV_LINES.compose(name, value.reveal())) === false
   const names = env.variables.map(({ name }) => name)
   const lacking = names.filter((name) => own.some(({ variables }) => !variables.has(name)))
-  const old = names.filter((name) => own.some(({ variables }) => isOld(name, variables.get(name))))
+  const old = expected === undefined ? [] : oldVariables(env, own, expected)
   const start = `run \`docker compose up -d ${service}\``
   const joined = open.served?.host === undefined ? '' : `, and join again with an invitation for --project ${project}`
   const found = []

@@ -43,12 +43,12 @@ async function renewAndReport(
   const { expiresAt, issued, denied } = renewed
   for (const role of issued) screen.say(`issued a new secret ID for role ${role}`)
   for (const { error } of denied) screen.fail(error.message, error.hint, error.code)
-  const { updated, problems } = await refreshHostEnvs(loginFile, renewed, how.signal)
+  const { updated, problems, texts } = await refreshHostEnvs(loginFile, renewed, how.signal)
   for (const service of updated) screen.say(`updated the env file of ${service}: \`docker compose up -d\` applies it`)
   for (const problem of problems) screen.fail(problem, undefined, 'service-env')
 
   const reloadedAt = Date.now()
-  const report = await reportLookups(loginFile, renewed, how.signal)
+  const report = await reportLookups(loginFile, renewed, texts, how.signal)
   if (report?.findings.length === 0) screen.say("Airflow's lookups succeeded")
   for (const { message, hint, subjects } of report?.findings ?? [])
     screen.warn(subjects === undefined ? message : `${message} (${abridged(subjects, 3)})`, hint)

@@ -8,6 +8,9 @@ import { AUTH_MOUNT } from '../../../hub/index.ts'
 import { appRoleToken, revokeSelf, VaultClient } from '../../../vault/index.ts'
 import { withClient } from '../../../vault/with-client.ts'
 
+/** What the env files should contain. */
+export type EnvTexts = ReadonlyMap<ListedEnv, EnvContent['text']>
+
 export const isProjectRole = (short: string): boolean => short.startsWith('project-')
 
 /** Pass only credentials that are known to be valid, because rejected logins lock the role. @throws {VaultError} */

@@ -10,7 +10,7 @@ import { deliver, deliveryFile, readDelivery, writeFor } from './delivery.ts'
 import { otherBackendVariables, servicesOf } from './services.ts'
 import { VaultError } from '../../../vault/index.ts'
 import { requireAccount } from './account.ts'
-import { isProjectRole, readAsProject } from './project-env.ts'
+import { type EnvTexts, isProjectRole, readAsProject } from './project-env.ts'
 
 /** A CI job logs in once, right after it has read the secret ID. */
 const JOB_LOGIN_MS = 10_000
@@ -62,10 +62,10 @@ export function refreshHostEnvs(
   loginFile: string,
   { issued, kept }: RenewedHost,
   signal: AbortSignal,
-): Promise<{ readonly updated: string[]; readonly problems: string[] }> {
+): Promise<{ readonly updated: string[]; readonly problems: string[]; readonly texts: EnvTexts }> {
   return withLoginLock(loginFile, signal, async () => {
     const { uid, compose: { envFolder = '', envs = [] } = {} } = readDelivery(loginFile)
-    const result = { updated: [] as string[], problems: [] as string[] }
+    const result = { updated: [] as string[], problems: [] as string[], texts: new Map() }
     for (const env of envs) {
       const credentials = readCredentials(credentialFiles(roleFolder(loginFile, env.role)))
       if (credentials === undefined || ![...issued, ...kept].includes(env.role)) continue
@@ -73,6 +73,7 @@ export function refreshHostEnvs(
         const { text, problems } = await readAsProject(readHostLogin(loginFile), credentials, env, signal)
         if (writeFor(uid, join(envFolder, env.file), text)) result.updated.push(env.service)
         result.problems.push(...problems)
+        result.texts.set(env, text)
       } catch (error) {
         if (!(error instanceof VaultError)) throw error
         result.problems.push(`the env file of service ${env.service} was not updated: ${error.message}`)

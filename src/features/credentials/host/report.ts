@@ -15,13 +15,15 @@ import { type HostReport, hostReport, type ReportedFinding } from '../../../core
 import { changeRecord, readRecord, type RecordTarget } from '../../../core/records/vault-record.ts'
 import { credentialFiles } from '../../../core/runtime/credential-files.ts'
 import { blocked } from '../../../core/workloads/launcher.ts'
+import { oldVariables } from '../../../core/workloads/outdated-values.ts'
 import { listAllSecrets, readSecretVersions, serverTime } from '../../../vault/index.ts'
 import { LOGIN_TEST } from './check.ts'
 import { readDelivery } from './delivery.ts'
+import type { EnvTexts } from './project-env.ts'
 import { type NamedAnswer, nextLookups, reloadsLogin, reportedFindings } from './report-findings.ts'
 import { findHostWorkloads, type HostWorkloads } from './workloads.ts'
 
-interface Reported {
+interface Reported extends Pick<HostWorkloads, 'containers'> {
   readonly findings: readonly ReportedFinding[]
   readonly hasAnswer: boolean
   /** Whether all of Airflow has logged in with its current secret ID, and rereads that at each lookup. */
@@ -36,6 +38,7 @@ const CONCURRENCY = 8
 export async function reportLookups(
   loginFile: string,
   renewed: RenewedHost,
+  texts: EnvTexts,
   signal: AbortSignal,
 ): Promise<Reported | undefined> {
   const login = readHostLogin(loginFile)
@@ -53,7 +56,7 @@ export async function reportLookups(
     stored: await listStored(target, lookups),
   }))
   const { chosen, cursor } = nextLookups(stored, last)
-  const asked = await askAirflow(loginFile, login, renewed, [...chosen, ...lookups.listed], signal)
+  const { containers, ...asked } = await askAirflow(loginFile, login, renewed, [...chosen, ...lookups.listed], signal)
   return inVault(async (target) => {
     const findings = await withoutDeleted(target, asked.findings, stored)
     const report: HostReport = {
@@ -64,6 +67,9 @@ export async function reportLookups(
       listed: lookups.listed.map(subjectOf),
       cursor,
       findings,
+      oldInContainers:
+        containers &&
+        Object.fromEntries([...texts].map(([env, text]) => [env.file, oldVariables(env, containers, text)])),
     }
     await changeRecord(hostReport(host), target, () => report)
     return { ...asked, findings }
@@ -95,6 +101,7 @@ async function askAirflow(
   const {
     workloads,
     obstacles,
+    containers,
     startedAt = Infinity,
   } = await findHostWorkloads(login, delivery, signal).catch(
     (error: unknown): HostWorkloads => blocked('failed', messageOf(error), "check Airflow's services"),
@@ -113,6 +120,7 @@ async function askAirflow(
   const isRunning = startedAt < Infinity || obstacles.length === 0
   return {
     findings,
+    containers,
     hasAnswer: isRunning && answers.some(({ answer }) => answer.kind === 'answered'),
     reloads:
       answers.length > 0 &&

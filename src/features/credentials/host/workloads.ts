@@ -1,7 +1,7 @@
 /** Finds where Airflow runs on a joined host: its systemd services, or the containers of its clone. */
 import { readProcFile } from '../../../base/system/proc.ts'
 import { isInside } from '../../../base/system/programs.ts'
-import { inspectContainers } from '../../../core/docker/inspect.ts'
+import { inspectContainers, type InspectedContainer } from '../../../core/docker/inspect.ts'
 import { findDocker } from '../../../core/docker/run.ts'
 import type { HostLogin } from '../../../core/hosts/login-file.ts'
 import { readServed } from '../../../core/runtime/served.ts'
@@ -20,6 +20,8 @@ import { environmentOf, pythonOf, servicesOf } from './services.ts'
 export interface HostWorkloads extends FoundWorkloads {
   /** When the oldest running part of Airflow started, in Unix ms. */
   readonly startedAt?: number
+  /** All containers of the clone. */
+  readonly containers?: readonly InspectedContainer[] | undefined
 }
 
 /** @throws {CommandError} */
@@ -68,5 +70,6 @@ async function findContainers(login: HostLogin, signal: AbortSignal): Promise<Ho
   return {
     ...chosenWorkloads(docker, containers, { owner, location: {}, others: [], isInCheckout }),
     startedAt: Math.min(...running.map(({ startedAt }) => startedAt)),
+    containers: containers.filter((one) => isInCheckout(one.project.folder)),
   }
 }
