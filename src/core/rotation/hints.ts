@@ -33,3 +33,7 @@ export function untestedFix(name: string, { by }: Pick<RotationRule, 'by'>): str
 export function orphanFix(name: string): string {
   return `the rotation rule was removed: declare it again and run \`plenum rotate ${name}\`, or revoke the old value yourself and run \`plenum rotate ${name} --abandon\``
 }
+
+export function retireFix(name: string): string {
+  return `to retire the old value now, even if it is in use, run \`plenum rotate ${name} --after 0s\``
+}

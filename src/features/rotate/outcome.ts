@@ -24,6 +24,7 @@ export interface RotateOptions extends EntryOptions, PreviewOptions {
     | undefined
   /**
    * Retires the old value this long after the new value was written to Vault, even if the old value is still in use.
+   * Default: the environment's `maintenance.retire_after`.
    */
   readonly afterMs?: number | undefined
   /**

@@ -11,6 +11,8 @@ import { warn, withStep } from '../../core/runtime/observer.ts'
 import type { Preview } from '../../core/runtime/preview.ts'
 import { isHolderActive, type Journal } from '../../core/rotation/journal.ts'
 import { recordLogin } from '../../core/rotation/login.ts'
+import { readWaits, saveWaits } from '../../core/rotation/waits.ts'
+import { durationMs } from '../../base/text/duration.ts'
 import type { Rotated, RotateOptions } from './outcome.ts'
 import { reasonsToWait } from './still-used.ts'
 import { changedMeanwhile, holds, movesToKey, readSubject, rotatorOf, type Subject, writeNew } from './subject.ts'
@@ -46,7 +48,10 @@ export class Stages {
     this.#session = session
     this.#subject = subject
     this.#journal = journal
-    this.#options = options
+    this.#options = {
+      ...options,
+      afterMs: options.afterMs ?? durationMs(session.target.maintenance?.retire_after ?? ''),
+    }
   }
 
   /**
@@ -72,7 +77,7 @@ export class Stages {
         report(
           isInPlace({ old, next: { ...old, login } })
             ? `invalidate the old ${field} immediately, so a task that has just read the old value would fail to log in`
-            : `retire the old ${field} ${this.#options.afterMs === undefined ? 'once no client uses it' : 'no later than --after allows, even if it is still in use'}`,
+            : `retire the old ${field} ${this.#options.afterMs === undefined ? 'once no client uses it' : 'no later than --after or retire_after allows, even if it is still in use'}`,
         )
       }
       return undefined
@@ -233,6 +238,8 @@ export class Stages {
     await recordLogin(session, subject.entry, 'works')
     await rotator.retire?.(change)
     for (const note of (await rotator.confirmRetired?.(change)) ?? []) this.#caveats.add(note)
+    const sessions = isInPlace(change) ? undefined : await rotator.sessions?.(change.old)
+    if (sessions !== undefined) this.#caveats.add(`ACCESS HAS NOT ENDED: ${sessions}`)
     return this.#journal.save({ open: null, rotatedAt: open.written[0]?.at ?? Date.now() })
   }
 
@@ -273,13 +280,18 @@ export class Stages {
         for (const note of await requireRevoked(this.#session, subject, change)) this.#caveats.add(note)
       return undefined
     }
-    const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old) ?? 0
+    const sessions = async () => (await rotatorOf(this.#session, subject)).sessions?.(change.old)
     const oldSince = this.#journal.record.rotatedAt ?? 0
     const envVars = envVarsOf(subject.entry.declared, [
       ...rotatedFields(subject),
       ...(change.next.others?.keys() ?? []),
     ])
-    const notes = await reasonsToWait(this.#session, { open, graceMs, oldSince, sessions, envVars }, this.#options)
+    const rotatedAt = open.written[0]?.at ?? 0
+    const recorded = await readWaits(this.#session, subject.entry, rotatedAt)
+    const waiting = { open, graceMs, oldSince, sessions, envVars, recorded }
+    const notes = await reasonsToWait(this.#session, waiting, this.#options)
+    if (notes.join() !== recorded.join() && this.#options.preview === undefined)
+      await saveWaits(this.#session, subject.entry, rotatedAt, notes)
     if (notes.length > 0) return { status: 'waiting', notes }
     return by === 'hand'
       ? this.#needsManualStep('revoke the old value in the service that issued it, then run', ' --retired')

@@ -2,24 +2,26 @@
  * Reports why a rotation cannot retire the old value yet. The rotation also waits if Plenum cannot tell whether the old
  * value is still in use.
  */
-import { type AuditRecord, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
+import { type AuditRecord, isOfNamespace, lossesOf, readAuditLogs, Timeline } from '../../core/audit-log/index.ts'
 import { accessOf } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { openAuditLogs } from '../../core/audit-log/find.ts'
 import type { Session } from '../../core/entries/find.ts'
 import type { RotateOptions } from './outcome.ts'
-import { plural } from '../../base/text/plural.ts'
 import { Readers } from './model/readers.ts'
 import type { OpenRotation } from '../../core/rotation/record.ts'
+import { IN_GRACE } from '../../core/rotation/waits.ts'
 
 interface Waiting {
   readonly open: OpenRotation
   readonly graceMs: number
   /** When the old value was written to Vault, or 0 if unknown. */
   readonly oldSince: number
-  readonly sessions: () => Promise<number>
+  readonly sessions: () => Promise<string | undefined>
   /** The names under `env_vars` that carry the rotated value. */
   readonly envVars: readonly string[]
+  /** The reasons that the last run found, perhaps on another machine. */
+  readonly recorded: readonly string[]
 }
 
 /**
@@ -28,39 +30,38 @@ interface Waiting {
  */
 export async function reasonsToWait(
   session: Session,
-  { open, graceMs, oldSince, sessions, envVars }: Waiting,
+  { open, graceMs, oldSince, sessions, envVars, recorded }: Waiting,
   { afterMs = Infinity, auditLog }: RotateOptions,
 ): Promise<string[]> {
   const waited = Math.max(0, Date.now() - open.since)
   if (waited >= afterMs) return []
-  if (waited < graceMs)
-    return [`the grace period lasts until ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
-  const count = await sessions()
-  if (count > 0) return [`the previous database user has ${plural(count, 'open session')}`]
+  if (waited < graceMs) return [`${IN_GRACE} ${new Date(open.since + Math.min(graceMs, afterMs)).toISOString()}`]
+  const openSessions = await sessions()
+  if (openSessions !== undefined) return [openSessions]
   // In the audit log, a task's new lookup looks like a restart of the worker that still passes on the old value.
   if (envVars.length > 0)
-    return [
-      `Airflow keeps the old ${envVars.join(', ')} until it restarts: restart it, check with \`plenum verify\`, then pass --after 0s`,
-    ]
+    return [`running programs keep the old ${envVars.join(', ')}: restart them, and check with \`plenum verify\``]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
+  if (logs.length === 0) return [...recorded.filter((one) => one.endsWith(BEHIND)), NO_LOG]
   const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>
     ['airflow', 'shared', 'team', 'project'].includes(role.purpose.kind) ? role.policies : [],
   )
-  const readers = new Readers(session.mount, open.written, policies)
+  const readers = new Readers(session.hub, open.written, policies)
   const timeline = new Timeline()
   const losses: string[] = []
   for (const log of logs) {
     const see = (record: AuditRecord): void => {
       timeline.add(log.name, record)
-      if (record.time >= oldSince) readers.see(record)
+      if (isOfNamespace(record, session.endpoint.namespace)) readers.see(record)
     }
     losses.push(...lossesOf([log], (await readAuditLogs([log], see, { signal: session.signal })).damaged))
   }
   if (writers.isActiveOnly) losses.push(...timeline.gaps(writers, oldSince).map(({ text }) => text))
   if (losses.length > 0) return losses.map((loss) => `cannot determine which clients still use the old value: ${loss}`)
-  const behind = !writers.isActiveOnly && writers.missing > 0 ? undefined : readers.behind()
-  return behind?.map((reader) => `${visible(reader)} has not read the new value`) ?? [NO_LOG]
+  const behind = !writers.isActiveOnly && writers.missing > 0 ? undefined : readers.behind(oldSince)
+  return behind?.map((reader) => `${visible(reader)} ${BEHIND}`) ?? [NO_LOG]
 }
 
+const BEHIND = 'has not read the new value'
 const NO_LOG =
-  'cannot determine which clients still use the old value: pass the current audit log of every Vault node with --audit-log'
+  'cannot determine which clients still use the old value without the current audit log of every Vault node (--audit-log)'

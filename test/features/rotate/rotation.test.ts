@@ -66,6 +66,18 @@ describe.each(KINDS)('by %s', (kind) => {
     expect(await accepts(provider, old)).toBe(false)
   })
 
+  it.each([kind, `${kind}_solo`])('says how to end a session that outlives the old password of %s', async (id) => {
+    const old = await hub.login(id)
+    const session = await connect(provider, old)
+    session.on('error', () => undefined)
+    const { status, notes } = await hub.rotate(id, NOW)
+    expect([status, await accepts(provider, old)]).toEqual(['rotated', false])
+    await session.query('SELECT 1')
+    const rows = await provider.query(kind, /To end them, run .*?(SELECT .*)/.exec(notes.join('\n'))[1])
+    if (kind === 'mysql') for (const row of rows) await provider.query(kind, `KILL ${row.id}`)
+    await vi.waitFor(() => expect(session.query('SELECT 1')).rejects.toThrow())
+  })
+
   // The client is interrupted before it sends a request, so another server would not change the result.
   embeddedOnly(() => {
     it.each([kind, `${kind}_solo`])('resumes %s after Vault becomes unavailable at any write', async (id) => {

@@ -3,6 +3,9 @@ import type { RotationRule } from '../../../hub/index.ts'
 import { titleOf } from '../../../core/entries/entry.ts'
 import type { LoginCheck, Rotated } from '../outcome.ts'
 import type { Rotation } from '../../../core/rotation/list.ts'
+import { nameOf } from '../../../core/entries/find.ts'
+import { retireFix } from '../../../core/rotation/hints.ts'
+import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 
@@ -49,11 +52,9 @@ const STATUS: Readonly<Record<Rotated['status'], string>> = {
   declined: 'was not changed',
 }
 
-export function outcomeText(rotated: Rotated): string {
+export function outcomeText(hub: OpenHub, rotated: Rotated): string {
   const next =
-    rotated.status === 'waiting'
-      ? ['run `plenum rotate --due` later to continue, or pass --after to limit the wait']
-      : []
+    rotated.status === 'waiting' ? ['run `plenum rotate --due` later to continue', retireFix(nameOf(hub, rotated))] : []
   return [`${titleOf(rotated)} ${STATUS[rotated.status]}`, ...rotated.notes, ...next].join('\n  ')
 }
 

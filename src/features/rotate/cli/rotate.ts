@@ -50,8 +50,8 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
       asksEachField: screen.io.stdin.isTTY === true,
       tested: options.tested,
     })
-    if (dryRun !== undefined) return concludePreview([rotated], [], screen, dryRun)
-    screen.print(screen.calls(outcomeText(rotated)))
+    if (dryRun !== undefined) return concludePreview(hub, [rotated], [], screen, dryRun)
+    screen.print(screen.calls(outcomeText(hub, rotated)))
     screen.document(rotated)
     return rotated.status === 'declined' || rotated.status === 'needs-person' ? 1 : 0
   })
@@ -101,6 +101,7 @@ function requireCompatibleFlags(
 
 /** Prints the result of a dry run: first the reason for each skipped rotation or test, then the planned changes. */
 function concludePreview(
+  hub: OpenHub,
   rotations: readonly Rotated[],
   checks: readonly LoginCheck[],
   screen: Screen,
@@ -109,7 +110,8 @@ function concludePreview(
 ): number {
   const halted = rotations.filter(({ status }) => status !== 'declined')
   const skipped = checks.filter(({ reason }) => reason !== null)
-  for (const text of [...halted.map(outcomeText), ...skipped.map(checkText)]) screen.say(screen.calls(text))
+  for (const text of [...halted.map((one) => outcomeText(hub, one)), ...skipped.map(checkText)])
+    screen.say(screen.calls(text))
   return dryRun.conclude({ ...details, halted, skipped })
 }
 
@@ -128,7 +130,7 @@ async function list(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?: D
 
 async function check(hub: OpenHub, how: CheckOptions, screen: Screen, dryRun?: DryRun): Promise<number> {
   const checks = await checkRotations(hub, how)
-  if (dryRun !== undefined) return concludePreview([], checks, screen, dryRun)
+  if (dryRun !== undefined) return concludePreview(hub, [], checks, screen, dryRun)
   for (const one of checks) screen.print(screen.calls(checkText(one)))
   if (checks.length === 0) screen.say(NO_RULES)
   screen.document(withAliases({ checks }, { checks: { fix: 'hint' } }))
@@ -139,10 +141,10 @@ async function allDue(hub: OpenHub, how: RotateOptions, screen: Screen, dryRun?:
   const done = await rotateDue(hub, how)
   if (dryRun !== undefined) {
     for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
-    concludePreview(done.rotations, done.checks, screen, dryRun, { errors: done.errors })
+    concludePreview(hub, done.rotations, done.checks, screen, dryRun, { errors: done.errors })
     return done.errors.length === 0 ? 0 : 1
   }
-  for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(rotated)))
+  for (const rotated of done.rotations) screen.print(screen.calls(outcomeText(hub, rotated)))
   for (const one of done.checks) screen.print(screen.calls(checkText(one)))
   for (const { message, hint, code } of done.errors) screen.fail(message, hint, code)
   if (done.rotations.length + done.errors.length === 0) screen.say('no rotations are due')

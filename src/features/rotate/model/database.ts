@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto'
 import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
 import { type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
-import { abridged } from '../../../base/text/plural.ts'
+import { abridged, plural } from '../../../base/text/plural.ts'
 import { changePassword, disablePassword } from './change-password.ts'
 import { DatabaseServer, run } from './database-server.ts'
 import { MYSQL } from './mysql.ts'
@@ -32,6 +32,7 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
   const admin = adminConnection && dsnOf(kind, adminConnection)
   if (admin !== undefined) requireValidAdmin(admin, own, users)
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
+  const toEnd = ({ login }: Credential): string => `To end them, run ${visible(server.dialect.endSessions(login))}`
   const always: Rotator = {
     test: async (one) => void (await server.logIn(one)),
     async verify(one, { storedAt, isThorough }) {
@@ -41,12 +42,21 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
     },
     check: (intent) => preflight(server, intent),
     set: (change) => changePassword(server, change),
-    confirmRetired: (change) => confirmRetired(server, change),
+    async confirmRetired(change) {
+      const notes = await confirmRetired(server, change)
+      if (change.old.login !== change.next.login) return notes
+      // The database does not show which password opened a session.
+      return [...notes, `any sessions that the old password opened keep their access. ${toEnd(change.old)}`]
+    },
   }
   if (admin === undefined || users.length === 1) return always
   return {
     ...always,
-    sessions: (old) => server.sessions(old),
+    async sessions(old) {
+      const count = await server.sessions(old)
+      if (count === 0) return undefined
+      return `the previous database user ${visible(old.login)} has ${plural(count, 'open session')}. ${toEnd(old)}`
+    },
     async retire({ old, next }) {
       // Disable the old user only if the rotation switched users. An emergency rotation may have changed the current
       // user's password instead.

@@ -71,6 +71,8 @@ export interface Dialect {
     change: PasswordChange & { readonly login: string; readonly salt: ScramSalt | undefined },
   ): Promise<Statements[]>
   sessions(session: Session, user: string): Promise<number>
+  /** Returns what an administrator runs to end a user's sessions. */
+  endSessions(user: string): string
   /**
    * Defined only for databases that may be behind a connection pooler. A pooler can reuse a server connection from
    * before a password change, so a successful login does not prove that the new password works.

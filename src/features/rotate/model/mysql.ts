@@ -17,6 +17,8 @@ export const MYSQL: Dialect = {
   missingPrivileges,
   change,
   undo: async (session, user, back) => [await change(session, user, back)],
+  endSessions: (user) =>
+    `KILL for each row of SELECT id FROM information_schema.processlist WHERE user = ${quoted(user, "'")}`,
   async sessions(session, user) {
     // Run a query that fails without the PROCESS privilege. The process list itself gives no error without that
     // privilege, and just appears empty.

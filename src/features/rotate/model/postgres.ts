@@ -24,6 +24,7 @@ export const POSTGRES: Dialect = {
   async sessions(session, user) {
     return (await session.query('SELECT 1 FROM pg_catalog.pg_stat_activity WHERE usename = $1', [user])).length
   },
+  endSessions: (user) => `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${quoted(user, "'")}`,
   pooling: {
     async now(session) {
       const [row] = await session.query('SELECT EXTRACT(epoch FROM pg_catalog.clock_timestamp())::text AS now')

@@ -52,9 +52,10 @@ export interface Rotator {
   readonly test?: (credential: Credential) => Promise<void>
   /** Like `test`, but also returns when the value expires. */
   readonly verify?: (credential: Credential, how: Verification) => Promise<Expiry | undefined>
-  readonly sessions?: (old: Credential) => Promise<number>
+  /** Describes the old user's open sessions and how to end them, if there are any. */
+  readonly sessions?: (old: Credential) => Promise<string | undefined>
   readonly retire?: (change: Change) => Promise<void>
-  /** Throws if the old value still works. Returns a note if the old value cannot be tested safely. */
+  /** Throws if the old value still works. Returns notes on what could not be confirmed. */
   readonly confirmRetired?: (change: Change) => Promise<readonly string[]>
 }
 
