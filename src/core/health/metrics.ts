@@ -26,6 +26,7 @@ export const METRICS = {
   plenum_certificate_ending: 'Whether a certificate has less than 14 days and less than a sixth of its lifetime left',
   plenum_rotation_left_seconds: 'Time until a rotation is due',
   plenum_rotation_stopped: 'Whether a rotation stopped halfway',
+  plenum_rotation_restart_needed: "Whether a process may have a rotated entry's old value in its environment",
   plenum_login_stale: "Whether a database or service rejected a rotated entry's current value",
   plenum_login_expiring: 'Whether the password of a rotated entry expires before its next rotation',
   plenum_login_untested: 'Whether a rotated entry changed after its last test',

@@ -1,51 +1,72 @@
 /** Finds rotations that are overdue, and rotated values that are untested or rejected. Reads no secrets. */
+import { mapBounded } from '../../base/concurrency/index.ts'
+import { abridged } from '../../base/text/plural.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { capabilitiesOn } from '../apply/index.ts'
 import { nameOf, type Session } from '../entries/find.ts'
-import { expiringFix, orphanFix, staleFix, untestedFix } from '../rotation/hints.ts'
+import { expiringFix, orphanFix, retireFix, staleFix, untestedFix } from '../rotation/hints.ts'
 import type { Rotation } from '../rotation/list.ts'
 import type { CheckContext } from './context.ts'
+import { IN_GRACE, readWaits } from '../rotation/waits.ts'
+import { oldEnvironments } from './old-environments.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
 import { DENIED, type Finding, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
 
 export async function checkRotations({ session, rotations }: CheckContext): Promise<Outcome> {
   const all = await rotations()
-  const assessed = all.map((one) => assess(session, one))
+  const assessed = await mapBounded(all, session.client.pace, (one) => assess(session, one))
   const findings = assessed.flatMap((one) => one.findings)
   const samples = assessed.flatMap((one) => one.samples)
   // A rule may have been removed in the middle of a rotation. Only listing the records finds such a rotation.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
   if ((await capabilitiesOn(session.client, [records], session.signal))(records, 'list') === false)
     findings.push(notChecked(DENIED))
-  if (findings.length > 0 || all.some(({ isStopped }) => isStopped)) return { findings, samples }
-  if (all.length === 0) return { findings: [note('none declared')], samples }
+  if (all.length + findings.length === 0) return { findings: [note('none declared')], samples }
+  const isHealthy = findings.length === 0 && !all.some(({ isStopped }) => isStopped)
+  for (const one of all) if (one.stage === 'wait' && one.lacks === null) findings.push(await waitOf(session, one))
+  if (!isHealthy) return { findings, samples }
   const left = Math.min(...all.flatMap(({ dueAt }) => (dueAt === null ? [] : secondsUntil(Date.parse(dueAt)))))
   // The maintenance service does this by itself, and reports a rotation that needs a person.
   const pending = session.target.maintenance === undefined ? note : routine
-  if (left <= 0) return { findings: [pending('a rotation is due', 'run `plenum rotate --due`')], samples }
-  const waiting = all.filter(({ stage }) => stage === 'wait').map(({ id }) => visible(id))
-  if (waiting.length > 0) {
-    const text = `the old value of ${waiting.join(', ')} is not retired yet`
-    return { findings: [pending(text, 'run `plenum rotate --due`')], samples }
-  }
+  if (left <= 0) findings.push(pending('a rotation is due', 'run `plenum rotate --due`'))
+  if (findings.length > 0) return { findings, samples }
   return { summary: left === Infinity ? 'none due' : `next due in ${spanText(left)}`, findings, samples }
+}
+
+async function waitOf(session: Session, rotation: Rotation): Promise<Finding> {
+  const name = nameOf(session, rotation)
+  const rotatedAt = Date.parse(rotation.rotatedAt ?? '')
+  const reasons = await readWaits(session, rotation, rotatedAt)
+  const why = reasons.length === 0 ? '' : `: ${visible(abridged(reasons, 3))}`
+  const { maintenance } = session.target
+  const endsByItself =
+    maintenance !== undefined &&
+    (maintenance.retire_after !== undefined || reasons.every((one) => one.startsWith(IN_GRACE)))
+  const hint = `run \`plenum rotate --due\` to check again; ${retireFix(name)}`
+  return (endsByItself && !rotation.isStopped ? routine : note)(
+    `the old value of ${name} is not retired yet${why}`,
+    hint,
+  )
 }
 
 export const isReplacing = ({ stage }: Rotation): boolean => stage === 'set' || stage === 'test' || stage === 'write'
 
 export function resumeHint(name: string, { lacks, stage }: Rotation): string {
   if (lacks === 'rule') return orphanFix(name)
+  if (stage === 'wait') return `run \`plenum rotate ${name}\` to see why it waits; ${retireFix(name)}`
   return `the rotation is at stage ${stage}: run \`plenum rotate ${name}\` to finish it`
 }
 
-function assess(session: Session, rotation: Rotation): { findings: Finding[]; samples: Sample[] } {
+async function assess(session: Session, rotation: Rotation): Promise<{ findings: Finding[]; samples: Sample[] }> {
   const { kind, id, project, by, dueAt, isStopped, login } = rotation
   const labels = { project, entry: `${kind}:${id}` }
   const about = { subject: labels.entry }
   const name = nameOf(session, rotation)
-  const admin = session.hub.entries.find((one) => one.kind === kind && one.id === id)?.rotate?.admin
+  const declared = session.hub.entries.find((one) => one.kind === kind && one.id === id)
+  const admin = declared?.rotate?.admin
+  const holders = declared === undefined ? [] : await oldEnvironments(session, declared, rotation)
   const findings: Finding[] = []
   const flag = (metric: MetricName, isSo: boolean, message: string, hint: string): Sample => {
     if (isSo) findings.push(problem(message, hint, about))
@@ -76,6 +97,12 @@ function assess(session: Session, rotation: Rotation): { findings: Finding[]; sa
       untestedFix(name, rotation),
     ),
   ]
+  samples.push(sample('plenum_rotation_restart_needed', holders.length > 0, labels, holders))
+  if (holders.length > 0) {
+    const restart = 'restart Airflow and run `plenum verify`; recreate a container with `docker compose up -d`'
+    const hint = rotation.stage === 'wait' ? `${restart}\n${retireFix(name)}` : restart
+    findings.push(problem(`${name} was rotated, but ${abridged(holders, 3)}`, hint, about))
+  }
   if (dueAt === null) return { findings, samples }
   const due = sample('plenum_rotation_left_seconds', secondsUntil(Date.parse(dueAt)), labels)
   if (due.value < LIMITS.rotationLeft)

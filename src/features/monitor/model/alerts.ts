@@ -104,6 +104,7 @@ export const ALERTS: readonly Alert[] = [
     6,
     'a rotation is unfinished, so the old value may still work',
   ),
+  warning('PlenumRestartNeeded', ['plenum_rotation_restart_needed', '>', 0], 0, 'a process lacks a rotated value'),
   warning('PlenumLoginExpiring', ['plenum_login_expiring', '>', 0], 0, 'a password expires before its next rotation'),
   warning(
     'PlenumLoginUntested',
