@@ -12,6 +12,7 @@ import { useTeamsTarget } from '../../support/teams.helper.ts'
 useTeamsTarget()
 
 const ASK = { prompt: 'password' }
+const SESSIONS = expect.stringMatching(/^any sessions that the old password opened.*$/)
 
 const connection = ({ kind, host, port }: Provider, login: unknown, more: object = {}) => ({
   conn_type: kind,
@@ -108,9 +109,11 @@ describe('PostgreSQL', () => {
     expect(await refusalOf(hub, server)).toContain('(VALID UNTIL), which is before the next rotation')
     expect(await hub.run(rotateDue)).toMatchObject({ needsAttention: true, checks: [{ status: 'expiring' }] })
     expect(await hub.run(listRotations)).toMatchObject([{ login: 'expiring' }])
-    expect(await hub.rotate('db', { begin: 'anew' })).toMatchObject({ notes: [expect.stringContaining('expires on')] })
+    expect(await hub.rotate('db', { begin: 'anew' })).toMatchObject({
+      notes: [expect.stringContaining('expires on'), SESSIONS],
+    })
     await sql("ALTER USER expiring VALID UNTIL 'infinity'")
-    expect(await expectRotation(hub, server)).toBe('')
+    expect(await expectRotation(hub, server)).toEqual(SESSIONS)
     await sql("ALTER USER expiring VALID UNTIL '2001-01-01'")
     expect(await hub.run(rotateDue)).toMatchObject({
       checks: [{ status: 'stale', fix: expect.stringMatching(/VALID UNTIL.*set a new one in the database/) }],
@@ -160,7 +163,7 @@ describe('PostgreSQL', () => {
     const leaked = await hub.login('db')
     expect(await hub.rotate('db', { ...NOW, begin: 'anew' })).toMatchObject({
       status: 'rotated',
-      notes: [expect.stringContaining('switching to user own_b is not possible')],
+      notes: [expect.stringContaining('switching to user own_b is not possible'), SESSIONS],
     })
     const now = await hub.login('db')
     expect([now.login, await accepts(server, now), await accepts(server, leaked)]).toEqual(['own_a', true, false])
@@ -174,7 +177,7 @@ describe('PostgreSQL', () => {
 
   it('rotates a user that may have only one connection', async () => {
     await create('limited', 'CONNECTION LIMIT 1')
-    expect(await expectRotation(await alone(server, 'limited'), server)).toBe('')
+    expect(await expectRotation(await alone(server, 'limited'), server)).toEqual(SESSIONS)
   })
 
   describe('behind PgBouncer', () => {
