@@ -75,7 +75,7 @@ describe.each(KINDS)('by %s', (kind) => {
     await session.query('SELECT 1')
     const rows = await provider.query(kind, /To end them, run .*?(SELECT .*)/.exec(notes.join('\n'))[1])
     if (kind === 'mysql') for (const row of rows) await provider.query(kind, `KILL ${row.id}`)
-    await vi.waitFor(() => expect(session.query('SELECT 1')).rejects.toThrow())
+    await vi.waitFor(() => expect(session.query('SELECT 1')).rejects.toThrow(Error))
   })
 
   // The client is interrupted before it sends a request, so another server would not change the result.
