@@ -183,6 +183,12 @@ it('detects a stopped rotation, and a login that is untested or stale', async ()
   }
   failAt('none')
   await rotate()
+  await plenum.rotateEntry(hub, 'tide', c.how())
+  const tide = hub.hub.entries.find(({ id }) => id === 'tide')
+  tide.envVars = [{ name: 'TIDE', field: 'value', isFile: false, to: [] }]
+  expect(await look(monitor())).toEqual(['RestartNeeded shop variable:tide'])
+  delete tide.envVars
+  await rotate()
   await plenum.setField(hub, 'tide', {
     ...c.how(),
     field: 'value',
