@@ -94,7 +94,7 @@ const TABLE = parseTable({
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':
-    'base/system core/apply core/entries core/reconcile core/runtime core/store hub vault node:crypto node:os zod',
+    'base/system core/apply core/entries core/reconcile core/records core/runtime core/store hub vault node:crypto node:os zod',
   'core/runtime':
     'base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':
