@@ -220,6 +220,20 @@ it("reports the lookups in the clone's containers, and revokes their old secret 
   await start('airflow.providers.hashicorp.secrets.vault', `container:${host.container}`)
   expect(await issuedAfterJoin()).toBe(2)
 
+  const startTill = `docker rm --force ${name}-till
+    docker run --detach --name ${name}-till --network none \\
+      --label plenum-test-site=$(docker inspect --format '{{index .Config.Labels "plenum-test-site"}}' ${host.container}) \\
+      --label=com.docker.compose.{project=hub,project.working_dir=/srv/hub,service=till,container-number=1} \\
+      --env API_KEY="$(. /srv/hub/.plenum/compose/env/till@shop.env; echo $API_KEY)" --entrypoint sleep plenum-test-host infinity`
+  await host.run(`docker rm --force ${name}
+    sed -i 's/key: { generate: {} }/&, rotate: { by: generate }/' plenum.yaml; plenum apply --yes
+    ${join.replace('invite airflow', 'invite --project shop')} --overwrite
+    ${startTill}
+    plenum rotate shop/api --yes; sleep 1; ${TIMER}`)
+  expect(await statusOn(host)).toContain('container till on airflow.example.com lacks the new API_KEY')
+  await host.run(`${startTill}\n${TIMER}`)
+  expect(await statusOn(host)).not.toContain('the new API_KEY')
+
   await host.run('plenum revoke host:airflow.example.com --yes')
   expect(await statusOn(host)).toContain('"problem","message":"no host reports for role airflow')
 })
