@@ -23,7 +23,7 @@ async function onOldLaptop(work: () => Promise<unknown>): Promise<void> {
   }
 }
 
-it('invalidates all credentials on the lost machine while Airflow stays logged in', async () => {
+it('invalidates all credentials on the lost machine', async () => {
   const c = await keyedCluster(1)
   onTestFinished(() => c.stop())
   await initCluster(c.hub, c.how())
@@ -92,17 +92,16 @@ it('invalidates all credentials on the lost machine while Airflow stays logged i
       await invite('add erin --right edit --all-projects')
       cpSync(c.at('cluster/prod/bao-1/logs'), c.at('node-logs'), { recursive: true })
     }
-    if (call.startsWith('credentials retire --machine')) expect(await stolen()).toEqual([false, false, false, true])
+    if (call.startsWith('people remove')) expect(await stolen()).toEqual([false, false, false, false])
     if (call.startsWith('cluster config'))
       copyFileSync(c.at('cluster/prod/bao-1/seal.key'), c.at('cluster/prod/seal.key'))
     if (call.startsWith('cluster status')) await c.restart('bao-1')
-    // Shorten the delay, because the test runs the preceding steps faster than a user, who takes more than a second.
-    said[call] = await run(call.replace('--older-than 1s', '--older-than 100ms'))
+    said[call] = await run(call)
   }
 
   const revoked = said['revoke admin --since 30d --audit-log node-logs']
-  expect(revoked).toMatch(/^ {2}airflow .* issued by person:admin on /m)
-  expect(revoked).toMatch(/^ {2}airflow .* issued by token:root on old-laptop$/m)
+  expect(revoked).toMatch(/of role airflow\n.* by token:root on old-laptop.*\n *Airflow uses it from .* STOPS WORKING/)
+  expect(revoked).toContain('person:admin may have key shares')
   expect(revoked).toContain('revoke the invite link that admin created for carol')
   expect(revoked).toMatch(
     /link for dave\. The link has since been used.*If someone used it, they know the password.*people link dave/,
@@ -112,10 +111,9 @@ it('invalidates all credentials on the lost machine while Airflow stays logged i
   const replaced = await invite('link dave')
   await invite('link dave')
   expect([await signsIn('dave', SECOND), await signsIn('dave', replaced)]).toEqual([false, false])
-  expect(said['people remove admin']).not.toContain('remain valid')
-  expect(said['credentials retire --issuer admin']).not.toContain('may lock')
+  await run('cluster harden')
   for (let tries = 0; tries < 6; tries += 1) await works('auth/approle/login', lost.airflow)
-  expect(said['credentials']).toMatch(/^airflow .* person:second on /m)
+  expect(await run('credentials')).toMatch(/^airflow .* person:second on /m)
   expect((await run('people')).match(/^administrator +\w+/gm)).toEqual(['administrator  second'])
   expect([...(await stolen()), await works('auth/approle/login', airflow())]).toEqual([
     false,

@@ -47,7 +47,7 @@ export async function planPersonEnding(session: Session, person: Leaver): Promis
     const { ended, roles, reach, suspects } = await find()
     const accessors = suspects.map(({ accessor }) => accessor)
     const machines = [...new Set(ended.flatMap(({ machine }) => machine?.toLowerCase() ?? []))]
-    const loss = { of, roles, reach, machines, suspects: accessors, mayHaveShares: false }
+    const loss = { of, roles, reach, machines, suspects: accessors, mayHaveShares: person.isAdministrator }
     await recordThenEnd(session, loss, () => retire(session, ended))
   }
   const says = [

@@ -7,6 +7,7 @@ import { type Entry, isLive, undeclaredEntry, versionOf } from '../entries/entry
 import type { Session } from '../entries/find.ts'
 import type { Survey } from '../entries/inventory.ts'
 import { firstWrite } from '../entries/writers.ts'
+import { sharesReplacedAt } from '../records/key-set.ts'
 import { Journal } from '../rotation/journal.ts'
 import { endOfAccess, endOfTokens, type Exposure, type LingeringTokens } from './exposure.ts'
 import { listAllSecretIds } from './held-secret-ids.ts'
@@ -48,7 +49,7 @@ export async function findRemaining(session: Session, exposure: Exposure, seen: 
     entries: entries.flat(),
     deleted: deletedEntries(session, exposure, seen),
     suspects: secretIds.filter((one) => exposure.suspects.includes(one.accessor) && isValid(one, now)),
-    mayHaveShares: exposure.mayHaveShares,
+    mayHaveShares: exposure.mayHaveShares && ((await sharesReplacedAt(session)) ?? 0) < exposure.at,
   }
 }
 

@@ -20,6 +20,8 @@ import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { readReach } from '../../core/incidents/reach.ts'
 import { exposureStep, recordThenEnd } from '../../core/incidents/record-exposure.ts'
 import { describeRetirement, retire } from '../../core/incidents/retirement.ts'
+import { hostExpiry, NO_SHARE } from '../../core/records/host-expiry.ts'
+import { readRecord } from '../../core/records/vault-record.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions, AccessStep } from '../../core/runtime/steps.ts'
@@ -138,6 +140,9 @@ async function planHostRevocation(
   const held = [...issued.map(({ name }) => name), ...obtainable.flat()]
   const couldRead = await readReach(session, held)
   const readable = async () => (await readInventory(session)).filter((one) => isLive(one.stored) && couldRead(one))
+  const service = logins.find(({ purpose }) => purpose === 'maintenance')
+  const share = service && (await readRecord(hostExpiry(service), session)).content.share
+  const mayHaveShares = share !== undefined && share !== NO_SHARE
   const says = [
     ...logins.map(({ purpose, host }) => `permanently revoke the ${purpose} login of host ${host}, and its tokens`),
     ...[...new Set(own.map(({ role }) => role))].map(
@@ -168,7 +173,7 @@ async function planHostRevocation(
   const take = async () =>
     recordThenEnd(
       session,
-      { of, roles: held, reach: await readable(), machines: [target.host], suspects: [], mayHaveShares: false },
+      { of, roles: held, reach: await readable(), machines: [target.host], suspects: [], mayHaveShares },
       end,
     )
   return { says, issued, reach: await readable(), take }

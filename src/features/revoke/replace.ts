@@ -67,13 +67,15 @@ async function replace(
     }) as const
   const { rotateEntry } = await import('../rotate/index.ts')
   try {
-    const { status, notes } = await rotateEntry(hub, `${entry.kind}:${entry.id}`, {
+    const { status, stage, notes } = await rotateEntry(hub, `${entry.kind}:${entry.id}`, {
       observer,
       signal,
       afterMs: 0,
       begin: 'anew',
       revokedProject,
     })
+    if (status === 'needs-person' && stage === 'retire')
+      return { state: 'by-hand', text: `ACCESS HAS NOT ENDED: ${notes.join('; ')}` }
     return status === 'rotated'
       ? { state: 'rotated', text: [`${rule.field} was rotated`, ...notes].join('; ') }
       : failed([status, ...notes])

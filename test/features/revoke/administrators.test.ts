@@ -182,6 +182,7 @@ it.each([
   expect(await alive(token)).toEqual([false])
   const status = async () => JSON.stringify(await readStatus(hub.open(), agreeing()))
   expect(await status()).toContain('person:ada may have 1 secret ID with no recorded owner')
+  expect(await status()).toContain('person:ada may have key shares')
   await retireSecretIds(hub.open(), { issuer: 'unknown' }, agreeing())
   expect(await status()).not.toContain('no recorded owner')
   for (const choice of [{ issuer: 'ada' }, { machine: hostname() }])
