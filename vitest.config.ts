@@ -67,6 +67,7 @@ const ALSO_ON_VAULT = [
   'target-values',
   'publish',
   'replaced',
+  'exposures',
   'revoke',
   'revoke-races',
   'key-rotation',

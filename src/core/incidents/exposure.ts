@@ -54,7 +54,7 @@ const EXPOSURE = z.object({
 export const exposuresFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/exposures`
 
 function recordOf(of: string): VaultRecord<Exposure | undefined> {
-  return { pathOf: (hub) => `${exposuresFolder(hub)}/${of}`, schema: EXPOSURE, empty: undefined }
+  return { pathOf: (hub) => `${exposuresFolder(hub)}/${of}`, schema: EXPOSURE, empty: undefined, isLarge: true }
 }
 
 export const endOfTokens = ({ expiresAt, blockedAt = expiresAt }: LingeringTokens): number =>

@@ -1,5 +1,6 @@
 /** Reads and updates Plenum's own records in a hub's Vault, with check-and-set. */
 import { CommandError } from '../../base/findings/failure.ts'
+import { parseRecord } from '../../base/json/record.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import type { Hub } from '../../hub/index.ts'
 import { type JsonRecord, readSecret, VaultError, type VaultRequester, writeSecret } from '../../vault/index.ts'
@@ -10,6 +11,8 @@ export interface VaultRecord<T> {
   /** The record's schema, excluding the `version` field, which is always 1. */
   readonly schema: { safeParse(stored: JsonRecord): { readonly data?: T | undefined } }
   readonly empty: T
+  /** Stores the content as one string, `json`, because OpenBao limits the number of strings in a request. */
+  readonly isLarge?: true
   /** Throws, or returns what a damaged or newer record counts as. Default: fails with `record-damaged`. */
   readonly ifDamaged?: (path: string) => T
 }
@@ -33,23 +36,27 @@ function refuseDamaged(path: string): never {
 }
 
 export async function readRecord<T>(
-  { pathOf, schema, empty, ifDamaged = refuseDamaged }: VaultRecord<T>,
+  { pathOf, schema, empty, isLarge, ifDamaged = refuseDamaged }: VaultRecord<T>,
   { client, hub, signal }: RecordTarget,
 ): Promise<StoredRecord<T>> {
   const found = await readSecret(client, hub.vault.mount, pathOf(hub), { signal })
   if (found.kind !== 'found') return { content: empty, cas: found.kind === 'absent' ? 0 : found.version }
   const stored = found.data.reveal()
-  const data = stored['version'] === 1 ? schema.safeParse(stored).data : undefined
+  const content = isLarge
+    ? (parseRecord(typeof stored['json'] === 'string' ? stored['json'] : '') as JsonRecord | undefined)
+    : stored
+  const data = stored['version'] === 1 && content !== undefined ? schema.safeParse(content).data : undefined
   return { content: data ?? ifDamaged(`${hub.vault.mount}/${pathOf(hub)}`), cas: found.version }
 }
 
 /** Returns the new version. @throws {VaultError} `vault-cas-mismatch` if the record has changed */
 export async function writeRecord<T>(
-  { pathOf }: VaultRecord<T>,
+  { pathOf, isLarge }: VaultRecord<T>,
   { client, hub, signal }: RecordTarget,
   { content, cas }: StoredRecord<T>,
 ): Promise<number> {
-  const data = sensitive(JSON.parse(JSON.stringify({ version: 1, ...content })))
+  const fields = isLarge ? { json: JSON.stringify(content) } : content
+  const data = sensitive(JSON.parse(JSON.stringify({ version: 1, ...fields })))
   return (await writeSecret(client, hub.vault.mount, pathOf(hub), data, cas, signal)).version
 }
 

@@ -14,6 +14,7 @@ interface Exposed {
 const RECORD: VaultRecord<{ readonly exposed: readonly Exposed[] }> = {
   pathOf: (hub) => `${ownFolder(hub)}/rotation/exposed`,
   schema: z.object({ exposed: z.array(z.object({ of: z.string(), until: z.number(), entries: z.array(z.string()) })) }),
+  isLarge: true,
   empty: { exposed: [] },
 }
 

@@ -29,6 +29,7 @@ trading:
   connections:
     gate: { conn_type: http, password: { generate: {} }, rotate: { grace: 1s, by: command, command: [./service.sh] } }`
 
+const stored = (content: object) => ({ version: 1, json: JSON.stringify(content) })
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 async function incident(projects: string) {
@@ -45,7 +46,8 @@ async function incident(projects: string) {
   }
   const post = (path: string, body: object) => hub.target.request('POST', path, { body })
   const recordAt = (path: string) => `${hub.name}/data/plenum/${hub.name}/${path}`
-  const read = async (path: string) => field(await hub.target.request('GET', recordAt(path)), 'data', 'data')
+  const read = async (path: string) =>
+    JSON.parse(field(await hub.target.request('GET', recordAt(path)), 'data', 'data', 'json'))
   /** Returns a test for whether the new secret ID still logs in. */
   const issue = async (short: string, metadata: object) => {
     const role = `auth/approle/role/plenum-${hub.name}-${short}`
@@ -83,8 +85,8 @@ async function incident(projects: string) {
     async expireTokens() {
       const [record, { exposed }, until] = [await read(`exposures/${HOST}`), await read('rotation/exposed'), Date.now()]
       const tokens = record.tokens.map((one) => ({ ...one, expiresAt: until }))
-      await this.write(`exposures/${HOST}`, { ...record, tokens })
-      await this.write('rotation/exposed', { version: 1, exposed: exposed.map((one) => ({ ...one, until })) })
+      await this.write(`exposures/${HOST}`, stored({ ...record, tokens }))
+      await this.write('rotation/exposed', stored({ exposed: exposed.map((one) => ({ ...one, until })) }))
       await pause(2100)
     },
   }
@@ -203,6 +205,12 @@ it('ends access although the record is damaged, and does not pass', async () => 
   expect((await c.attempt(`revoke ${HOST} --yes`)).stderr).toMatch(/is revoked, but.*record-damaged/s)
   expect(await works()).toBe(false)
   expect((await c.attempt('status')).stdout).toContain('is damaged')
+})
+
+it('records more entries than OpenBao accepts strings in one request', async () => {
+  const keys = Array.from({ length: 600 }, (_, at) => `key_${at}: { generate: {} }`)
+  const c = await incident(`trading: { variables: { ${keys.join(', ')} } }`)
+  expect(await c.run(`revoke ${HOST} --yes`)).toContain('and 592 more')
 })
 
 it('opens the stored formats', async () => {

@@ -1,13 +1,14 @@
 /** Tests that an admin stored as a service secret rotates passwords, and reaches nothing on an Airflow host. */
+import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { writeTimerRole } from '../../../src/core/credentials/timer-login.ts'
 import { rotateRole } from '../../../src/core/credentials/timer-roles.ts'
 import { inChangeSession } from '../../../src/core/entries/find.ts'
 import { declaredSecrets } from '../../../src/core/env-files/declared.ts'
 import { readStatus } from '../../../src/features/monitor/status.ts'
-import { permissionsIn } from '../../../src/features/revoke/policies.ts'
+import { permissionsIn } from '../../../src/core/access/unrevoked.ts'
 import { warnOfSharedUsers } from '../../../src/features/rotate/timer.ts'
-import { revoke } from '../../../src/index.ts'
+import { changePerson, revoke } from '../../../src/index.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'
 import { accepts, FIRST, NOW, type Provider, refused, ROTATED, RotatingHub } from '../../support/rotation.helper.ts'
@@ -78,6 +79,27 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     await hub.target.request('PUT', policyPath('project-platform'), { body })
     expect(await adminFindings(hub)).toEqual([expect.stringMatching(/^problem: .*read by role project-platform$/)])
     expect(await hub.problems()).toEqual([expect.stringContaining('unexpectedly allowed')])
+  })
+
+  it('fails status while a revoked person may have a session, which could set its own password', async () => {
+    const hub = await newHub()
+    await hub.having(trading(ADMIN), { secrets: { root: root() } })
+    await changePerson(hub.open(), 'analyst', { kind: 'add', right: 'read', projects: ['trading'] }, agreeing())
+    const { host, port } = server
+    const session = new pg.Client({ host, port, user: 'etl_a', password: FIRST, database: 'postgres' })
+    await session.connect()
+    const status = async () => JSON.stringify(await hub.run(readStatus))
+    const { reach } = await hub.run((open, how) => revoke(open, 'analyst', how))
+    expect(reach).toMatchObject([{ text: expect.stringMatching(/NOT ENDED.*pg_terminate_backend/) }])
+    expect(await status()).toContain('person:analyst could read the old values')
+    await session.query(`ALTER ROLE etl_a PASSWORD '${FIRST}'`)
+    await session.end()
+    await expect.poll(() => hub.rotate('db'), { timeout: 30_000 }).toMatchObject(ROTATED)
+    expect(await accepts(server, { login: 'etl_a', password: FIRST })).toBe(false)
+    // The admin has the same password.
+    expect(await status()).toContain(`current values of ${ADMIN}`)
+    await hub.rotate(ADMIN)
+    expect(await status()).not.toContain('person:analyst')
   })
 
   it("replaces a revoked admin's password, and keeps its host and login", async () => {
