@@ -151,6 +151,7 @@ const ALSO_ON_OPENBAO = [
   'test/core/connect.test.ts',
   'test/features/entries/changes.test.ts',
   'test/features/credentials/host-logins.test.ts',
+  'test/features/revoke/exposures.test.ts',
   'test/server/{approle,audit,key-rotation,kv-listing,kv1,leases,security-requests,security-tokens,sys-facts,tools,vault-api}.test.ts',
 ]
 

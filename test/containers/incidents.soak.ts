@@ -213,7 +213,7 @@ it('ends the access of an administrator who had set up production with `plenum u
   expect([await unsealsWithCopy(laptop), await copyOpensLastBackup()]).toEqual([true, true])
 
   await drill(desk, commands, asSecond)
-  await expectRed(desk, /key shares/)
+  await expectRed(desk, /may have key shares/)
   await declare(desk, { environments: { prod: { maintenance: { backup: { recipients: [holder] } } } } })
   await drill(desk, [`${rekey} --holder ${holder}`, invite])
   await waitForTokens(desk, copy)

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { readBackupState } from '../../src/core/backups/state.ts'
 import { environmentText } from '../../src/core/cluster/folder.ts'
 import { inSession } from '../../src/core/entries/find.ts'
-import { sharesReplacedAt } from '../../src/core/records/key-set.ts'
+import { KEY_SET } from '../../src/core/records/key-set.ts'
+import { readRecord } from '../../src/core/records/vault-record.ts'
 import { silent } from '../../src/core/runtime/observer.ts'
 import { openHub } from '../../src/core/runtime/open-hub.ts'
 import { openKeyFiles } from '../../src/features/cluster/keys/key-files.ts'
@@ -170,7 +171,7 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
     await plenum('cluster rekey --shares outside --yes')
     expect(await verdict()).toBe(FITS)
     expect(await verdict(operator)).not.toMatch(UNFIT)
-    expect(await asAdmin(sharesReplacedAt)).toBeGreaterThan(Date.now() - 240_000)
+    expect((await asAdmin((at) => readRecord(KEY_SET, at))).content?.replacedAt).toBeGreaterThan(Date.now() - 240_000)
     expect((await plenum('status --json', 'any')).stdout.includes('no backup since the rekey')).toBe(seal === 'shamir')
   })
 

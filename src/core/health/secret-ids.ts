@@ -1,6 +1,8 @@
 /** Checks that each role in use has a live secret ID. It asks Vault, so it needs no credential files. */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { accessOf, AUTH_MOUNT, type HubRole, isReader, isRoleInUse, shortRoleName } from '../../hub/index.ts'
+import { accessOf, AUTH_MOUNT, type Hub, type HubRole, isReader, isRoleInUse, shortRoleName } from '../../hub/index.ts'
+import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
+import { servedSecrets } from '../../hub/rotation-admins.ts'
 import { listSecretIds, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
@@ -11,12 +13,22 @@ import { isSessionOnly } from '../runtime/session-only.ts'
 
 const lookupPath = ({ name }: HubRole): string => `auth/${AUTH_MOUNT}/role/${name}/secret-id-accessor/lookup`
 
+/** Airflow reads its options and environment variables with its own role, so they give the project's role no client. */
+function hasClients(hub: Hub, { purpose }: HubRole): boolean {
+  if (purpose.kind !== 'project') return isRoleInUse(hub, { purpose })
+  const options = [...hub.airflow.options.values()]
+  return servedSecrets(hub, purpose.project).some(
+    ({ id, envVars }) =>
+      envVars?.some((one) => !isForAirflow(one) || containersOf(one).length > 0) ?? !options.includes(id),
+  )
+}
+
 export async function checkSecretIds(
   session: OpenHub & { readonly client: VaultClient; readonly signal: AbortSignal },
   roles: readonly HubRole[] = accessOf(session.hub, session.target).roles,
 ): Promise<CheckResult[]> {
   const { hub, client, signal } = session
-  const used = roles.filter((role) => role.login === undefined && isRoleInUse(hub, role))
+  const used = roles.filter((role) => role.login === undefined && hasClients(hub, role))
   if (used.length === 0) return []
   // Ask first, because denied requests count towards the monitor's alerts.
   const may = await capabilitiesOn(client, used.map(lookupPath), signal)

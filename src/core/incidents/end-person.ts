@@ -2,6 +2,8 @@
 import { lockoutRisk } from '../credentials/locked-roles.ts'
 import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
+import { holdersIn, KEY_SET } from '../records/key-set.ts'
+import { readRecord } from '../records/vault-record.ts'
 import type { AccessStep } from '../runtime/steps.ts'
 import { readExposure } from './exposure.ts'
 import { heldBy, type HeldSecretId, listAllSecretIds, type Person } from './held-secret-ids.ts'
@@ -47,7 +49,9 @@ export async function planPersonEnding(session: Session, person: Leaver): Promis
     const { ended, roles, reach, suspects } = await find()
     const accessors = suspects.map(({ accessor }) => accessor)
     const machines = [...new Set(ended.flatMap(({ machine }) => machine?.toLowerCase() ?? []))]
-    const loss = { of, roles, reach, machines, suspects: accessors, mayHaveShares: person.isAdministrator }
+    const { isAdministrator: mayHaveShares } = person
+    const holders = mayHaveShares ? holdersIn((await readRecord(KEY_SET, session)).content) : undefined
+    const loss = { of, roles, reach, machines, suspects: accessors, mayHaveShares, holders }
     await recordThenEnd(session, loss, () => retire(session, ended))
   }
   const says = [

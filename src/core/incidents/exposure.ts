@@ -36,6 +36,8 @@ export interface Exposure {
   /** The machines whose secret IDs were ended, in lower case. */
   readonly machines: readonly string[]
   readonly mayHaveShares: boolean
+  /** For an administrator: the public keys of all holders of that time, any of which may be theirs. */
+  readonly holders?: readonly string[] | undefined
 }
 
 const EXPOSURE = z.object({
@@ -49,6 +51,7 @@ const EXPOSURE = z.object({
   suspects: z.array(z.string()),
   machines: z.array(z.string()),
   mayHaveShares: z.boolean(),
+  holders: z.array(z.string()).optional(),
 })
 
 export const exposuresFolder = (hub: Pick<Hub, 'name'>): string => `${ownFolder(hub)}/exposures`
@@ -88,7 +91,7 @@ export async function changeExposure(
 
 /** Does nothing if the host or person was revoked again after `seen` was read. */
 export function closeExposure(session: Session, seen: Exposure, closedAt: number): Promise<void> {
-  const nothing = { tokens: [], secrets: {}, rotated: [], suspects: [], mayHaveShares: false }
+  const nothing = { tokens: [], secrets: {}, rotated: [], suspects: [], mayHaveShares: false, holders: undefined }
   return changeExposure(session, seen.of, (stored) =>
     stored?.at === seen.at ? { ...stored, ...nothing, closedAt } : undefined,
   )

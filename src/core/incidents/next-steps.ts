@@ -21,7 +21,7 @@ const revokeCall = (of: string, flag: string): string => `\`plenum revoke ${visi
 export const acceptHint = (of: string): string => `to accept the risk instead, run ${revokeCall(of, '--accept')}`
 
 export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
-  const { of, tokens, entries, deleted, suspects, mayHaveShares } = remaining
+  const { of, tokens, entries, deleted, suspects, mayHaveShares, backupKeys } = remaining
   const who = visible(of)
   const steps: NextStep[] = tokens.map(({ policy, expiresAt }) => {
     const role = policy.replace(namePrefix(hub.hub), '')
@@ -58,6 +58,11 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
     steps.push({
       message: `${who} may have key shares, which open the backups and can generate a root token`,
       hint: 'run `plenum cluster rekey --identity FILE`, with a --holder for each remaining holder',
+    })
+  for (const key of backupKeys)
+    steps.push({
+      message: `${who} may have the key ${visible(key)}, for which the backups are encrypted`,
+      hint: 'replace it in maintenance.backup.recipients, and update the service with `plenum monitor invite`',
     })
   return steps
 }

@@ -11,7 +11,7 @@ import { changeExposure, type Exposure } from './exposure.ts'
 import { readReach } from './reach.ts'
 import { digestOf, readSecretsAt } from './secrets.ts'
 
-interface Loss extends Pick<Exposure, 'of' | 'suspects' | 'machines' | 'mayHaveShares'> {
+interface Loss extends Pick<Exposure, 'of' | 'suspects' | 'machines' | 'mayHaveShares' | 'holders'> {
   /** The Vault names of the roles whose secret IDs are about to be destroyed. Each has a policy of the same name. */
   readonly roles: readonly string[]
   readonly reach: readonly Entry[]

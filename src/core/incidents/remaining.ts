@@ -7,7 +7,8 @@ import { type Entry, isLive, undeclaredEntry, versionOf } from '../entries/entry
 import type { Session } from '../entries/find.ts'
 import type { Survey } from '../entries/inventory.ts'
 import { firstWrite } from '../entries/writers.ts'
-import { sharesReplacedAt } from '../records/key-set.ts'
+import { holdersIn, KEY_SET } from '../records/key-set.ts'
+import { readRecord } from '../records/vault-record.ts'
 import { Journal } from '../rotation/journal.ts'
 import { endOfAccess, endOfTokens, type Exposure, type LingeringTokens } from './exposure.ts'
 import { listAllSecretIds } from './held-secret-ids.ts'
@@ -29,6 +30,8 @@ export interface Remaining {
   readonly deleted: readonly Entry[]
   readonly suspects: readonly HubSecretId[]
   readonly mayHaveShares: boolean
+  /** The keys of former holders for which backups are still encrypted. */
+  readonly backupKeys: readonly string[]
 }
 
 interface Seen extends Pick<Survey, 'stored'> {
@@ -49,7 +52,19 @@ export async function findRemaining(session: Session, exposure: Exposure, seen: 
     entries: entries.flat(),
     deleted: deletedEntries(session, exposure, seen),
     suspects: secretIds.filter((one) => exposure.suspects.includes(one.accessor) && isValid(one, now)),
-    mayHaveShares: exposure.mayHaveShares && ((await sharesReplacedAt(session)) ?? 0) < exposure.at,
+    ...(await keysLeft(session, exposure)),
+  }
+}
+
+/** A rekey for the same holders gives the administrator a new share. */
+async function keysLeft(session: Session, { mayHaveShares, holders, at }: Exposure) {
+  if (!mayHaveShares) return { mayHaveShares, backupKeys: [] }
+  const { content: set } = await readRecord(KEY_SET, session)
+  const gone = holders?.filter((one) => holdersIn(set)?.includes(one) === false)
+  const recipients = session.target.maintenance?.backup?.recipients ?? []
+  return {
+    mayHaveShares: (set?.replacedAt ?? 0) < at || gone?.length === 0,
+    backupKeys: recipients.filter((one) => gone?.includes(one)),
   }
 }
 

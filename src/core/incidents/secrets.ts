@@ -1,5 +1,5 @@
 /** Finds the secrets in an entry, so that a change to one of its settings does not count as replacing them. */
-import { findSecrets } from '../../airflow/detect/index.ts'
+import { findSecrets, isKeyAsLogin, isSecretHost } from '../../airflow/detect/index.ts'
 import { jsonOf } from '../../airflow/detect/json.ts'
 import { fingerprint, type Json, sensitive } from '../../base/sensitive/index.ts'
 import { fieldsOf, splitFieldPath, textOf } from '../../hub/index.ts'
@@ -7,7 +7,7 @@ import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { Value } from '../entries/content.ts'
 import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
-import { mayPublish } from '../entries/secrecy.ts'
+import { mayPublish, mayShow, typeOf } from '../entries/secrecy.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
 
 export interface FieldSecret {
@@ -18,6 +18,8 @@ export interface FieldSecret {
 export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   const { kind, id, declared } = entry
   const fields = fieldsOf(entry, data)
+  const type = typeOf(entry, fields)
+  const host = textOf(fields.get('host') ?? sensitive('')).reveal()
   return [...fields].flatMap(([field, value]) => {
     const text = textOf(value).reveal()
     if (['', 'null'].includes(text) || field === 'description') return []
@@ -26,7 +28,9 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
     const isSecret =
       isDistinctive(entry, fields, field) ||
       declared?.fields.get(field)?.kind === 'generate' ||
-      (kind === 'variable' && !mayPublish(entry, '', field, value))
+      (kind !== 'secret' && !mayPublish(entry, type, field, value) && !mayShow(entry, type, field, value)) ||
+      (field === 'login' && isKeyAsLogin(type, text)) ||
+      (field === 'schema' && /^https?$/.test(type) && isSecretHost(`${host}/${text}`))
     return isSecret ? [{ field, value }] : []
   })
 }
@@ -47,5 +51,6 @@ export async function readSecretsAt(session: Session, entry: Entry, version: num
 
 /** Short, so that the digests of 10,000 entries fit in one record. */
 export function digestOf({ value }: FieldSecret, key: string): string {
-  return fingerprint(textOf(value), sensitive(Buffer.from(key, 'base64'))).slice(0, 16)
+  const text = textOf(value).map((clear) => clear.trim())
+  return fingerprint(text, sensitive(Buffer.from(key, 'base64'))).slice(0, 16)
 }

@@ -1,7 +1,7 @@
 /** Describes the key shares that Plenum last gave to their holders. It contains only digests and public keys. */
 import * as z from 'zod'
 import { ownFolder } from '../../hub/index.ts'
-import { readRecord, type RecordTarget, type VaultRecord } from './vault-record.ts'
+import type { VaultRecord } from './vault-record.ts'
 
 export interface KeySet {
   /** See `fingerprintOf`. */
@@ -25,7 +25,6 @@ export const KEY_SET: VaultRecord<KeySet | undefined> = {
   ifDamaged: () => undefined,
 }
 
-/** Returns undefined if Vault has no record of its shares. @throws {VaultError} */
-export async function sharesReplacedAt(at: RecordTarget): Promise<number | undefined> {
-  return (await readRecord(KEY_SET, at)).content?.replacedAt
+export function holdersIn(set: KeySet | undefined): string[] | undefined {
+  return set?.shares.flatMap(({ holder }) => holder)
 }

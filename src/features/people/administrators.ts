@@ -81,7 +81,7 @@ export async function planAdministratorRevocation(
       ),
     ],
     gaps: [
-      ...(findAuditLogs(at, auditLogs).logs.length === 0
+      ...(findAuditLogs(at, auditLogs).logs.length === 0 && active.some((one) => one.name === name)
         ? [
             `an audit log is needed to find the orphan tokens and invite links that ${name} created. Run \`plenum revoke ${name} --audit-log FILE\`. You must do this before running \`plenum people remove ${name}\``,
           ]

@@ -6,6 +6,7 @@ import { surveyEntries } from '../../core/entries/inventory.ts'
 import { closeExposure, type Exposure, listOpenExposures, readExposure } from '../../core/incidents/exposure.ts'
 import { type NextStep, nextSteps } from '../../core/incidents/next-steps.ts'
 import { findRemaining, type Remaining } from '../../core/incidents/remaining.ts'
+import { warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import { type AccessChanged, type AccessOptions, executeAccessSteps } from '../../core/runtime/steps.ts'
@@ -52,7 +53,8 @@ export async function stepsLeft(session: Session, of: string): Promise<NextStep[
 /** Rotates the entries that are still exposed, with no grace period. @throws {CommandError | VaultError} */
 export async function rotateExposed(hub: OpenHub, name: string, options: FollowUpOptions): Promise<FollowedUp> {
   const { of, exposed, changed } = await inChangeSession(hub, options, async (session) => {
-    const { of, entries } = await readRemaining(session, await exposureCalled(session, name))
+    const { of, entries, tokens } = await readRemaining(session, await exposureCalled(session, name))
+    if (tokens.length > 0) warn(session.observer, `${of} can still read new values, so you must rotate again later`)
     // A rotation would not replace a field that its rule does not cover.
     const exposed = entries.flatMap(({ entry, needs }) => (needs === 'set' && entry.declared?.rotate ? [] : entry))
     // Each rotation opens a session of its own, so this only asks.

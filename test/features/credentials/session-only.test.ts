@@ -50,6 +50,9 @@ projects:
     variables:
       shift: night
     secrets: { radio: { code: { generate: {} } } }
+  tugs:
+    secrets: { mail: { key: { generate: {} } } }
+    env_vars: { MAIL_KEY: { secret: mail, field: key } }
 `,
   )
   await launchServer(['-config=server.hcl'], { folder })
@@ -76,7 +79,7 @@ it.for(['status', 'verify'])('gets advice from `%s` to invite the hosts', async 
   const text = await plenum(command, 1)
   expect(text).toContain('`plenum credentials invite -e prod --host NAME`')
   expect(text).toContain('`plenum credentials renew project-cranes -e prod`')
-  expect(text).not.toContain('plenum up')
+  expect(text).not.toMatch(/plenum up|project-tugs has no live/)
 })
 
 it('is not sent to `plenum up` after a revocation is lifted', async () => {

@@ -2,7 +2,11 @@
  * Tests revoking administrators that were created by `cluster harden` of any release. Runs against the embedded server
  * or any Vault.
  */
+import { readFileSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { parseDocument } from 'yaml'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { showAccess } from '../../../src/features/access/show.ts'
 import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
@@ -173,7 +177,9 @@ it.each([
   }))
     await generateSecretId(hub.target.client, 'approle', `${own}-ci`, { metadata: { ...metadata, serial } })
   const serials = async (role: string) =>
-    (await listSecretIds(hub.target.client, 'approle', `${own}-${role}`)).map(({ metadata }) => metadata.serial).sort()
+    (await listSecretIds(hub.target.client, 'approle', `${own}-${role}`))
+      .map(({ metadata }) => String(metadata.serial))
+      .sort()
 
   const { steps } = await shutOut('ada', bob)
   expect(steps.join('\n')).toContain('an Airflow that has a copy of it STOPS WORKING')
@@ -188,6 +194,28 @@ it.each([
   for (const choice of [{ issuer: 'ada' }, { machine: hostname() }])
     expect(await retireSecretIds(hub.open(), choice, agreeing())).toMatchObject({ outcome: 'unchanged' })
   await expect(retireSecretIds(hub.open(), { issuer: 'adda' }, agreeing())).rejects.toThrow('no matching')
+})
+
+it('counts a rekey only if a holder has left, and then looks for their key in the backups', async () => {
+  const [kept, gone] = await Promise.all([1, 2].map(async () => identityToRecipient(await generateIdentity())))
+  const rekey = (...holder: string[]) =>
+    post(`${hub.name}/data/plenum/${hub.name}/key-set`, {
+      data: { version: 1, replacedAt: Date.now(), threshold: 1, shares: [{ holder, share: '', file: '' }] },
+    })
+  const status = async (...recipients: string[]) => {
+    const file = join(hub.folder, 'plenum.yaml')
+    const document = parseDocument(readFileSync(file, 'utf8'))
+    document.setIn(['environments', 'dev', 'maintenance'], { backup: { to: '/backups', recipients } })
+    writeFileSync(file, String(document))
+    return JSON.stringify(await readStatus(hub.open(), agreeing()))
+  }
+  await rekey(kept, gone)
+  await removing('ada', bob)
+  await rekey(kept, gone)
+  expect(await status(gone)).toContain('may have key shares')
+  await rekey(kept)
+  expect(await status(gone)).toContain(`may have the key ${gone}`)
+  expect(await status(kept)).not.toMatch(/may have (?:the )?key/)
 })
 
 it("lets the client list accessors and read a token's policies, which are empty once it is revoked", async () => {

@@ -107,7 +107,7 @@ it('fails until each secret is replaced after the last token has expired', async
 
   await c.run('set broker password --yes', 'canary-too-early')
   await c.expireTokens()
-  await c.put('connections/broker', { conn_type: 'http', host: 'moved', password: 'canary-too-early' })
+  await c.put('connections/broker', { conn_type: 'http', host: 'moved', password: 'canary-too-early ' })
   await settings('canary-Qx7vTz91LmPw', 2)
   expect(await c.problems()).toBe(both)
 
@@ -116,6 +116,15 @@ it('fails until each secret is replaced after the last token has expired', async
   expect(await c.problems()).toBe('')
   await c.put('connections/open', { conn_type: 'http', password: 'canary-too-early' })
   expect(await c.problems()).toBe('could read the secrets of open (password)')
+})
+
+it('counts a token in the path of a URI, but no setting', async () => {
+  const c = await incident('trading: {}')
+  await c.put('connections/hook', { conn_uri: 'https://chat.test/services/T01/B02/Qx7vTz91LmPwHn4kRb62JdYs' })
+  await c.put('connections/db', { conn_uri: 'postgres://loader@db.test:5432/sales?sslmode=require' })
+  await c.run(`revoke ${HOST} --yes`)
+  await c.expireTokens()
+  expect(await c.problems()).toBe('could read the secrets of hook (schema)')
 })
 
 it('follows a rename and a deletion, until somebody accepts the risk', async () => {

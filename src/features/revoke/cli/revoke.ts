@@ -70,7 +70,8 @@ export async function revokeCommand(name: string | undefined, options: RevokeFla
 
 function printRevocations(revocations: readonly Revocation[], screen: Screen): number {
   screen.document({ revocations })
-  if (revocations.length === 0) screen.say('no active revocations; see `plenum revoke --help` for usage')
+  if (revocations.length === 0)
+    screen.say('no active revocations; `plenum status` shows what revoked hosts and people may still have')
   for (const one of revocations) screen.print(`${visible(one.of)}  since ${isoSecond(one.at)}  ${stateOf(one)}`)
   return revocations.some(({ missingFrom }) => missingFrom !== undefined) ? 1 : 0
 }
