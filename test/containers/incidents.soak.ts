@@ -217,7 +217,12 @@ it('ends the access of an administrator who had set up production with `plenum u
   await declare(desk, { environments: { prod: { maintenance: { backup: { recipients: [holder] } } } } })
   await drill(desk, [`${rekey} --holder ${holder}`, invite])
   await waitForTokens(desk, copy)
+  const backups = async () => (await server.run('ls /var/backups/plenum/*.age')).stdout
+  await expect.poll(async () => (await statusOn(desk)).text, PATIENT).not.toContain('no backup since the rekey')
+  const before = await backups()
   await drill(desk, [rotate])
+  // No earlier backup has the admin's new password.
+  await expect.poll(backups, PATIENT).not.toBe(before)
   await replaceBrokerPassword(desk)
   await expectEnded(desk, status, copy)
   expect.soft([await unsealsWithCopy(desk), await copyOpensLastBackup()]).toEqual([false, false])

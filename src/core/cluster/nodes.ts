@@ -206,7 +206,7 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
   const { address, state, seal, error } = node
   if (error !== undefined && hasBadCertificate(node)) {
     const hint =
-      'the node needs a certificate that is valid for this host. If Plenum generated the CA, run `plenum cluster renew`. If you just ran `cluster config --new-ca`, restart the node with its new files instead'
+      'the node needs a certificate that is valid for this host. If Plenum generated the CA, run `plenum cluster renew`. If you just ran `cluster config --new-ca`, restart the node with its new files instead. If you reinstalled the server, copy its new ca.pem'
     return { code: 'cluster-node-certificate', message: error.message, hint }
   }
   if (isHalfInitialised(node))
@@ -231,7 +231,7 @@ function problemOf(node: NodeState, isNew: boolean): Problem | undefined {
     return {
       code: 'cluster-uninitialised',
       message: `${address} is not initialised`,
-      hint: 'run `plenum cluster init`',
+      hint: 'run `plenum cluster init`; to replace a lost server, run `plenum backup restore` instead',
     }
   if (state === 'uninitialised')
     return {

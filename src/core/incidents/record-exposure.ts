@@ -36,7 +36,7 @@ export async function recordThenEnd<T>(session: Session, loss: Loss, end: () => 
 }
 
 /** Adds to an earlier record of the same host or person. */
-async function recordExposure(session: Session, { roles, reach, ...loss }: Loss): Promise<void> {
+export async function recordExposure(session: Session, { roles, reach, ...loss }: Loss): Promise<void> {
   const { client, signal } = session
   const live = reach.filter(({ stored }) => isLive(stored))
   const found = await mapBounded(live, client.pace, async (entry) => ({
@@ -59,6 +59,7 @@ async function recordExposure(session: Session, { roles, reach, ...loss }: Loss)
       digests.set(path, [...new Set([...(digests.get(path) ?? []), ...secrets.map((one) => digestOf(one, key))])])
     return {
       ...loss,
+      mayHaveShares: loss.mayHaveShares || earlier?.mayHaveShares === true,
       at,
       key,
       tokens: [...(earlier?.tokens.filter(({ policy }) => !roles.includes(policy)) ?? []), ...tokens],

@@ -218,8 +218,10 @@ export async function revokeHost(
   if (!isDrill && !(await options.approve(says, session.client.address))) return undefined
   const began = performance.now()
   // As roles, because an older release rejects a whole log that has an unknown kind of name.
-  const events = logins.map((one) => ({ kind: 'revoked', name: `role:${shortHostRole(one)}` }) as const)
-  if (!isDrill && events.length > 0) await logRevocation(session, session, ...events)
+  // A machine that never joined may have had any role, so it is logged like a runner, which reads every entry.
+  const logged: readonly HostName[] = logins.length > 0 ? logins : [{ purpose: 'ci', host: host.host }]
+  const events = logged.map((one) => ({ kind: 'revoked', name: `role:${shortHostRole(one)}` }) as const)
+  if (!isDrill) await logRevocation(session, session, ...events)
   const ended = isDrill ? issued : await take()
   const milliseconds = Math.round(performance.now() - began)
   const batchSeconds = Math.max(0, ...ended.map((one) => one.batchSeconds ?? 0))

@@ -7,6 +7,11 @@ import { CommandError } from '../../base/findings/failure.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { rolesWithSecretIds } from '../../core/credentials/secret-ids.ts'
+import { readInventory } from '../../core/entries/inventory.ts'
+import { readReach } from '../../core/incidents/reach.ts'
+import { exposureStep, recordExposure } from '../../core/incidents/record-exposure.ts'
+import { hostOfShortRole, purposeOfRole } from '../../hub/host-roles.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { namePrefix, vaultNameOf } from '../../hub/index.ts'
@@ -18,7 +23,7 @@ import { rememberValues } from './values.ts'
 
 /**
  * Returns the steps that reapply a revocation. `of` says what was revoked, such as `role:ci`. The list is empty if
- * Vault has nothing with that name.
+ * Vault has no entry, project or role with that name.
  * @throws {CommandError | VaultError}
  */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
@@ -26,7 +31,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
   if (host !== undefined) return [await hostRevocationStep(session, host)]
   const scope = await scopeOf(session, of)
   const { observer } = session
-  if (scope === undefined) return []
+  if (scope === undefined) return newcomerSteps(session, of)
   if (scope.reach.length === 0 && scope.denials.every(({ loses }) => loses !== 'everything'))
     warn(
       observer,
@@ -49,7 +54,7 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
       throw new CommandError('revocation-denied', `this token is not allowed to revoke ${notEnded.join(', ')}`)
     if (!(await rememberValues(session, scope))) warn(observer, VALUES_NOT_RECORDED)
     for (const gap of scope.gaps) warn(observer, gap)
-    if (scope.reach.length > 0)
+    if (scope.reach.length > 0 && scope.ending === undefined)
       warn(
         observer,
         `restoring the backup reverted these entries to their values from before ${of} was revoked: ${abridged(scope.reach.map(titleOf), 8)}`,
@@ -57,6 +62,22 @@ export async function revocationSteps(session: Session, of: string): Promise<Acc
       )
   }
   return [{ says: [`revoke ${of}`, ...blockingStepsOf(session, scope)], take }]
+}
+
+/** A host or person who came after the backup knew its values too. Their roles are lost, so every possible one counts. */
+async function newcomerSteps(session: Session, name: string): Promise<AccessStep[]> {
+  const login = hostOfShortRole(name.replace(/^role:/, ''))
+  if (login === undefined && !name.startsWith('person:')) return []
+  const of = login === undefined ? name : `host:${login.host}`
+  const roles = rolesWithSecretIds(session)
+    .filter(({ short }) => login !== undefined && purposeOfRole(short) === login.purpose)
+    .map((one) => one.name)
+  const take = async (): Promise<void> => {
+    const couldRead = await readReach(session, roles)
+    const reach = (await readInventory(session)).filter((one) => login === undefined || couldRead(one))
+    await recordExposure(session, { of, roles, reach, machines: [], suspects: [], mayHaveShares: false })
+  }
+  return [{ says: [exposureStep(of)], take }]
 }
 
 async function scopeOf(session: Session, of: string): Promise<Scope | undefined> {

@@ -304,8 +304,10 @@ it('revokes one host, again after a restore, until it is invited again', async (
   expect((await hub.target.request('GET', 'auth/token/lookup-self', { token })).status).toBe(403)
   await inSession(hub.open(), how, 'change', async (session) => {
     for (const step of await revocationSteps(session, 'role:host.airflow.b')) await step.take()
-    expect(await revocationSteps(session, 'role:host.airflow.b')).toEqual([])
+    for (const name of ['role:host.airflow.later', 'person:later'])
+      for (const step of await revocationSteps(session, name)) await step.take()
   })
+  expect((await plenum(hub, 'status')).text).toMatch(/host:later may have a token.*broker.*person:later could read/s)
   expect(await logIn(hub, ...other.airflow())).toBeUndefined()
   await joined(hub, 'trading')
   expect((await plenum(hub, 'revoke trading --yes')).text).toContain('host:trading or project:trading')

@@ -141,7 +141,7 @@ async function currentShares({ shares }: RekeyOptions, folder: string, needed: n
     'unseal-shares',
     `a rekey needs ${needed} of the key shares, but got ${sets[0]?.length ?? 0}`,
     {
-      hint: 'pass --identity or --shares for each holder',
+      hint: `pass --shares, or an --identity for each holder who has a file in ${shown(folder)}`,
     },
   )
 }
