@@ -17,7 +17,8 @@ import { readPublished } from './published.ts'
 
 interface Holder {
   readonly who: string
-  readonly state: 'old' | 'new' | 'unknown'
+  /** `unreported`: the host's last report is from before the rotation, so its next one will tell. */
+  readonly state: 'old' | 'new' | 'unreported' | 'unknown'
 }
 
 /** Returns one sentence for each process and variable. @throws {VaultError} */
@@ -43,7 +44,7 @@ export async function oldEnvironments(
         holders.push(...inAirflow(hosts, name, since).filter(({ state }) => state === 'old' || !isVerified))
       if (variable.to?.length === 0) holders.push({ who: 'what `plenum exec` started', state: 'unknown' })
       return holders
-        .filter(({ state }) => state === 'old' || (state === 'unknown' && stage === 'wait'))
+        .filter(({ state }) => (state === 'unknown' ? stage === 'wait' : state !== 'new'))
         .map(({ who, state }) => `${who} ${state === 'old' ? 'lacks' : 'may lack'} the new ${name}`)
     })
 }
@@ -55,6 +56,7 @@ function inAirflow(hosts: readonly KnownHost[], name: string, since: number): Ho
     const who = `Airflow on ${host}`
     const { answeredAt = 0, findings = [] } = report ?? {}
     if (findings.some(({ subjects }) => subjects?.includes(subject))) return [{ who, state: 'old' }]
+    if (report !== undefined && report.at <= since) return [{ who, state: 'unreported' }]
     const isComplete = findings.every(({ state, subjects }) => state === 'note' || subjects !== undefined)
     return [{ who, state: isComplete && answeredAt > since ? 'new' : 'unknown' }]
   })
@@ -68,9 +70,11 @@ function inService(
 ): Holder[] {
   const found = hosts.flatMap(({ host, report }): Holder[] => {
     const who = `container ${service} on ${host}`
-    if (report?.oldInContainers === undefined || report.at <= since) return [{ who, state: 'unknown' }]
+    if (report?.oldInContainers === undefined) return [{ who, state: 'unknown' }]
     const old = report.oldInContainers[envFileName(project, service)]
-    return old === undefined ? [] : [{ who, state: old.includes(name) ? 'old' : 'new' }]
+    if (old === undefined) return []
+    if (report.at <= since) return [{ who, state: 'unreported' }]
+    return [{ who, state: old.includes(name) ? 'old' : 'new' }]
   })
   return found.length > 0 ? found : [{ who: `container ${service}`, state: 'unknown' }]
 }

@@ -106,7 +106,7 @@ function refusal({ mount, name }: UserPlace, why: 'wrong' | 'denied'): CommandEr
       ? `cannot log in as ${name}: wrong username or password`
       : `cannot log in as ${name}: the user is locked out, or auth/${mount} is not set up`
   const advice = isAdministrator
-    ? 'to create the administrator of a new cluster, run `plenum cluster harden --identity FILE`'
+    ? 'to log in under another name, pass --admin NAME; to create the administrator of a new cluster, run `plenum cluster harden --identity FILE`'
     : `to reset your password, ask the hub's operator to run \`plenum people link ${name}\`. To log in as a cluster administrator, run \`plenum login --admin NAME\``
   return new CommandError(isAdministrator ? 'cluster-sign-in' : 'login-refused', problem, {
     hint: `after five failed attempts, a user is locked out for 15 minutes, even with the correct password\n${advice}`,

@@ -75,7 +75,7 @@ async function replace(
       revokedProject,
     })
     if (status === 'needs-person' && stage === 'retire')
-      return { state: 'by-hand', text: `ACCESS HAS NOT ENDED: ${notes.join('; ')}` }
+      return { state: 'failed', text: `ACCESS HAS NOT ENDED: ${notes.join('; ')}` }
     return status === 'rotated'
       ? { state: 'rotated', text: [`${rule.field} was rotated`, ...notes].join('; ') }
       : failed([status, ...notes])

@@ -90,7 +90,7 @@ describe.each(['together', 'apart'])('with teams %s', (teams) => {
     await session.connect()
     const status = async () => JSON.stringify(await hub.run(readStatus))
     const { reach } = await hub.run((open, how) => revoke(open, 'analyst', how))
-    expect(reach).toMatchObject([{ text: expect.stringMatching(/NOT ENDED.*pg_terminate_backend/) }])
+    expect(reach).toMatchObject([{ state: 'failed', text: expect.stringMatching(/NOT ENDED.*pg_terminate_backend/) }])
     expect(await status()).toContain('person:analyst could read the old values')
     await session.query(`ALTER ROLE etl_a PASSWORD '${FIRST}'`)
     await session.end()

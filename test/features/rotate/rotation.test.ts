@@ -73,7 +73,7 @@ describe.each(KINDS)('by %s', (kind) => {
     const { status, notes } = await hub.rotate(id, NOW)
     expect([status, await accepts(provider, old)]).toEqual(['rotated', false])
     await session.query('SELECT 1')
-    const rows = await provider.query(kind, /To end them, run .*?(SELECT .*)/.exec(notes.join('\n'))[1])
+    const rows = await provider.query(kind, /as a superuser, run .*?(SELECT .*)/.exec(notes.join('\n'))[1])
     if (kind === 'mysql') for (const row of rows) await provider.query(kind, `KILL ${row.id}`)
     await vi.waitFor(() => expect(session.query('SELECT 1')).rejects.toThrow(Error))
   })

@@ -32,7 +32,8 @@ export function databaseRotator({ kind, connection, admin: adminConnection, user
   const admin = adminConnection && { ...dsnOf(kind, adminConnection), isAdmin: true }
   if (admin !== undefined) requireValidAdmin(admin, own, users)
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
-  const toEnd = ({ login }: Credential): string => `To end them, run ${visible(server.dialect.endSessions(login))}`
+  const toEnd = ({ login }: Credential): string =>
+    `To end them as a superuser, run ${visible(server.dialect.endSessions(login))}`
   const always: Rotator = {
     test: async (one) => void (await server.logIn(one)),
     async verify(one, { storedAt, isThorough }) {
