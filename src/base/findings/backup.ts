@@ -79,7 +79,7 @@ export const BACKUP = {
   'backup-locked': {
     happened:
       'the backup cannot be unsealed. The seal key, seal settings or key shares are missing or wrong, or there are too few shares',
-    hint: "pass --shares (the key shares from the time of the backup), --dir (the cluster's folder), or --seal (the server's key file, or a file with its seal block)",
+    hint: "pass --identity (a holder's private key), --shares (the key shares from the time of the backup), --dir (the cluster's folder), or --seal (the server's key file, or a file with its seal block)",
   },
   'backup-no-program': {
     happened: 'opening a cluster snapshot requires `vault` or `bao` on this machine, and Plenum does not download them',

@@ -3,8 +3,9 @@
  * team's workers and services, but does not have their credential files. It therefore requests secret IDs that expire
  * after a minute. These secret IDs are never written to disk.
  */
+import { durationMs } from '../../base/text/duration.ts'
 import { VERIFY_SECRET_ID_TTL, type HubAccess, type HubRole, projectOfRole, shortRoleName } from '../../hub/index.ts'
-import { generateSecretId, readRoleId, type VaultClient } from '../../vault/index.ts'
+import { generateSecretId, readRoleId, type SecretIdInfo, type VaultClient } from '../../vault/index.ts'
 import { type Credentials, readCredentials } from '../runtime/credential-files.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { unlessDenied } from '../apply/index.ts'
@@ -63,4 +64,10 @@ export async function borrowOne(
     signal,
   })
   return { roleId, secretId }
+}
+
+/** No client has a borrowed secret ID, so neither its existence nor its expiry says anything about the role. */
+export function isBorrowed({ metadata, createdAt, expiresAt = Infinity }: SecretIdInfo): boolean {
+  const lifetimeMs = Math.round((expiresAt - createdAt) / 1000) * 1000
+  return Object.keys(metadata).length === 0 && lifetimeMs === durationMs(VERIFY_SECRET_ID_TTL)
 }

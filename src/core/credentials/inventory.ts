@@ -15,6 +15,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { withVault } from '../runtime/with-vault.ts'
 import { certificateFiles } from './certificates.ts'
 import { type CredentialOptions, type HeldCredential, type Holding, readHoldings, unlessRoleGone } from './holdings.ts'
+import { isBorrowed } from './borrowed-credentials.ts'
 import { hostLogins } from './host-logins.ts'
 import { type LockedRole, readLocks } from './locked-roles.ts'
 import { readRecord } from '../runtime/issue-record.ts'
@@ -175,7 +176,7 @@ async function ofRole(
     held === undefined || held.info !== undefined
       ? []
       : [{ kind: 'secret-id', ...own, state: held.credential.state, place: held.files.folder }]
-  const known = all === 'hidden' ? [held?.info ?? []].flat() : all
+  const known = all === 'hidden' ? [held?.info ?? []].flat() : all.filter((one) => !isBorrowed(one))
   return {
     credentials: [head, ...unknown, ...secretIds(role, known, held, context)],
     hidden: all === 'hidden' ? [role.short] : [],

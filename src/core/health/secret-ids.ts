@@ -5,6 +5,7 @@ import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { servedSecrets } from '../../hub/rotation-admins.ts'
 import { listSecretIds, type VaultClient } from '../../vault/index.ts'
 import { capabilitiesOn, unlessDenied } from '../apply/index.ts'
+import { isBorrowed } from '../credentials/borrowed-credentials.ts'
 import { unlessRoleGone } from '../credentials/holdings.ts'
 import { isLive } from '../credentials/secret-ids.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
@@ -43,7 +44,7 @@ export async function checkSecretIds(
       const message = `the secret IDs of role ${subject} were not checked: no permission to list them`
       return { ...check, state: 'not-checked', evidence: null, message, hint: 'use a token with the `operator` role' }
     }
-    if (all?.some((info) => isLive(info, Date.now())) === true)
+    if (all?.some((info) => isLive(info, Date.now()) && !isBorrowed(info)) === true)
       return { ...check, state: 'ok', message: `role ${subject} has a live secret ID`, hint: null }
     return {
       ...check,

@@ -15,6 +15,9 @@ export interface FieldSecret {
   readonly value: Value
 }
 
+/** Wider than the detector's rule, because a missed secret is worse here than one too many. */
+const WEBHOOK = /^\S{0,200}hook\S{0,500}\/[\w-]{12,}$/i
+
 export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   const { kind, id, declared } = entry
   const fields = fieldsOf(entry, data)
@@ -25,12 +28,15 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
     if (['', 'null'].includes(text) || field === 'description') return []
     const inside = secretsInDocument(kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field), text)
     if (inside.length > 0) return inside.map((one) => ({ field, value: one }))
+    // Airflow keeps a URI's path in `schema`.
+    const url = field === 'schema' && /^https?$/.test(type) ? `${host}/${text}` : text
     const isSecret =
       isDistinctive(entry, fields, field) ||
       declared?.fields.get(field)?.kind === 'generate' ||
       (kind !== 'secret' && !mayPublish(entry, type, field, value) && !mayShow(entry, type, field, value)) ||
       (field === 'login' && isKeyAsLogin(type, text)) ||
-      (field === 'schema' && /^https?$/.test(type) && isSecretHost(`${host}/${text}`))
+      WEBHOOK.test(url) ||
+      (url !== text && isSecretHost(url))
     return isSecret ? [{ field, value }] : []
   })
 }

@@ -93,6 +93,9 @@ it("imports, and reads back with Airflow's role, without storing a secret ID", a
   await plenum('import finish env-file old.env --yes')
   expect(files(/secret_id/)).toEqual([])
   expect(await plenum('credentials')).not.toContain('never')
+  const status = await plenum('status', 1)
+  expect(status).toContain('role airflow has no live secret ID')
+  expect(status).not.toContain('expires soon')
 })
 
 it('is told to log in when the session has expired', async () => {

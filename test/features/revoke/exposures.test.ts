@@ -121,10 +121,11 @@ it('fails until each secret is replaced after the last token has expired', async
 it('counts a token in the path of a URI, but no setting', async () => {
   const c = await incident('trading: {}')
   await c.put('connections/hook', { conn_uri: 'https://chat.test/services/T01/B02/Qx7vTz91LmPwHn4kRb62JdYs' })
+  await c.put('variables/alert_url', { value: 'https://hooks.chat.test/services/plainlowercasetoken' })
   await c.put('connections/db', { conn_uri: 'postgres://loader@db.test:5432/sales?sslmode=require' })
   await c.run(`revoke ${HOST} --yes`)
   await c.expireTokens()
-  expect(await c.problems()).toBe('could read the secrets of hook (schema)')
+  expect(await c.problems()).toBe('could read the secrets of hook (schema), alert_url (value)')
 })
 
 it('follows a rename and a deletion, until somebody accepts the risk', async () => {

@@ -156,7 +156,7 @@ async function startWithAny(rekey: Rekey, candidates: readonly Sensitive<string>
   }
   await rekey.cancel()
   throw new CommandError('key-shares', 'the server rejected these key shares; nothing was changed', {
-    hint: 'pass the shares from the last rekey with --shares',
+    hint: "pass the shares from the last rekey with --shares; after a restore, pass the --identity of the backup's holders",
   })
 }
 

@@ -177,6 +177,12 @@ function printRevokedHost(revoked: Revoked, screen: Screen): number {
       : `${of} was revoked, with the ${plural(secretIds, 'secret ID')} that it issued`,
   )
   if (outcome === 'drill') printReach(revoked.reach, screen)
+  else
+    printSection(
+      'it could read these entries:',
+      revoked.reach.map(({ entry }) => entry),
+      screen,
+    )
   printRemaining(revoked, screen)
   if (outcome !== 'drill' && next.length > 0)
     screen.say(`to connect the host again, run ${next.map((one) => `\`${one}\``).join(' and ')}`)
