@@ -129,12 +129,16 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const isOwned = (entry: Entry): boolean => owns(entry) || named.some(({ copies }) => copies?.includes(entry.path))
   const owned = entries.filter(isOwned)
   const couldRead = (entry: Entry): boolean => dataPaths(session, entry).some((path) => could('read', path))
+  // The `operator` role cannot see administrators, so its revocation of this name left that login open.
+  const isActiveAdministrator =
+    administrators !== 'hidden' && administrators.some((one) => one.name === admin?.name && one.canSignIn)
   const ending = of.startsWith('person:')
     ? await planPersonEnding(session, {
         of,
         isAdministrator: admin !== undefined,
         couldIssue: issuable.length > 0,
-        hadAccess: blocksOf(policies).every((one) => one.of !== of || one.safeAt === undefined),
+        hadAccess:
+          isActiveAdministrator || blocksOf(policies).every((one) => one.of !== of || one.safeAt === undefined),
         entries,
         couldRead,
         auditLogs,

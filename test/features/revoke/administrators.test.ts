@@ -196,6 +196,14 @@ it.each([
   await expect(retireSecretIds(hub.open(), { issuer: 'adda' }, agreeing())).rejects.toThrow('no matching')
 })
 
+it("records an administrator's exposure although the operator has revoked the user of that name", async () => {
+  await addPerson('ada')
+  const operator = await tokenOf(hub, `${own}-operator`)
+  await revoking('ada', operator)
+  await retireSecretIds(hub.open(), { machine: hostname() }, agreeing())
+  expect(JSON.stringify((await revoking('ada', bob))?.remaining)).toContain('may have key shares')
+})
+
 it('counts a rekey only if a holder has left, and then looks for their key in the backups', async () => {
   const [kept, gone] = await Promise.all([1, 2].map(async () => identityToRecipient(await generateIdentity())))
   const rekey = (...holder: string[]) =>
