@@ -75,6 +75,8 @@ it('applies without variables, renews itself, shares no host, and is missed when
   expect((await job()).status).toBe(1)
   expect(await status()).toMatch(/pipeline.*locked out/)
   succeeds(await join(await invite('ci')))
+  expect(await status()).toMatch(/x host:runner/)
+  await vault.run('plenum revoke host:runner.example.com --accept --yes')
   expect(await status()).not.toMatch(/pipeline|runner/)
 
   const team = await invite('ci-shop')

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { restoreHistory } from '../../src/features/backup/restore-history.ts'
 import * as plenum from '../../src/index.ts'
 import { startTestServer } from '../../src/testing/index.ts'
-import { readSecretVersions, readVersions, saveSnapshot, VaultClient } from '../../src/vault/index.ts'
+import { readSecretVersions, readVersions, saveSnapshot, sealStatus, VaultClient } from '../../src/vault/index.ts'
 import { CANARY, clean } from '../support/entries.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'
 
@@ -161,7 +161,8 @@ const WAYS = [
     resumes: true,
     async copy(hub) {
       // Simulate a backup that is already downloaded and decrypted.
-      const backup = { name: 'backup', server: 'plenum', origin: 'other', seal: { type: 'shamir', threshold: 1 } }
+      const origin = (await sealStatus(other.client)).clusterId
+      const backup = { name: 'backup', server: 'plenum', origin, seal: { type: 'shamir', threshold: 1 } }
       const fetched = { backup, snapshot: await saveSnapshot(other.client) }
       const shares = [plenum.sensitive(other.unsealKey.toString('hex'))]
       const place = hub.open().hub.folder

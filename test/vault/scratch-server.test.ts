@@ -131,7 +131,7 @@ it('stores a backup untested if there is no server binary, and uses no download 
   const asked = await plenum('backup --to untested --recipient a.pub --prove', bare)
   expect(asked).toMatchObject({ status: 1, stderr: expect.stringContaining('`vault` was not found on PATH') })
   expect(readdirSync(c.at('untested')).filter((name) => name.endsWith('.snap.age'))).toHaveLength(2)
-  expect(Object.keys(await readBackupState(root, c.hub.hub))).toEqual(['last'])
+  expect(Object.keys(await readBackupState(root, c.hub.hub))).toEqual(['last', 'fingerprint'])
   expect(existsSync(c.at('was-run'))).toBe(false)
 })
 
