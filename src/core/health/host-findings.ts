@@ -61,7 +61,7 @@ function ofHost({ host, report, hasReported }: KnownHost, at: Situation): Findin
     `Airflow on ${host} has not read from Vault since the restore`,
     `if the CA is new, ${joinAgain(host, at)}, then restart Airflow; otherwise run \`systemctl start ${unit}\` there`,
   )
-  // `verify` stands in only for a host whose Airflow has never answered.
+  // A result of `verify` counts only for a host whose Airflow has never answered.
   const isUnread = restoredAt > 0 && (report?.answeredAt ?? at.verifiedAt) <= restoredAt
   if (!hasReported && isUnread) return [{ ...unread, hint: `upgrade Plenum there, then ${joinAgain(host, at)}` }]
   if (!hasReported)
