@@ -1,7 +1,6 @@
 /** Finds the secrets in an entry, so that a change to one of its settings does not count as replacing them. */
-import { findSecrets, isKeyAsLogin, isSecretHost } from '../../airflow/detect/index.ts'
-import { jsonOf } from '../../airflow/detect/json.ts'
-import { fingerprint, type Json, sensitive } from '../../base/sensitive/index.ts'
+import { isKeyAsLogin, isSecretHost } from '../../airflow/detect/index.ts'
+import { fingerprint, sensitive } from '../../base/sensitive/index.ts'
 import { fieldsOf, splitFieldPath, textOf } from '../../hub/index.ts'
 import { readSecret, type SecretData } from '../../vault/index.ts'
 import type { Value } from '../entries/content.ts'
@@ -9,14 +8,12 @@ import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import { mayPublish, mayShow, typeOf } from '../entries/secrecy.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
+import { innerSecrets, WEBHOOK } from './inner-secrets.ts'
 
 export interface FieldSecret {
   readonly field: string
   readonly value: Value
 }
-
-/** Wider than the detector's rule, because a missed secret is worse here than one too many. */
-const WEBHOOK = /^\S{0,200}hook\S{0,500}\/[\w-]{12,}$/i
 
 export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   const { kind, id, declared } = entry
@@ -26,8 +23,8 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   return [...fields].flatMap(([field, value]) => {
     const text = textOf(value).reveal()
     if (['', 'null'].includes(text) || field === 'description') return []
-    const inside = secretsInDocument(kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field), text)
-    if (inside.length > 0) return inside.map((one) => ({ field, value: one }))
+    const inside = innerSecrets(kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field), text)
+    if (inside.length > 0) return inside.map((one) => ({ field, value: sensitive(one) }))
     // Airflow keeps a URI's path in `schema`.
     const url = field === 'schema' && /^https?$/.test(type) ? `${host}/${text}` : text
     const isSecret =
@@ -39,13 +36,6 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
       (url !== text && isSecretHost(url))
     return isSecret ? [{ field, value }] : []
   })
-}
-
-function secretsInDocument(name: string, text: string): Value[] {
-  const document = jsonOf(text)
-  if (document === undefined) return []
-  const child = (node: Json, key: string | number): Json => (node as Record<string, Json>)[key] ?? null
-  return findSecrets(name, document).map(({ path }) => sensitive(path.reduce(child, document)))
 }
 
 /** A deleted version has no secrets. */
