@@ -86,6 +86,11 @@ export async function planRequest(env: string, request: PeopleRequest): Promise<
   if (request.of === 'person') {
     const validMs = request.validHours && request.validHours * 3_600_000
     const how = { ...settings, validMs, administratorSteps: refuseAdministrator }
+    if (request.change.kind === 'remove')
+      warnings.push({
+        text: `any password that ${request.name} has seen keeps working`,
+        hint: `to have \`plenum status\` list what you must replace, run \`${commandOf(env, request, undefined)}\` instead`,
+      })
     return { ...(await planPerson(at, loginName(request.name), request.change, how)), warnings }
   }
   checkGroupName(request.name)

@@ -34,6 +34,7 @@ import { DEFAULT_ORIGIN, originOf } from '../../core/runtime/ui-address.ts'
 import { ADMINISTRATORS, isConfined } from '../../hub/index.ts'
 import { deleteUser } from '../../vault/index.ts'
 import { planAdministratorRevocation } from './administrators.ts'
+import { withExposure } from './exposure.ts'
 import { planLinkRemoval } from './links.ts'
 
 export interface PersonOptions extends AccessOptions, PreviewOptions {
@@ -86,15 +87,17 @@ export async function changePerson(
   const page = pageOf(hub, options)
   requireProjects(hub, change)
   return atVault(hub, options, async (at) => {
+    const session = { ...hub, ...at, mount: hub.hub.vault.mount }
     const plan = await planPerson(at, login, change, {
       isConfined: isConfined(hub.target),
       page,
       validMs: options.validMs,
       log: (removal) => logRevocation(hub, at, removal),
-      administratorSteps: (...whom) => administratorSteps({ ...hub, ...at, mount: hub.hub.vault.mount }, ...whom),
+      administratorSteps: (...whom) => administratorSteps(session, ...whom),
       externalSteps: change.kind === 'remove' ? await externalUserRemovals(at, login) : [],
     })
-    return { ...(await executeAccessSteps(at, plan.steps, options)), ...plan.outcome() }
+    const steps = change.kind === 'remove' ? await withExposure(session, login, plan.steps) : plan.steps
+    return { ...(await executeAccessSteps(at, steps, options)), ...plan.outcome() }
   })
 }
 
@@ -124,7 +127,9 @@ export async function changeGroup(
 
 /** Returns the steps of `plenum people remove`. @throws {CommandError | VaultError} */
 export async function personRemoval(at: Session, name: string): Promise<AccessStep[]> {
-  return planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom), await externalUserRemovals(at, name))
+  const external = await externalUserRemovals(at, name)
+  const steps = await planLoggedRemoval(at, name, (...whom) => administratorSteps(at, ...whom), external)
+  return withExposure(at, loginName(name), steps)
 }
 
 function pageOf({ environment, target }: OpenHub, { url }: AccessOptions): string {

@@ -31,7 +31,7 @@ async function exposureCalled(session: Session, name: string): Promise<Exposure>
     'revocation-unknown',
     'no secrets are recorded as exposed to a host or person with this name',
     {
-      hint: `run \`plenum revoke NAME\` first. Open incidents: ${all.map(({ of }) => of).join(', ') || 'none'}`,
+      hint: `run \`plenum revoke NAME\` first. Recorded incidents: ${all.map(({ of }) => of).join(', ') || 'none'}`,
     },
   )
 }

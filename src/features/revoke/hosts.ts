@@ -13,8 +13,10 @@ import { type HubSecretId, revokeTokensOf, rolesWithSecretIds } from '../../core
 import type { Session } from '../../core/entries/find.ts'
 import { hostMetadata } from '../../core/hosts/policy.ts'
 import { visible } from '../../base/sensitive/index.ts'
+import { isoSecond } from '../../base/text/time.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
+import { readExposure } from '../../core/incidents/exposure.ts'
 import { isIssuedOn, listAllSecretIds } from '../../core/incidents/held-secret-ids.ts'
 import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { readReach } from '../../core/incidents/reach.ts'
@@ -35,7 +37,7 @@ import {
   shortHostRole,
 } from '../../hub/host-roles.ts'
 import { AUTH_MOUNT, isConfined, namesIn } from '../../hub/index.ts'
-import { deleteRole, destroySecretId, listRoles, readPolicy, serverTime } from '../../vault/index.ts'
+import { deleteRole, destroySecretId, listRoles, readPolicy, serverTime, VaultError } from '../../vault/index.ts'
 import { stepsLeft } from './follow-up.ts'
 import { type Replacement, replaceValues } from './replace.ts'
 import { needsAdministrator, readScope } from './scope.ts'
@@ -210,6 +212,7 @@ export async function revokeHost(
   const of = `host:${host.host}`
   const { says, issued, reach, take } = await planHostRevocation(session, host, options.auditLogs)
   for (const step of says) preview?.(step)
+  await warnOfEarlierRevocation(session, of)
   const risk = await lockoutRisk(
     session,
     issued.map(({ name }) => name),
@@ -255,4 +258,19 @@ function gapsOf(logins: readonly HostName[], ended: readonly HubSecretId[]): str
         ]
       : []),
   ]
+}
+
+/** Somebody who repeats the command may mean the next step, and would revoke the rebuilt host. */
+async function warnOfEarlierRevocation(session: Session, of: string): Promise<void> {
+  const earlier = await readExposure(session, of).catch((error: unknown) => {
+    // The revocation reports an unreadable record after it has ended the host's access.
+    if (error instanceof CommandError || error instanceof VaultError) return undefined
+    throw error
+  })
+  if (earlier === undefined || earlier.closedAt !== undefined) return
+  warn(
+    session.observer,
+    `${of} was already revoked at ${isoSecond(earlier.at)}: this also revokes a machine that has joined under that name since`,
+    `to replace what the earlier one could read, run \`plenum revoke ${of} --rotate\` instead`,
+  )
 }

@@ -128,6 +128,37 @@ it('counts a token in the path of a URI, but no setting', async () => {
   expect(await c.problems()).toBe('could read the secrets of hook (schema), alert_url (value)')
 })
 
+it('follows a password through edits of the URL or document around it', async () => {
+  const c = await incident('trading: {}')
+  const dsn = (password: string, rest = '') => `postgresql://etl:${password}@db.test/sales${rest}`
+  await c.put('variables/settings', { value: JSON.stringify({ uri: dsn('canary%40first') }) })
+  await c.put('variables/api_key', { value: JSON.stringify({ key: 'canary-Qx7vTz91LmPw', size: 1 }) })
+  await c.run(`revoke ${HOST} --yes`)
+  await c.expireTokens()
+  await c.put('variables/settings', { value: JSON.stringify({ uri: dsn('canary%40first', '?connect_timeout=5') }) })
+  await c.put('variables/api_key', { value: JSON.stringify({ key: 'canary-Qx7vTz91LmPw', size: 2 }) })
+  await c.put('connections/db', { conn_type: 'postgres', password: 'canary@first' })
+  expect(await c.problems()).toBe('could read the secrets of db (password), api_key (value), settings (value)')
+  await c.put('variables/settings', { value: JSON.stringify({ uri: dsn('canary-next') }) })
+  await c.put('variables/api_key', { value: JSON.stringify({ key: 'canary-Hn4kRb62JdYs', size: 2 }) })
+  await c.put('connections/db', { conn_type: 'postgres', password: 'canary-next' })
+  expect(await c.problems()).toBe('')
+})
+
+it('tracks what a removed user could read, if that is any secret', async () => {
+  const c = await incident(RULED)
+  const seen = await c.gate()
+  await c.run('people add auditor --role review --project trading --yes')
+  await c.run('people remove auditor --yes')
+  expect(await c.problems()).toBe('')
+  await c.run('people add analyst --role read --project trading --yes')
+  await c.run('people remove analyst --yes')
+  expect(await c.problems()).toBe('could read the current values of gate (password)')
+  await pause(1100)
+  await c.run('revoke analyst --rotate --yes')
+  expect([c.opens(seen), await c.problems()]).toEqual([false, ''])
+})
+
 it('follows a rename and a deletion, until somebody accepts the risk', async () => {
   const c = await incident(PLAIN)
   expect((await c.attempt(`revoke ${HOST} --accept --yes`)).stderr).toContain('revocation-unknown')
@@ -155,6 +186,7 @@ it('rotates again what a token could still read, and leaves a rebuilt host alone
   expect(await c.problems()).toBe('could read the current values of gate (password)')
   await c.run('credentials invite --host worker.test')
   const rebuilt = await c.issue('airflow', hostMetadata({ hub: c.hub.name, purpose: 'airflow', host: 'worker.test' }))
+  expect((await c.attempt(`revoke ${HOST}`)).stderr).toMatch(/already revoked.*--rotate/s)
   expect(await c.run(`revoke ${HOST} --rotate --yes`)).toContain('is replaced')
   expect([c.opens(stolen), c.opens(early), await rebuilt(), await c.problems()]).toEqual([false, false, true, ''])
 })
