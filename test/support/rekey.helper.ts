@@ -142,7 +142,9 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
   })
 
   it('changes nothing in a dry run, or with too few shares', async () => {
-    await plenum(`cluster rekey ${QUORUM} --dry-run --trust`)
+    expect((await plenum(`cluster rekey ${QUORUM} --dry-run --trust`)).stderr).not.toContain('alone')
+    const twice = await plenum(`cluster rekey ${QUORUM} --holder a.pub --holder a.pub --holder b.pub --dry-run`)
+    expect(twice.stderr).toContain('its holder alone meets the threshold')
     expect((await plenum('cluster rekey --identity a.key --yes', 1)).stderr).toContain('but got 1')
     expect(readdirSync(at(KEYS))).toEqual(readdirSync(at('first-keys')))
     expect(await verdict()).toBe(FITS)
@@ -179,6 +181,8 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
     replace('current-keys', KEYS)
     cpSync(at('first-keys/share-3.age'), at(KEYS, 'share-3.age'))
     expect(await verdict()).toMatch(/^problem: .*server: cluster\/prod\/keys\/share-3.age$/)
+    for (const name of ['share-2.age', 'share-3.age']) rmSync(at(KEYS, name))
+    expect(await verdict()).toContain('has 1 of the 2 share files')
     replace(KEYS, 'first-keys')
     expect(await verdict()).toMatch(UNFIT)
     await plenum('cluster rekey --shares outside --yes', 2)

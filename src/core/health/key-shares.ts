@@ -34,7 +34,8 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
   if (!may(recordPath, 'read'))
     return files.length === 0 ? none : { findings: [notChecked(`the holders' files (${DENIED})`)] }
   const sets = [(await readRecord(KEY_SET, session)).content, readKeySet(folder)].flatMap((one) => one ?? [])
-  if (sets.length === 0) return files.length === 0 ? none : unchecked('nothing records which shares they contain')
+  const [recorded] = sets
+  if (recorded === undefined) return files.length === 0 ? none : unchecked('nothing records which shares they contain')
 
   const isLive = may(SNAPSHOT, 'sudo') === true
   const seen = isLive ? await readFingerprint(client, signal) : (await readBackupState(client, hub, signal)).fingerprint
@@ -45,7 +46,12 @@ export async function checkKeyShares(session: Session, folder: string = keyFolde
     const hint = `run \`plenum cluster rekey --shares FILE\` with the current shares; ${IF_RESTORED}`
     return { findings: [problem(`${UNFIT}: its key shares were replaced outside Plenum`, hint)] }
   }
-  const findings = await outdatedCopies(session, files, fitting ?? (sets[0] as KeySet))
+  const set = fitting ?? recorded
+  const findings = await outdatedCopies(session, files, set)
+  if (files.length > 0 && files.length < set.threshold) {
+    const message = `this machine has ${files.length} of the ${set.threshold} share files that a restore needs`
+    findings.push(routine(message, 'check that the other holders keep theirs', { gap: "the other holders' files" }))
+  }
   if (seen !== undefined && fitting === undefined) findings.push(...unchecked('the seal key has changed').findings)
   else if (!isLive || seen === undefined) {
     const gap = `a rekey outside Plenum${seen === undefined ? '' : ' since the last backup'}`

@@ -17,6 +17,8 @@ import {
   VaultError,
 } from '../../../vault/index.ts'
 import { openClient } from '../../../core/runtime/endpoint.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
+import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, shown } from '../../../core/runtime/open-hub.ts'
 import { forgetSession } from '../../../core/runtime/saved-session.ts'
@@ -121,7 +123,7 @@ export async function previewInit(hub: OpenHub, options: InitInput): Promise<str
 
 async function planInit(hub: OpenHub, options: InitInput) {
   const split = splitOf(options)
-  const holders = await Promise.all(options.holders.map(readHolder))
+  const holders = await readHolders(options.holders, split, options.observer)
   const rootHolder = await readHolder(options.rootHolder ?? options.holders[0] ?? '')
   const cluster = await findOwnCluster(hub, options)
   const first = await findFirst(cluster)
@@ -144,7 +146,20 @@ export function splitOf({
   )
 }
 
-export async function readHolder(given: string): Promise<Recipient[]> {
+export async function readHolders(
+  given: readonly string[],
+  { threshold }: KeySplit,
+  observer: Observer,
+): Promise<Recipient[][]> {
+  const holders = await Promise.all(given.map(readHolder))
+  const keys = holders.flatMap((holder) => [...new Set(holder.map(({ id }) => id))])
+  for (const [key, shares] of groupBy(keys, (one) => one))
+    if (threshold > 1 && shares.length >= threshold)
+      warn(observer, `the key ${key} decrypts ${shares.length} shares, so its holder alone meets the threshold`)
+  return holders
+}
+
+async function readHolder(given: string): Promise<Recipient[]> {
   const recipients = await readRecipients(given)
   // Test encryption with the public keys now. If it failed after initialisation, the key shares would be lost.
   await encryptFor(recipients, Buffer.alloc(1))

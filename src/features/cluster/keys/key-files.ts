@@ -57,7 +57,7 @@ export function checkKeyFolder(folder: string): void {
 function requireNoKeys(folder: string): void {
   if (keyFilesIn(folder, 'share').length + keyFilesIn(folder, 'root-token').length > 0)
     throw new CommandError('cluster-keys-present', `${shown(folder)} contains the keys of an earlier cluster`, {
-      hint: "choose another folder with --keys; keep the existing keys, because the earlier cluster's backups need them",
+      hint: "to replace a lost server, run `plenum backup restore` instead. For a new, empty one, choose another folder with --keys: the earlier cluster's backups need these keys",
     })
 }
 

@@ -36,7 +36,7 @@ import { checkVault } from '../../../core/runtime/with-vault.ts'
 import { type KeySplit, serverTime, VaultError } from '../../../vault/index.ts'
 import { openRekey, type Rekey } from '../../../vault/rekey.ts'
 import { withClient } from '../../../vault/with-client.ts'
-import { readHolder, splitOf } from './init.ts'
+import { readHolders, splitOf } from './init.ts'
 import {
   distinctShares,
   type KeyFile,
@@ -74,7 +74,7 @@ export async function rekeyCluster(hub: OpenHub, options: RekeyOptions): Promise
     await checkVault(session, 'read')
     const wanted = holdersOf(options, folder, (await readRecord(KEY_SET, session)).content)
     const split = splitOf(wanted)
-    const holders = await Promise.all(wanted.holders.map(readHolder))
+    const holders = await readHolders(wanted.holders, split, observer)
     const candidates = await currentShares(options, folder, seal.threshold)
     const files = holders.map((holder, at) => keyFileOf(folder, `share-${at + 1}`, holder))
     const time = new Date().toISOString().replace(/[-:.]/g, '')

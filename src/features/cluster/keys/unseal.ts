@@ -179,7 +179,7 @@ export function explainWrongShares(cause: unknown): never {
     'unseal-shares',
     `${cause.address} rejected the key shares: at least one does not belong to this cluster`,
     {
-      hint: 'all holders must submit their shares again; after a restore, use the shares from the time of the backup',
+      hint: 'all holders must submit their shares again. After restoring a backup from before a rekey, unseal with the shares of that time (--keys), then run `plenum cluster rekey`',
       cause,
     },
   )
