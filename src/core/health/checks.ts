@@ -118,7 +118,7 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     run: checkBackend,
     appliesTo: ({ hub }) => hub.airflow.backend === undefined && readsKwargsCommand(hub.airflow.version),
   },
-  rotations: { title: 'rotations', run: checkRotations, needsOperator: true },
+  rotations: { title: 'rotations', run: checkRotations, after: ['drift'], needsOperator: true },
   'rotation-admins': {
     title: "the rotations' admins",
     run: checkRotationAdmins,

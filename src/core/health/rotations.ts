@@ -1,4 +1,4 @@
-/** Finds rotations that are overdue, and rotated values that are untested or rejected. Reads no secrets. */
+/** Finds rotations that are overdue, and rotated values that are untested or rejected. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { visible } from '../../base/sensitive/index.ts'
@@ -13,11 +13,13 @@ import { oldEnvironments } from './old-environments.ts'
 import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } from './metrics.ts'
 import { spanText } from '../../base/text/span.ts'
 import { DENIED, type Finding, note, notChecked, type Outcome, problem, routine } from './outcome.ts'
+import { findSharedUsers } from './shared-users.ts'
 
-export async function checkRotations({ session, rotations }: CheckContext): Promise<Outcome> {
+export async function checkRotations(context: CheckContext): Promise<Outcome> {
+  const { session, rotations } = context
   const all = await rotations()
   const assessed = await mapBounded(all, session.client.pace, (one) => assess(session, one))
-  const findings = assessed.flatMap((one) => one.findings)
+  const findings = [...assessed.flatMap((one) => one.findings), ...(await findSharedUsers(context))]
   const samples = assessed.flatMap((one) => one.samples)
   // A rule may have been removed in the middle of a rotation. Only listing the records finds such a rotation.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`
@@ -99,7 +101,8 @@ async function assess(session: Session, rotation: Rotation): Promise<{ findings:
   ]
   samples.push(sample('plenum_rotation_restart_needed', holders.length > 0, labels, holders))
   if (holders.length > 0) {
-    const restart = 'restart Airflow and run `plenum verify`; recreate a container with `docker compose up -d`'
+    const restart =
+      'restart Airflow, or recreate a container with `docker compose up -d`; without a joined host, then run `plenum verify`'
     const hint = rotation.stage === 'wait' ? `${restart}\n${retireFix(name)}` : restart
     findings.push(problem(`${name} was rotated, but ${abridged(holders, 3)}`, hint, about))
   }

@@ -8,7 +8,7 @@ import { CommandError } from '../../base/findings/failure.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { type Applied, planHub } from '../../core/reconcile/plan-and-apply.ts'
 import { applyHub } from '../lifecycle/index.ts'
-import { warnOfSharedUsers } from '../rotate/index.ts'
+import { sharedUserChecks } from '../rotate/index.ts'
 import { requireNewest } from './repository.ts'
 import { jobBranch } from './runner.ts'
 import { type JobOptions, signedIn } from './sign-in.ts'
@@ -27,10 +27,7 @@ export async function applyMerged(
     return applyHub(hub, {
       ...how,
       approve: () => Promise.resolve(true),
-      async afterChanges(endpoint, client) {
-        if (project === undefined)
-          await warnOfSharedUsers({ ...hub, observer, signal, endpoint, client, mount: hub.hub.vault.mount })
-      },
+      ...(project === undefined && sharedUserChecks(hub, { observer, signal })),
     })
   })
 }

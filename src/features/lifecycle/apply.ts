@@ -32,6 +32,8 @@ export interface ApplyHubOptions extends PlanHubOptions {
   readonly claim?: ((from: string | undefined) => Promise<boolean>) | undefined
   /** Called after the apply if anything was changed. Receives the client that made the changes. */
   readonly afterChanges?: (endpoint: Endpoint, client: VaultClient) => Promise<void>
+  /** Called instead of `afterChanges` if nothing was changed. */
+  readonly afterNoChanges?: ApplyHubOptions['afterChanges']
 }
 
 /** Reports the plan, asks for approval and executes it. @throws {HubReferenceError | CommandError | VaultError} */
@@ -86,7 +88,8 @@ export async function applyHub(open: OpenHub, options: ApplyHubOptions): Promise
         await recordLogin(open, client, signal).catch((error: unknown) =>
           warn(observer, `the pipeline's login was not recorded: ${messageOf(error)}`),
         )
-      if (applied.done.length > 0 && !signal.aborted) await options.afterChanges?.(endpoint, client)
+      const after = applied.done.length > 0 ? options.afterChanges : options.afterNoChanges
+      if (!signal.aborted) await after?.(endpoint, client)
       if (isComplete(plan, applied, signal))
         await publishIndexes({ ...hub, endpoint, client, observer, signal, mount: hub.hub.vault.mount }, project, {
           ...reads,

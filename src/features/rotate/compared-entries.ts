@@ -1,6 +1,6 @@
 /**
- * The entries whose values the last apply compared with every rotated database user, and found unrelated. A pipeline
- * cannot let the rotation job read a new entry, so the job relies on this.
+ * The entries whose values the last apply compared with every rotated database user. The rotation job may not read them
+ * all, and a pipeline cannot let it read a new one, so the job relies on this.
  */
 import * as z from 'zod'
 import type { Session } from '../../core/entries/find.ts'
@@ -9,19 +9,34 @@ import { changeRecord, readRecord, type VaultRecord } from '../../core/records/v
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
 import { catalogFolder, type DeclaredEntry } from '../../hub/index.ts'
 
-/** One path per line, because OpenBao limits the number of strings in a request. */
-const COMPARED: VaultRecord<{ readonly paths: string }> = {
+interface Compared {
+  /** The entries that use no rotated user. */
+  readonly paths: string
+  /** The rotated entries whose user another entry has too. */
+  readonly conflicts?: string | undefined
+}
+
+/** One item per line, because OpenBao limits the number of strings in a request. */
+const COMPARED: VaultRecord<Compared> = {
   pathOf: ({ name }) => `${catalogFolder(name)}/${WHOLE_HUB}/compared`,
-  schema: z.object({ paths: z.string() }),
+  schema: z.object({ paths: z.string(), conflicts: z.string().optional() }),
   empty: { paths: '' },
   ifDamaged: () => ({ paths: '' }),
 }
 
-export async function readComparedPaths(session: Session): Promise<string[]> {
-  return (await readRecord(COMPARED, session)).content.paths.split('\n')
+export async function readCompared(session: Session): Promise<Record<keyof Compared, ReadonlySet<string>>> {
+  const { paths, conflicts } = (await readRecord(COMPARED, session)).content
+  return { paths: new Set(paths.split('\n')), conflicts: new Set(conflicts?.split('\n')) }
 }
 
-export async function recordCompared(session: Session, entries: readonly DeclaredEntry[]): Promise<void> {
-  const paths = entries.map(({ path }) => path).join('\n')
-  await changeRecord(COMPARED, session, (stored) => (stored.paths === paths ? undefined : { paths })).catch(ifDenied)
+export async function recordCompared(
+  session: Session,
+  unrelated: readonly DeclaredEntry[],
+  shared: readonly DeclaredEntry[],
+): Promise<void> {
+  const lines = (entries: readonly DeclaredEntry[]): string => entries.map(({ path }) => path).join('\n')
+  const [paths, conflicts] = [lines(unrelated), lines(shared) || undefined]
+  await changeRecord(COMPARED, session, (stored) =>
+    stored.paths === paths && stored.conflicts === conflicts ? undefined : { paths, conflicts },
+  ).catch(ifDenied)
 }

@@ -12,13 +12,13 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { DATABASE_OPTIONS, fieldsOf, mayShareUser, readEnvLayers, textOf } from '../../hub/index.ts'
 import { readAppliedHub } from '../../core/apply/applied-hub.ts'
+import { compareLogins, loginsIn, rotatedLogins } from '../../core/rotation/same-user.ts'
 import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { readSecret } from '../../vault/index.ts'
-import { readComparedPaths } from './compared-entries.ts'
+import { readCompared } from './compared-entries.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
-import { compareLogins, type Login, loginsIn, defaultDatabasePort } from './model/same-user.ts'
-import type { Subject } from './subject.ts'
+import { type Subject, textsOf } from './subject.ts'
 import { storedKey } from './model/snowflake-key.ts'
 
 interface Other {
@@ -34,14 +34,10 @@ interface Other {
  * @throws {ProviderError | CommandError | VaultError}
  */
 export async function requireOwnUser(session: Session, subject: Subject, revokedProject?: string): Promise<string[]> {
-  const { rule, content, current } = subject
+  const { rule, content } = subject
   if (rule.by === 'snowflake') return requireOwnKey(subject, await readOthers(session, subject, revokedProject))
   if (rule.by !== 'postgres' && rule.by !== 'mysql') return []
-  const text = (name: string): string => content.fields.get(name)?.map(String).reveal() ?? ''
-  const server = { host: text('host'), port: Number(text('port')) || defaultDatabasePort(rule.by), engine: rule.by }
-  const own = [...new Set([current.login, ...rule.users])].map(
-    (user): Login => ({ ...server, user, password: user === current.login ? current.value.reveal() : undefined }),
-  )
+  const own = rotatedLogins(rule.by, rule.users, textsOf(content))
   const { others, unread } = await readOthers(session, subject, revokedProject)
   const found = [...others, ...airflowSettings(session)].map(({ title, fields }) => ({
     title,
@@ -114,9 +110,9 @@ async function readOthers(
     const [option] = [...hub.airflow.options].find(([, id]) => entry.kind === 'secret' && id === entry.id) ?? []
     return [{ title: titleOf(entry) + (option === undefined ? '' : ` (Airflow's ${option})`), fields }]
   })
-  const compared = new Set(isServiceCopy(session) ? await readComparedPaths(session) : [])
+  const compared = isServiceCopy(session) ? await readCompared(session) : undefined
   const needed = hidden.find(
-    (other) => own.declared !== undefined && mayShareUser(hub, own.declared, other) && !compared.has(other.path),
+    (other) => own.declared !== undefined && mayShareUser(hub, own.declared, other) && !compared?.paths.has(other.path),
   )
   if (needed !== undefined)
     throw new CommandError(
@@ -125,6 +121,10 @@ async function readOthers(
       {
         hint: "run this command with the `operator` role. If this was a scheduled rotation, run `plenum apply` as the operator to update the timer's policy",
       },
+    )
+  if (hidden.length > 0 && compared?.conflicts.has(own.path) === true)
+    throw new ProviderError(
+      'the last apply found its login in another entry or setting. Run `plenum apply` to see which, and again after you fix that',
     )
   return { others: others.flat(), unread: hidden.length }
 }

@@ -44,7 +44,9 @@ export async function reasonsToWait(
   if (openSessions !== undefined) return [openSessions]
   // In the audit log, a task's new lookup looks like a restart of the worker that still passes on the old value.
   if (envVars.length > 0)
-    return [`running programs keep the old ${envVars.join(', ')}: restart them, and check with \`plenum verify\``]
+    return [
+      `running programs keep the old ${envVars.join(', ')}: restart them until \`plenum status\` names none. This wait ends only with --after or retire_after`,
+    ]
   const { logs, writers } = await openAuditLogs(session, auditLog, session.signal)
   if (logs.length === 0) return [...recorded.filter((one) => one.endsWith(BEHIND)), NO_LOG]
   const policies = accessOf(session.hub, session.target).roles.flatMap((role) =>

@@ -213,6 +213,6 @@ async function readWhole(session: Session, entry: Entry): Promise<Content> {
   return content
 }
 
-function textsOf({ fields }: Content): Connection {
+export function textsOf({ fields }: Content): Connection {
   return new Map([...fields].map(([name, value]) => [name, textOf(value)]))
 }

@@ -10,15 +10,17 @@ import {
 import { rotateRole, timerRoles } from '../../core/credentials/timer-roles.ts'
 import { titleOf } from '../../core/entries/entry.ts'
 import { type EntryOptions, inChangeSession, type Session } from '../../core/entries/find.ts'
+import { ifDenied } from '../../core/health/denied.ts'
 import { connect } from '../../core/runtime/connect.ts'
-import { warn } from '../../core/runtime/observer.ts'
+import type { Endpoint } from '../../core/runtime/endpoint.ts'
+import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
-import { isConfined, mayShareUser, type PlatformLogin } from '../../hub/index.ts'
-import { VaultError } from '../../vault/index.ts'
+import { type DeclaredEntry, isConfined, mayShareUser, type PlatformLogin } from '../../hub/index.ts'
+import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { rotationsIn } from '../../core/rotation/list.ts'
-import { recordCompared } from './compared-entries.ts'
+import { readCompared, recordCompared } from './compared-entries.ts'
 import { ProviderError } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { readSubject } from './subject.ts'
@@ -77,16 +79,20 @@ export async function warnOfSharedUsers(session: Session & PreviewOptions): Prom
   const { hub, target, preview } = session
   const rotated = hub.entries.filter(({ rotate }) => ['postgres', 'mysql', 'snowflake'].includes(rotate?.by ?? ''))
   let unrelated = hub.entries.filter((other) => rotated.some((one) => mayShareUser(hub, one, other)))
+  const shared: DeclaredEntry[] = []
   for (const entry of rotated) {
     try {
       await requireOwnUser(session, await readSubject(session, `${entry.kind}:${entry.id}`))
     } catch (error) {
       unrelated = []
+      if (error instanceof ProviderError) shared.push(entry)
       if (error instanceof ProviderError)
         warn(
           session.observer,
           `${titleOf(entry)} must not be rotated: ${error.message}`,
-          'fix this before the rotation is due. Scheduled rotations cannot read variables, service secrets or undeclared entries, so they may miss this conflict and change the password anyway',
+          target.maintenance !== undefined
+            ? 'the maintenance service refuses this rotation until you fix that and apply again'
+            : 'fix this before the rotation is due. Scheduled rotations cannot read variables, service secrets or undeclared entries, so they may miss this conflict and change the password anyway',
         )
       else if (error instanceof CommandError || error instanceof VaultError)
         warn(
@@ -96,5 +102,25 @@ export async function warnOfSharedUsers(session: Session & PreviewOptions): Prom
       else throw error
     }
   }
-  if (target.maintenance !== undefined && preview === undefined) await recordCompared(session, unrelated)
+  if (target.maintenance !== undefined && preview === undefined) await recordCompared(session, unrelated, shared)
+}
+
+/** A conflict may have been fixed with `plenum set`, which leaves an apply nothing to change. */
+async function recheckSharedUsers(session: Session): Promise<void> {
+  const compared = session.target.maintenance && (await readCompared(session).catch(ifDenied))
+  if (compared !== undefined && compared.conflicts.size > 0) await warnOfSharedUsers(session)
+}
+
+type AfterApply = (endpoint: Endpoint, client: VaultClient) => Promise<void>
+
+/** Returns the options with which an apply of the whole hub looks for shared database users. */
+export function sharedUserChecks(
+  hub: OpenHub,
+  options: OperationOptions,
+): Record<'afterChanges' | 'afterNoChanges', AfterApply> {
+  const at = { ...hub, ...options, mount: hub.hub.vault.mount }
+  return {
+    afterChanges: (endpoint, client) => warnOfSharedUsers({ ...at, endpoint, client }),
+    afterNoChanges: (endpoint, client) => recheckSharedUsers({ ...at, endpoint, client }),
+  }
 }

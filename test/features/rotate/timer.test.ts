@@ -116,19 +116,25 @@ it("gets access for a new rule from the operator's apply, while a pipeline's app
   expect(await plenum(TIMER)).toMatchObject({ status: 0, stdout: expect.stringContaining('key was rotated') })
 })
 
-it('warns when apply adds a login of the rotated user that the timer may not read', async () => {
+it('warns when apply adds a login of the rotated user that the timer may not read, and fails status', async () => {
+  const status = () => plenum('status', hub.target.token)
+  expect((await status()).stdout).not.toContain('locks out')
   const [trading, platform] = projects({ dsn: `postgresql://solo@${provider.host}:${provider.port}/postgres` })
   hub.declare({ projects: JSON.stringify({ trading, platform }) })
   expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({
     status: 0,
     stderr: expect.stringMatching(/db must not be rotated.*variable dsn/),
   })
+  expect(await status()).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('rotating connection db locks out variable dsn'),
+  })
 })
 
 it("in the service's copy, respects the entries that a pipeline adds, and follows no target that it changes", async () => {
   const [file, login] = [join(hub.folder, 'plenum.yaml'), join(hub.folder, '.plenum/host.json')]
-  const declare = (more: object, host = provider.host) => {
-    const [trading, platform] = JSON.parse(JSON.stringify(projects()).replaceAll(provider.host, host))
+  const declare = (more: object, host = provider.host, variables = {}) => {
+    const [trading, platform] = JSON.parse(JSON.stringify(projects(variables)).replaceAll(provider.host, host))
     hub.declare({
       projects: JSON.stringify({ trading, platform: { connections: { ...platform.connections, ...more } } }),
     })
@@ -136,9 +142,9 @@ it("in the service's copy, respects the entries that a pipeline adds, and follow
     written.setIn(['environments', 'dev', 'maintenance'], {})
     writeFileSync(file, written.toString())
   }
-  const rotateAfter = async (more: object, host?: string) => {
+  const rotateAfter = async (more: object, host?: string, variables?: object) => {
     rmSync(login, { force: true })
-    declare(more, host)
+    declare(more, host, variables)
     expect(await plenum('apply --yes', await hub.tokenOf('ci'))).toMatchObject({ status: 0 })
     declare({})
     writeFileSync(login, '{}')
@@ -149,6 +155,13 @@ it("in the service's copy, respects the entries that a pipeline adds, and follow
   expect(await rotateAfter({ opaque: { ...place, login: { generate: {} } } })).toContain('db was rotated')
   const stored = await hub.target.request('GET', `${hub.name}/data/plenum/${hub.name}/catalog/_hub/compared`)
   expect(field(stored, 'data', 'data')).toEqual({ version: 1, paths: expect.stringContaining('platform/opaque') })
+  const dsn = `postgresql://solo@${provider.host}:${provider.port}/postgres`
+  const setDsn = (value: string) =>
+    hub.target.request('POST', `${hub.name}/data/airflow/variables/trading/dsn`, { body: { data: { value } } })
+  await setDsn(dsn)
+  expect(await rotateAfter({}, undefined, { dsn: { external: true } })).toContain('found its login in another entry')
+  await setDsn(dsn.replace('solo', 'reader'))
+  expect(await rotateAfter({}, undefined, { dsn: { external: true } })).toContain('db was rotated')
   expect(await rotateAfter({}, 'localhost')).toMatch(/the host of connection db in Vault is not what/)
   writeFileSync(join(hub.folder, 'user'), 'solo')
   expect(await rotateAfter({ twin: { ...place, login: { file: 'user' } } })).toMatch(/twin, which may use the same/)

@@ -16,6 +16,9 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
     if (from !== undefined) screen.warn(`environment ${visible(from)} will no longer be able to use this Vault`)
     return confirmOrFail(`claim this Vault for environment ${hub.environment}`, options, screen)
   }
+  // With --project, the token may be unable to read the other projects' entries.
+  const isCompared = project === undefined && hub.hub.entries.some(({ rotate }) => rotate !== undefined)
+  const rotation = isCompared ? await import('../../rotate/index.ts') : undefined
   const result = await interruptible((signal) =>
     applyHub(hub, {
       overwrite,
@@ -26,13 +29,7 @@ export async function apply(options: ApplyFlags, screen: Screen): Promise<number
       approve: (plan, where) => confirmApply(where, plan, options, screen),
       observer: showingPlans(screen, all),
       signal,
-      async afterChanges(endpoint, client) {
-        // The next check finds connections that share a database user. Skip it with --project, because a project's
-        // token may be unable to read the other projects' entries.
-        if (project !== undefined || !hub.hub.entries.some(({ rotate }) => rotate !== undefined)) return
-        const { warnOfSharedUsers } = await import('../../rotate/index.ts')
-        await warnOfSharedUsers({ ...hub, observer: screen, signal, endpoint, client, mount: hub.hub.vault.mount })
-      },
+      ...rotation?.sharedUserChecks(hub, { observer: screen, signal }),
     }),
   )
   return reportApplied(result, screen)

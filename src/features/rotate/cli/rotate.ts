@@ -31,6 +31,8 @@ export async function rotate(options: RotateFlags, screen: Screen, id: string | 
   if (options.schedule !== undefined) return schedule(hub, options, screen)
   const approve: RotateOptions['approve'] = async (rotation, rule, fields) => {
     screen.say(intentText(rotation, rule, fields))
+    if (rotation.stage === 'wait' && afterMs !== undefined)
+      screen.say('--after retires the old value even if it is still in use: `plenum status` shows who may have it')
     return confirmOrFail(
       `${abandon ? 'abandon the rotation of' : 'rotate'} ${titleOf(rotation)} in ${hub.environment}`,
       options,

@@ -1,5 +1,8 @@
 /** Finds the database credentials in an entry's fields and compares them with the credentials being rotated. Pure. */
-import type { Connection } from './database.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
+
+/** An entry's fields, keyed by their dotted names. */
+type Texts = ReadonlyMap<string, Sensitive<string>>
 
 export interface Login {
   readonly user: string
@@ -16,8 +19,19 @@ const SETTINGS = /\b(host|server|port|user|uid|password|pwd)=([^\s;&"]+)/gi
 const USER = /^(?:login|user|username|uid)$/
 const HOST = /^(?:host|hostname|server)$/
 
+/** Returns the logins whose passwords a rule changes: the entry's current one, and the rule's `users`. */
+export function rotatedLogins(engine: 'postgres' | 'mysql', users: readonly string[], fields: Texts): Login[] {
+  const text = (name: string): string => fields.get(name)?.reveal() ?? ''
+  const server = { host: text('host'), port: Number(text('port')) || defaultDatabasePort(engine), engine }
+  return [...new Set([text('login'), ...users])].map((user) => ({
+    ...server,
+    user,
+    password: user === text('login') ? text('password') : undefined,
+  }))
+}
+
 /** Finds the database credentials in an entry's fields, including those in URLs and `key=value` connection strings. */
-export function loginsIn(fields: Connection): Login[] {
+export function loginsIn(fields: Texts): Login[] {
   const texts = [...fields].map(([name, value]) => [name, value.reveal()] as const)
   // Group fields by prefix, so that `db_user` is paired with `db_host`, and `extra.user` with `extra.host`.
   const prefixOf = (name: string): string => name.replace(/[^._]*$/, '')
@@ -80,7 +94,7 @@ function fromUrls(text: string): Login[] {
   })
 }
 
-export function defaultDatabasePort(type: string): number | undefined {
+function defaultDatabasePort(type: string): number | undefined {
   const engine = engineOf(type)
   return engine && { postgres: 5432, mysql: 3306 }[engine]
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sensitive } from '../../../base/sensitive/index.ts'
+import { sensitive } from '../../base/sensitive/index.ts'
 import { compareLogins, loginsIn } from './same-user.ts'
 
 const OWN = { user: 'etl user', host: 'DB.example.com', port: 5432, password: 'p@ss', engine: 'postgres' }
