@@ -37,7 +37,11 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
     if (names.length > 0) steps.push({ message: `${who} could read ${what} ${abridged(names, MAX_NAMES)}`, hint })
   }
   const when = tokens.length === 0 ? '' : 'once the token has expired, '
-  add('set', 'the secrets of', `${when}change each on its own system, and store it with \`plenum set ID FIELD\``)
+  add(
+    'set',
+    'the secrets of',
+    `${when}change each on its own system, store it with \`plenum set ID FIELD\`, and try a connection with \`plenum test ID\``,
+  )
   add('rotate', 'the current values of', `${when}run ${revokeCall(of, '--rotate')}`)
   add(
     'retire',
@@ -46,8 +50,8 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
   )
   if (deleted.length > 0)
     steps.push({
-      message: `${who} could read secrets that were deleted but not replaced: ${abridged(deleted.map(titleOf), MAX_NAMES)}`,
-      hint: 'disable them on their own systems, then accept the risk',
+      message: `${who} could read secrets that were deleted, and may still work: ${abridged(deleted.map(titleOf), MAX_NAMES)}`,
+      hint: 'check that they are disabled on their own systems, then accept the risk',
     })
   if (suspects.length > 0)
     steps.push({

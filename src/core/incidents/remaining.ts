@@ -26,7 +26,7 @@ export interface Remaining {
   readonly of: string
   readonly tokens: readonly LingeringTokens[]
   readonly entries: readonly ExposedEntry[]
-  /** The entries that were deleted from Vault without being replaced. */
+  /** The entries that were deleted. Their last version cannot be read, so it may still have the exposed secret. */
   readonly deleted: readonly Entry[]
   readonly suspects: readonly HubSecretId[]
   readonly mayHaveShares: boolean
@@ -68,14 +68,22 @@ async function keysLeft(session: Session, { mayHaveShares, holders, at }: Exposu
   }
 }
 
-/** Adds the secrets that were written while a batch token could read them. */
+/** Adds the secrets that were written while a batch token could read them, and earlier versions that may have come back. */
 async function exposedDigests(session: Session, exposure: Exposure, { live, values }: Seen): Promise<Set<string>> {
   const digests = new Set(Object.values(exposure.secrets).flat())
-  for (const tokens of values === undefined ? [] : exposure.tokens)
+  if (values === undefined) return digests
+  const add = async (entry: Entry, version: number): Promise<void> => {
+    for (const one of await readSecretsAt(session, entry, version)) digests.add(digestOf(one, exposure.key))
+  }
+  await mapBounded(live, session.client.pace, async (entry) => {
+    const versions = entry.path in exposure.secrets ? (entry.stored?.versions ?? []) : []
+    const earlier = versions.filter(({ createdAt }) => createdAt < exposure.at)
+    if (earlier.length < versions.length) for (const { version } of earlier) await add(entry, version)
+  })
+  for (const tokens of exposure.tokens)
     await mapBounded(live.filter(await readReach(session, [tokens.policy])), session.client.pace, async (entry) => {
       for (const { version, at } of writesOf(entry))
-        if (at >= exposure.at && at <= endOfTokens(tokens))
-          for (const one of await readSecretsAt(session, entry, version)) digests.add(digestOf(one, exposure.key))
+        if (at >= exposure.at && at <= endOfTokens(tokens)) await add(entry, version)
     })
   return digests
 }
@@ -120,7 +128,5 @@ function deletedEntries({ hub }: Session, exposure: Exposure, { live, stored }: 
   )
   return [...stored]
     .flatMap(([path, one]) => (one && !isLive(one) && path in exposure.secrets ? undeclaredEntry(hub, path, one) : []))
-    .filter(
-      (one) => !moved.has(`${one.kind}:${one.id}`) && writesOf(one).every(({ at }) => at <= endOfAccess(exposure)),
-    )
+    .filter((one) => !moved.has(`${one.kind}:${one.id}`))
 }

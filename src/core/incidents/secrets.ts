@@ -45,8 +45,8 @@ export async function readSecretsAt(session: Session, entry: Entry, version: num
   return read.kind === 'found' ? secretsIn(entry, read.data) : []
 }
 
-/** Short, so that the digests of 10,000 entries fit in one record. */
+/** Short, so that the digests of 10,000 entries fit in one record. Ignores the quotes and spaces that pasting adds. */
 export function digestOf({ value }: FieldSecret, key: string): string {
-  const text = textOf(value).map((clear) => clear.trim())
+  const text = textOf(value).map((clear) => clear.trim().replace(/^(["'])(.*)\1$/s, '$2'))
   return fingerprint(text, sensitive(Buffer.from(key, 'base64'))).slice(0, 16)
 }

@@ -145,6 +145,21 @@ it('follows a password through edits of the URL or document around it', async ()
   expect(await c.problems()).toBe('')
 })
 
+it('counts neither quotes, an earlier version, nor an edit and a removal as a replacement', async () => {
+  const c = await incident('trading: { variables: { api_key: { external: true } } }')
+  await c.put('variables/api_key', { value: 'canary-Qx7vTz91LmPw' })
+  await c.put('variables/api_key', { value: 'canary-Hn4kRb62JdYs' })
+  await pause(1100)
+  await c.run(`revoke ${HOST} --yes`)
+  await c.expireTokens()
+  for (const value of ['"canary-Hn4kRb62JdYs"', 'canary-Qx7vTz91LmPw']) {
+    await c.put('variables/api_key', { value })
+    expect(await c.problems()).toBe('could read the secrets of api_key (value)')
+  }
+  await c.run('remove api_key --yes')
+  expect(await c.problems()).toBe('could read secrets that were deleted, and may still work: variable api_key')
+})
+
 it('tracks what a removed user could read, if that is any secret', async () => {
   const c = await incident(RULED)
   const seen = await c.gate()
@@ -169,7 +184,7 @@ it('follows a rename and a deletion, until somebody accepts the risk', async () 
   await c.run('remove dealer --yes')
   expect((await c.attempt(`revoke ${HOST} --accept`)).status).toBe(2)
   expect(await c.run(`revoke ${HOST} --accept --dry-run`)).toContain('ACCEPT THE RISK')
-  expect(await c.problems()).toContain('deleted but not replaced')
+  expect(await c.problems()).toContain('deleted, and may still work')
   await c.run('revoke worker.test --accept --yes')
   expect(await c.problems()).toBe('')
 })
