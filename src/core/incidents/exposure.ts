@@ -27,7 +27,7 @@ export interface Exposure {
   readonly closedAt?: number | undefined
   readonly tokens: readonly LingeringTokens[]
   readonly key: string
-  /** The digests of the secrets that were readable, by the entry's path. */
+  /** The secrets that were readable, by the entry's path. Each is a `traceOf`, or only a digest. */
   readonly secrets: Readonly<Record<string, readonly string[]>>
   /** The readable entries (`kind:id`) whose old value works until a rotation retires it. */
   readonly rotated: readonly string[]

@@ -18,6 +18,9 @@ const MAX_NAMES = 8
 
 const revokeCall = (of: string, flag: string): string => `\`plenum revoke ${visible(shellQuote(of))} ${flag}\``
 
+const withFields = (name: string, fields: readonly string[]): string =>
+  fields.length === 0 ? name : `${name} (${visible(fields.join(', '))})`
+
 export const acceptHint = (of: string): string => `to accept the risk instead, run ${revokeCall(of, '--accept')}`
 
 export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
@@ -33,7 +36,7 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
   const add = (needs: ExposedEntry['needs'], what: string, hint: string): void => {
     const names = entries
       .filter((one) => one.needs === needs)
-      .map(({ entry, fields }) => nameOf(hub, entry) + (fields.length === 0 ? '' : ` (${visible(fields.join(', '))})`))
+      .map(({ entry, fields }) => withFields(nameOf(hub, entry), fields))
     if (names.length > 0) steps.push({ message: `${who} could read ${what} ${abridged(names, MAX_NAMES)}`, hint })
   }
   const when = tokens.length === 0 ? '' : 'once the token has expired, '
@@ -48,9 +51,10 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
     'the old values, not retired yet, of',
     'run `plenum rotate ID`, with --after 0s to skip the grace period',
   )
-  if (deleted.length > 0)
+  const gone = deleted.map(({ entry, fields }) => withFields(titleOf(entry), fields))
+  if (gone.length > 0)
     steps.push({
-      message: `${who} could read secrets that were deleted, and may still work: ${abridged(deleted.map(titleOf), MAX_NAMES)}`,
+      message: `${who} could read secrets that were deleted, and may still work: ${abridged(gone, MAX_NAMES)}`,
       hint: 'check that they are disabled on their own systems, then accept the risk',
     })
   if (suspects.length > 0)

@@ -9,7 +9,7 @@ import type { Session } from '../entries/find.ts'
 import { warn } from '../runtime/observer.ts'
 import { changeExposure, type Exposure } from './exposure.ts'
 import { readReach } from './reach.ts'
-import { digestOf, readSecretsAt } from './secrets.ts'
+import { digestIn, fieldIn, readSecretsAt, traceOf } from './secrets.ts'
 
 interface Loss extends Pick<Exposure, 'of' | 'suspects' | 'machines' | 'mayHaveShares' | 'holders'> {
   /** The Vault names of the roles whose secret IDs are about to be destroyed. Each has a policy of the same name. */
@@ -55,8 +55,13 @@ export async function recordExposure(session: Session, { roles, reach, ...loss }
   await changeExposure(session, loss.of, (earlier) => {
     const key = earlier?.key ?? randomBytes(32).toString('base64')
     const digests = new Map(Object.entries(earlier?.secrets ?? {}))
-    for (const { path, secrets } of found.filter((one) => one.secrets.length > 0))
-      digests.set(path, [...new Set([...(digests.get(path) ?? []), ...secrets.map((one) => digestOf(one, key))])])
+    for (const { path, secrets } of found.filter((one) => one.secrets.length > 0)) {
+      // A field's earlier secrets must not count as missing from it.
+      const former = (digests.get(path) ?? []).map((trace) =>
+        secrets.some(({ field }) => field === fieldIn(trace)) ? digestIn(trace) : trace,
+      )
+      digests.set(path, [...new Set([...former, ...secrets.map((one) => traceOf(one, key))])])
+    }
     return {
       ...loss,
       mayHaveShares: loss.mayHaveShares || earlier?.mayHaveShares === true,

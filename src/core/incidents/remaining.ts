@@ -1,8 +1,10 @@
 /** Compares a record of exposure with Vault, to find what the revoked host or person can still use. Changes nothing. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { RENAMED_FROM } from '../../hub/index.ts'
-import { type SecretData, serverTime } from '../../vault/index.ts'
+import { readSecretVersions, type SecretData, serverTime } from '../../vault/index.ts'
+import { locateInHub } from '../apply/index.ts'
 import { type HubSecretId, isLive as isValid } from '../credentials/secret-ids.ts'
+import { readContent } from '../entries/content.ts'
 import { type Entry, isLive, undeclaredEntry, versionOf } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import type { Survey } from '../entries/inventory.ts'
@@ -13,7 +15,7 @@ import { Journal } from '../rotation/journal.ts'
 import { endOfAccess, endOfTokens, type Exposure, type LingeringTokens } from './exposure.ts'
 import { listAllSecretIds } from './held-secret-ids.ts'
 import { readReach } from './reach.ts'
-import { digestOf, type FieldSecret, readSecretsAt, secretsIn } from './secrets.ts'
+import { digestIn, digestOf, droppedFields, type FieldSecret, readSecretsAt, secretsIn } from './secrets.ts'
 
 export interface ExposedEntry {
   readonly entry: Entry
@@ -26,8 +28,8 @@ export interface Remaining {
   readonly of: string
   readonly tokens: readonly LingeringTokens[]
   readonly entries: readonly ExposedEntry[]
-  /** The entries that were deleted. Their last version cannot be read, so it may still have the exposed secret. */
-  readonly deleted: readonly Entry[]
+  /** The fields, or without fields the entries, that were deleted. Nothing shows whether their secrets were replaced first. */
+  readonly deleted: readonly { readonly entry: Pick<Entry, 'kind' | 'id'>; readonly fields: readonly string[] }[]
   readonly suspects: readonly HubSecretId[]
   readonly mayHaveShares: boolean
   /** The keys of former holders for which backups are still encrypted. */
@@ -50,7 +52,7 @@ export async function findRemaining(session: Session, exposure: Exposure, seen: 
     of: exposure.of,
     tokens: exposure.tokens.filter((one) => endOfTokens(one) > now),
     entries: entries.flat(),
-    deleted: deletedEntries(session, exposure, seen),
+    deleted: await findDeleted(session, exposure, seen),
     suspects: secretIds.filter((one) => exposure.suspects.includes(one.accessor) && isValid(one, now)),
     ...(await keysLeft(session, exposure)),
   }
@@ -70,7 +72,7 @@ async function keysLeft(session: Session, { mayHaveShares, holders, at }: Exposu
 
 /** Adds the secrets that were written while a batch token could read them, and earlier versions that may have come back. */
 async function exposedDigests(session: Session, exposure: Exposure, { live, values }: Seen): Promise<Set<string>> {
-  const digests = new Set(Object.values(exposure.secrets).flat())
+  const digests = new Set(Object.values(exposure.secrets).flat().map(digestIn))
   if (values === undefined) return digests
   const add = async (entry: Entry, version: number): Promise<void> => {
     for (const one of await readSecretsAt(session, entry, version)) digests.add(digestOf(one, exposure.key))
@@ -122,11 +124,30 @@ async function assess(
   return old.length === 0 ? [] : [{ entry, fields: old, needs: 'retire' }]
 }
 
-function deletedEntries({ hub }: Session, exposure: Exposure, { live, stored }: Seen): Entry[] {
-  const moved = new Set(
-    live.flatMap((one) => [one.id, one.stored?.customMetadata[RENAMED_FROM]].map((id) => `${one.kind}:${id}`)),
+async function findDeleted(session: Session, exposure: Exposure, seen: Seen): Promise<Remaining['deleted']> {
+  const { live, stored, values } = seen
+  const byPath = new Map(live.map((one) => [one.path, one]))
+  const byName = new Map(
+    live.flatMap((one) => [one.stored?.customMetadata[RENAMED_FROM], one.id].map((id) => [`${one.kind}:${id}`, one])),
   )
-  return [...stored]
-    .flatMap(([path, one]) => (one && !isLive(one) && path in exposure.secrets ? undeclaredEntry(hub, path, one) : []))
-    .filter((one) => !moved.has(`${one.kind}:${one.id}`))
+  const found = await mapBounded(Object.entries(exposure.secrets), session.client.pace, async ([path, traces]) => {
+    const deleted = await deletedAt(session, path, stored.get(path))
+    const entry = byPath.get(path) ?? (deleted && byName.get(`${deleted.kind}:${deleted.id}`))
+    if (entry === undefined) return deleted === undefined ? [] : [{ entry: deleted, fields: [] }]
+    if (values === undefined || entry.stored?.versions.every(({ createdAt }) => createdAt < exposure.at)) return []
+    const data = values.get(entry.path) ?? (await readContent(session, entry))?.data
+    const fields = data === undefined ? [] : droppedFields(traces, entry, data)
+    return fields.length === 0 ? [] : [{ entry, fields }]
+  })
+  return found.flat()
+}
+
+/** An entry whose metadata was deleted too is missing from the survey, like one that the survey did not cover. */
+async function deletedAt(
+  { hub, client, mount, signal }: Session,
+  path: string,
+  surveyed: Entry['stored'],
+): Promise<Pick<Entry, 'kind' | 'id'> | undefined> {
+  if (surveyed !== undefined) return isLive(surveyed) ? undefined : undeclaredEntry(hub, path, surveyed)[0]
+  return (await readSecretVersions(client, mount, path, signal)) === undefined ? locateInHub(hub, path) : undefined
 }

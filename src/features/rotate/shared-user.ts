@@ -15,7 +15,7 @@ import { readAppliedHub } from '../../core/apply/applied-hub.ts'
 import { compareLogins, loginsIn, rotatedLogins } from '../../core/rotation/same-user.ts'
 import { isServiceCopy } from '../../core/schedule/hub-copy.ts'
 import { readSecret } from '../../vault/index.ts'
-import { readCompared } from './compared-entries.ts'
+import { readCompared } from '../../core/rotation/compared-entries.ts'
 import type { Connection } from './model/database.ts'
 import { ProviderError } from './model/rotator.ts'
 import { type Subject, textsOf } from './subject.ts'
@@ -123,9 +123,7 @@ async function readOthers(
       },
     )
   if (hidden.length > 0 && compared?.conflicts.has(own.path) === true)
-    throw new ProviderError(
-      'the last apply found its login in another entry or setting. Run `plenum apply` to see which, and again after you fix that',
-    )
+    throw new ProviderError('the last apply found its login in another entry or setting: fix that, and apply again')
   return { others: others.flat(), unread: hidden.length }
 }
 

@@ -20,7 +20,7 @@ import { type DeclaredEntry, isConfined, mayShareUser, type PlatformLogin } from
 import { type VaultClient, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
 import { rotationsIn } from '../../core/rotation/list.ts'
-import { readCompared, recordCompared } from './compared-entries.ts'
+import { readCompared, recordCompared } from '../../core/rotation/compared-entries.ts'
 import { ProviderError } from './model/rotator.ts'
 import { requireOwnUser } from './shared-user.ts'
 import { readSubject } from './subject.ts'
@@ -102,7 +102,8 @@ export async function warnOfSharedUsers(session: Session & PreviewOptions): Prom
       else throw error
     }
   }
-  if (target.maintenance !== undefined && preview === undefined) await recordCompared(session, unrelated, shared)
+  if (target.maintenance !== undefined && preview === undefined)
+    await recordCompared(session, unrelated, shared).catch(ifDenied)
 }
 
 /** A conflict may have been fixed with `plenum set`, which leaves an apply nothing to change. */

@@ -160,6 +160,25 @@ it('counts neither quotes, an earlier version, nor an edit and a removal as a re
   expect(await c.problems()).toBe('could read secrets that were deleted, and may still work: variable api_key')
 })
 
+it('does not count the removal of a field, or of a key in a document, as a replacement', async () => {
+  const c = await incident(PLAIN)
+  const settings = (content: object) => c.put('variables/settings', { value: JSON.stringify(content) })
+  await settings({ user: 'report', password: 'canary-first', token: 'canary-second' })
+  await c.run(`revoke ${HOST} --yes`)
+  await c.expireTokens()
+  await c.run('rename broker dealer --yes')
+  await c.put('connections/dealer', { conn_type: 'http', host: 'broker' })
+  await settings({ user: 'report', token: 'canary-third' })
+  expect(await c.problems()).toBe(
+    'could read secrets that were deleted, and may still work: connection dealer (password), variable settings (value)',
+  )
+  await c.put('connections/dealer', { conn_type: 'http', password: 'canary-fourth' })
+  await settings({ user: 'report', password: 'canary-fifth', token: 'canary-third' })
+  expect(await c.problems()).toBe('')
+  await c.hub.target.request('DELETE', `${c.hub.name}/metadata/airflow/variables/settings`)
+  expect(await c.problems()).toContain('may still work: variable settings')
+})
+
 it('tracks what a removed user could read, if that is any secret', async () => {
   const c = await incident(RULED)
   const seen = await c.gate()

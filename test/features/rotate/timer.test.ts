@@ -161,6 +161,8 @@ it("in the service's copy, respects the entries that a pipeline adds, and follow
   await setDsn(dsn)
   expect(await rotateAfter({}, undefined, { dsn: { external: true } })).toContain('found its login in another entry')
   await setDsn(dsn.replace('solo', 'reader'))
+  rmSync(login)
+  expect((await plenum('status', hub.target.token)).stdout).toContain('the service does not rotate connection db')
   expect(await rotateAfter({}, undefined, { dsn: { external: true } })).toContain('db was rotated')
   expect(await rotateAfter({}, 'localhost')).toMatch(/the host of connection db in Vault is not what/)
   writeFileSync(join(hub.folder, 'user'), 'solo')

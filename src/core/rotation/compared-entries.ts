@@ -3,9 +3,8 @@
  * all, and a pipeline cannot let it read a new one, so the job relies on this.
  */
 import * as z from 'zod'
-import type { Session } from '../../core/entries/find.ts'
-import { ifDenied } from '../../core/health/denied.ts'
-import { changeRecord, readRecord, type VaultRecord } from '../../core/records/vault-record.ts'
+import type { Session } from '../entries/find.ts'
+import { changeRecord, readRecord, type VaultRecord } from '../records/vault-record.ts'
 import { WHOLE_HUB } from '../../hub/entry-index.ts'
 import { catalogFolder, type DeclaredEntry } from '../../hub/index.ts'
 
@@ -38,5 +37,5 @@ export async function recordCompared(
   const [paths, conflicts] = [lines(unrelated), lines(shared) || undefined]
   await changeRecord(COMPARED, session, (stored) =>
     stored.paths === paths && stored.conflicts === conflicts ? undefined : { paths, conflicts },
-  ).catch(ifDenied)
+  )
 }
