@@ -10,17 +10,18 @@ import {
   type IdFinding,
   type JsonObject,
   shellQuote,
+  storedVariable,
 } from '../../airflow/index.ts'
 import { isReservedName } from '../../base/text/reserved-variables.ts'
 import { envSecretFor } from '../../hub/env-secret.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 import { isProjectName } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
 import { type Assigner, type Assignment } from './assign.ts'
 import { isUntouchedDefault } from './default-connections.ts'
 import type { Finding, FoundEntry, Note } from './found.ts'
-import { findEnvVars } from '../../hub/env-var-name.ts'
-import { listedPlace } from './listed-name.ts'
+import { type ListedVariable, listedPlace } from './listed-name.ts'
 import { notAValue, notAValueFinding, standInOf } from './not-a-value.ts'
 import { isExact, matches, splitPattern } from './patterns.ts'
 import {
@@ -79,6 +80,8 @@ export interface EvaluateEntryOptions extends SelectOptions {
   readonly assign: Assigner
   readonly classify: NameClassifier
   readonly spell: Speller
+  /** The variables of `listing`, by name. */
+  readonly envVars: ReadonlyMap<string, readonly ListedVariable[]>
 }
 
 export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions): EntryEvaluation {
@@ -93,7 +96,7 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
     const findings = [notAValueFinding(standIn, found.environmentName ?? found.id, found.origin.where)]
     return { ...skipEntry(found, 'refused', text, hint), findings }
   }
-  const listed = placeListed(found, options)
+  const listed = placeListed(found, listedAs(found, options), options)
   const early = found.kind === 'name' && listed === undefined ? checkClass(found, options) : undefined
   if (early !== undefined) return early
   const placed = listed ?? place(found, spellings, options)
@@ -130,15 +133,25 @@ export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions):
     )
   }
   if (byteLength(found.data) > MAX_BYTES) return tooLarge(found)
-  return { ...placed, findings: [...placed.findings, ...listedCopyFindings(found, options)] }
+  return placed
 }
 
-/** `AIRFLOW_CONN_X` becomes a connection, which does not change a variable of that name under `env_vars`. */
-function listedCopyFindings(found: FoundEntry, { listing = [] }: EvaluateEntryOptions): Finding[] {
-  const name = found.environmentName ?? ''
-  if (!findEnvVars(listing, name).some(({ entry }) => entry.kind === 'secret')) return []
-  const text = `the variable ${name} under env_vars does not get this value`
-  return [findingOf(found, 'warning', 'import-id', text, `also run \`plenum set ${name}\``)]
+/**
+ * `AIRFLOW_CONN_X` goes to the variable of that name if Airflow gets one from a secret. It also becomes a connection
+ * only if plenum.yaml declares one, because a new connection would hide the variable's later values.
+ */
+export function withListedVariable(own: EntryEvaluation, options: EvaluateEntryOptions): EntryEvaluation[] {
+  if (own.kind === 'left-out') return [own]
+  const { environmentName: id = '', text, ...found } = own.candidate.found
+  const listed = options.envVars.get(id)?.filter(({ entry }) => entry.kind === 'secret') ?? []
+  const servesAirflow = listed.some(isForAirflow)
+  if (text === undefined || !(servesAirflow || found.origin.source === 'env-file')) return [own]
+  const notes = found.notes.filter(({ kind }) => kind === 'dialect')
+  const data = storedVariable(text)
+  const variable = placeListed({ ...found, kind: 'name', id, data, notes, description: undefined }, listed, options)
+  if (variable === undefined) return [own]
+  const isDeclared = own.candidate.targets.some(({ because }) => because === 'declared')
+  return servesAirflow && !isDeclared ? [variable] : [own, variable]
 }
 
 /**
@@ -240,15 +253,22 @@ function placeSecret(found: FoundEntry, { assign }: EvaluateEntryOptions): Entry
   return checked(found, secretFinding(name), { kind: 'secret', targets, field: undefined, data: found.data, found })
 }
 
+function listedAs(
+  { kind, id, origin }: FoundEntry,
+  { names, envVars }: EvaluateEntryOptions,
+): readonly ListedVariable[] {
+  // In a compose file, the same name may be another service's variable.
+  const applies = names === 'env' || (names === 'secrets' && origin.source === 'env-file')
+  return kind === 'name' && applies ? (envVars.get(id) ?? []) : []
+}
+
 function placeListed(
   found: FoundEntry,
-  { names, listing = [], assign }: EvaluateEntryOptions,
+  listed: readonly ListedVariable[],
+  { listing = [], assign }: EvaluateEntryOptions,
 ): EntryEvaluation | undefined {
-  // In a compose file, the same name may be another service's variable.
-  const applies = names === 'env' || (names === 'secrets' && found.origin.source === 'env-file')
-  const at =
-    found.kind === 'name' && applies ? listedPlace(found, listing, assign(found.id, 'name').project) : undefined
-  if (at === undefined) return undefined
+  if (listed.length === 0) return undefined
+  const at = listedPlace(found, listed, listing, assign(found.id, 'name').project)
   if ('text' in at) return skipEnvVar(found, at.text, at.hint)
   const { kind, id, project, field } = at
   const targets = [{ id, project, because: 'declared', reason: 'listed under env_vars', notes: [] }] as const

@@ -135,6 +135,7 @@ function connectionEntry(
     description,
     team,
     environmentName: name,
+    text: value,
   } as const
   return { kind: 'found', found }
 }
@@ -154,6 +155,7 @@ function variableEntry(
     ...rest(data, origin, [...own, ...notes]),
     team,
     environmentName: name,
+    text: value,
   } as const
   return { kind: 'found', found }
 }

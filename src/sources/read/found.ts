@@ -112,6 +112,8 @@ interface FoundAs<Kind extends string> {
    * lower case, regardless of how DAGs spell the id.
    */
   readonly environmentName?: string | undefined
+  /** The value of that environment variable, before it was parsed. */
+  readonly text?: Sensitive<string>
   /**
    * The variables that the value depends on and that no file defines. Their values came from the user's shell or from a
    * default, as in `${NAME:-default}`. Absent if there are no such variables.

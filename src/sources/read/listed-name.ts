@@ -1,21 +1,22 @@
 /** Decides where an imported environment variable goes if plenum.yaml lists it under `env_vars`. Pure. */
-import { findEnvVars } from '../../hub/env-var-name.ts'
+import type { ListedEnvVar } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
 import { type DeclaredEntry, splitFieldPath } from '../../hub/index.ts'
 import type { FoundEntry } from './found.ts'
+
+export type ListedVariable = ListedEnvVar<DeclaredEntry>
 
 export type ListedPlace =
   | (Pick<DeclaredEntry, 'kind' | 'id' | 'project'> & { readonly field: string | undefined })
   | { readonly text: string; readonly hint: string }
 
-/** `project` decides between projects that list the same name. Returns undefined for a name that is not listed. */
+/** `all` has one item for each project that lists the name, and `project` decides between them. */
 export function listedPlace(
   found: FoundEntry,
+  all: readonly ListedVariable[],
   entries: readonly DeclaredEntry[],
   project: string,
-): ListedPlace | undefined {
-  const all = findEnvVars(entries, found.id)
-  if (all.length === 0) return undefined
+): ListedPlace {
   const variable = all.length === 1 ? all[0] : all.find(({ entry }) => entry.project === project)
   if (variable === undefined) return { text: 'several projects list this variable', hint: 'choose one with --project' }
   const { entry, field, isFile } = variable

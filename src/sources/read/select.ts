@@ -14,6 +14,7 @@
  * the value for all of them.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
 import { projectAssigner } from './assign.ts'
 import {
   byteLength,
@@ -23,6 +24,7 @@ import {
   MAX_BYTES,
   type NameClassifier,
   tooLarge,
+  withListedVariable,
 } from './candidate.ts'
 import { addressOf, type IdConflict, idConflictsOf, type CollisionResult, resolveCollision } from './collisions.ts'
 import { duplicatesOf, type Named } from './duplicates.ts'
@@ -113,15 +115,18 @@ class Selector {
 
   #judge(found: readonly FoundEntry[]): Candidate[] {
     const assign = projectAssigner(this.#options.rules)
-    const options = { ...this.#options, assign, classify: this.#classify, spell: createSpeller(found, this.#options) }
-    return found.flatMap((one): Candidate[] => {
-      const judgement = evaluateEntry(one, options)
-      this.#findings.push(...judgement.findings)
-      if (judgement.kind === 'candidate') return [judgement.candidate]
-      this.#leftOut.push(judgement.leftOut)
-      if (judgement.leftOut.reason === 'name-class') this.#otherNames.push(one)
-      return []
-    })
+    const envVars = groupBy(listEnvVars(this.#options.listing ?? []), ({ name }) => name)
+    const spell = createSpeller(found, this.#options)
+    const options = { ...this.#options, assign, classify: this.#classify, spell, envVars }
+    return found.flatMap((one) =>
+      withListedVariable(evaluateEntry(one, options), options).flatMap((judgement): Candidate[] => {
+        this.#findings.push(...judgement.findings)
+        if (judgement.kind === 'candidate') return [judgement.candidate]
+        this.#leftOut.push(judgement.leftOut)
+        if (judgement.leftOut.reason === 'name-class') this.#otherNames.push(one)
+        return []
+      }),
+    )
   }
 
   /**

@@ -120,12 +120,28 @@ it('imports listed names to where they are served from, and names those that it 
   expect(yaml()).toBe(before)
 })
 
-it('says that an imported connection does not change the listed variable of its name', async () => {
-  const { run, dotenv } = hubWith(`${LISTED}\n      AIRFLOW_CONN_SEA: { secret: airflow_env }`)
-  dotenv('AIRFLOW_CONN_SEA=ftp://u:planted@h\nAIRFLOW_CONN_LAND=ftp://u:planted@h\n')
-  expect((await run('import env-file .env --dry-run')).match(/plenum set \w+/g)).toEqual([
-    'plenum set AIRFLOW_CONN_SEA',
-  ])
+it('imports a listed AIRFLOW_ name to its variable, and to an entry only if that is declared', async () => {
+  const values = {
+    AIRFLOW_CONN_SEA: 'postgresql://u:s%40a@h',
+    AIRFLOW_CONN_STOCK: 'ftp://u:stocked@h',
+    AIRFLOW_VAR_Tide: 'high',
+  }
+  const items = Object.keys(values).map((name) => `\n      ${name}: { secret: airflow_env }`)
+  const { run, dotenv, value, yaml } = hubWith(LISTED + items.join(''))
+  const before = yaml()
+  await run('set MAIL_KEY --yes', 'kept')
+  dotenv(
+    Object.entries(values)
+      .map((pair) => `${pair.join('=')}\n`)
+      .join(''),
+  )
+  await run('import env-file .env --except sea --yes --port 0')
+  await run('show AIRFLOW_CONN_SEA', '', 1)
+  await run('import check env-file .env --port 0', '', 1)
+  await run('import env-file .env --yes --port 0')
+  await run('import check env-file .env --port 0')
+  for (const [name, text] of Object.entries({ ...values, MAIL_KEY: 'kept' })) expect(await value(name)).toBe(text)
+  expect([await run('show stock --reveal password'), yaml()]).toEqual(['stocked\n', before])
 })
 
 it('gives Airflow a new name from a file only with --names env', async () => {
