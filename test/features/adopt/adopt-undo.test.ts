@@ -58,6 +58,12 @@ it('refers to .env instead of writing a value into the compose file', async () =
   })
 })
 
+it('names each field of a connection that it cannot bring up to date', async () => {
+  const folder = project({ ...SMALL, '.env': 'AIRFLOW_CONN_TIDE=ftp://u:kanary-old-4@h\n' })
+  commit(folder)
+  expect(await undoAfterSetting(folder, 'tide login', 'tide password')).toContain('connection tide (login, password)')
+})
+
 it('warns and leaves a replaced secret empty instead of writing it into a tracked file', async () => {
   const folder = project(SMALL)
   commit(folder)

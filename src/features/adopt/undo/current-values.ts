@@ -70,8 +70,9 @@ export async function draftCurrentValues(
     const row = await stateOfRow(entry, keptRows, undo)
     const change = row === 'differs' ? 'replaced' : changeOf(entry, since)
     const listed = variablesOf(hub.hub, entry)
+    const title = titleWithChanges(entry, data)
     const note = (fate: Fate): void =>
-      append(fates, names.length + listed.length === 0 ? withRow(fate, row) : fate, titleOf(entry))
+      append(fates, names.length + listed.length === 0 ? withRow(fate, row) : fate, title)
     if (mayWrite && listed.length > 0 && isLive(entry.stored)) {
       const { current, adopted } = data
       let isKept = false
@@ -102,11 +103,8 @@ export async function draftCurrentValues(
     )
       continue
     if (!mayWrite || entry.kind === 'secret' || !isLive(entry.stored)) {
-      const { version = 0, createdAt = 0 } = entry.stored?.versions.at(-1) ?? {}
-      const isOwn = !mayWrite && isLive(entry.stored) && entry.stored?.customMetadata[SOURCE] !== 'import'
-      if (change !== undefined) note(change)
-      // An imported entry loses its mark when plenum.yaml declares its fields, as a rotation rule requires.
-      else if (isOwn && createdAt > since) note(version > 1 ? 'replaced' : 'added')
+      const fate = change ?? (mayWrite ? undefined : changeOfUnmarked(entry, since))
+      if (fate !== undefined) note(fate)
     } else if (change !== undefined || names.length > 0) {
       const isDrafted = draft.attempt(entry.id, () => {
         const variables = outdatedVariables(entry, names, data, processes, hub)
@@ -182,7 +180,7 @@ const HINTS = {
   replaced: 'the values remain in Vault; `plenum show ID --reveal FIELD` prints one while plenum.yaml exists',
   required: 'teammates and CI need that variable too, so review the diff before you commit it',
   emptied:
-    'fill in the current values if anything reads them there, and compare the login too, which a rotation may change',
+    'fill in the current values if anything reads them there. Other fields that changed, such as a login, have their old values',
   row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",
   unchecked: EXPORT,
   removed: undefined,
@@ -244,6 +242,21 @@ function fieldsOf(data: Sensitive<JsonObject> | undefined): Map<string, string> 
   const { extra, ...fields } = data?.reveal() ?? {}
   const extras = Object.entries(isMapping(extra) ? extra : {}).map(([key, one]) => [`extra.${key}`, one] as const)
   return new Map([...Object.entries(fields), ...extras].map(([key, one]) => [key, textOf(one)]))
+}
+
+/** A rotation may change a connection's login along with its password. */
+function titleWithChanges(entry: Entry, { current, adopted }: Versions): string {
+  if (entry.kind !== 'connection' || current === undefined || adopted === undefined) return titleOf(entry)
+  const [was, is] = [fieldsOf(adopted), fieldsOf(current)]
+  const changed = [...new Set([...was.keys(), ...is.keys()])].filter((key) => was.get(key) !== is.get(key))
+  return changed.length === 0 ? titleOf(entry) : `${titleOf(entry)} (${someOf(changed.toSorted())})`
+}
+
+/** An imported entry loses its mark when plenum.yaml declares its fields, as a rotation rule requires. */
+function changeOfUnmarked({ stored }: Entry, since: number): 'replaced' | 'added' | undefined {
+  const { version = 0, createdAt = 0 } = stored?.versions.at(-1) ?? {}
+  if (!isLive(stored) || stored?.customMetadata[SOURCE] === 'import' || createdAt <= since) return undefined
+  return version > 1 ? 'replaced' : 'added'
 }
 
 function changeOf({ stored }: Entry, since: number): 'replaced' | 'removed' | undefined {
