@@ -20,6 +20,9 @@ import type { Credential } from '../../../core/rotation/record.ts'
  */
 const MAX_POOLED = 200
 
+const INNER_HOST =
+  "Rotation connects from this machine, so a name that works only inside Compose's or a cluster's network is not supported"
+
 export class DatabaseServer {
   readonly dialect: Dialect
   readonly admin: ServerDsn | undefined
@@ -106,6 +109,8 @@ export async function run<T>(
     if (cause.failure === 'locked') throw new BlockedError(message, cause.hint ?? '', { cause })
     if (cause.failure === 'expired')
       throw new BlockedError(message, 'set a new password in the database, store it with `plenum set`', { cause })
+    if (cause.failure === 'host' && !dsn.endpoints[0].path.includes('.'))
+      throw new ProviderError(`${cause.message}. ${INNER_HOST}`, { cause })
     const isDenied = cause.failure === 'permission'
     throw new ProviderError(
       isDenied ? 'the database user or the admin user is missing a required privilege' : cause.message,
