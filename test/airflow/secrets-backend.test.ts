@@ -1,6 +1,6 @@
 /** Plenum's backend in one long-running Airflow process. outage.test.ts has the schedulers. */
 import { once } from 'node:events'
-import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -156,13 +156,21 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(await verify({ PYTHONPATH: '' })).toEqual({ status: 1, text: expect.stringContaining('cannot be imported') })
   })
 
-  it("fails verify while a component with the provider's class is older than a key", async () => {
-    const settings = { AIRFLOW__SECRETS__BACKEND: BACKEND }
+  it.each([0, -600, 600])("finds an old key with the provider's class, and a clock %i s ahead", async (lead) => {
+    const clock = join(hub.folder, `clock${lead}`)
+    mkdirSync(clock)
+    writeFileSync(
+      join(clock, 'sitecustomize.py'),
+      `import time\nreal = time.time\ntime.time = lambda: real() + ${lead}`,
+    )
+    // A clock that is behind would make the settings look newer than the process.
+    utimesSync(join(hub.roleFolder, 'backend_kwargs.json'), 0, 0)
+    const settings = { AIRFLOW__SECRETS__BACKEND: BACKEND, PYTHONPATH: `${env['PYTHONPATH']}:${clock}` }
     const scheduler = startWorker(settings, 'airflow', 'scheduler')
     onTestFinished(async () => void (await scheduler.stop()))
     await scheduler.ask('1')
     expect((await verify(settings)).status).toBe(0)
-    await hub.api('secret/data/projects/shop/signing', { data: { value: 'two'.repeat(22) } })
+    await hub.api('secret/data/projects/shop/signing', { data: { value: `two${lead}`.repeat(22) } })
     expect(await verify(settings)).toEqual({ status: 1, text: expect.stringContaining('has an old value') })
   })
 

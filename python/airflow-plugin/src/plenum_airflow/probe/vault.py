@@ -9,6 +9,7 @@ import re
 import time
 import traceback
 from collections.abc import Callable
+from email.utils import mktime_tz, parsedate_tz
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
@@ -54,6 +55,14 @@ def address_of(url: str) -> str:
     return parts.scheme + "://" + parts.netloc.rpartition("@")[2] + parts.path.rstrip("/")
 
 
+def clock_lead(date: str | None, sent: float, received: float) -> float:
+    """Returns how far a server's clock is ahead of ours, as far as its Date header proves that in whole seconds."""
+    parsed = parsedate_tz(date)
+    if parsed is None:
+        return 0
+    return min(max(0, mktime_tz(parsed) - received), mktime_tz(parsed) + 1 - sent)
+
+
 class VaultWatch:
     def __init__(self) -> None:
         self.failed_login: Exception | None = None
@@ -63,6 +72,7 @@ class VaultWatch:
         self.first_read: dict[str, str] | None = None
         self.reads: list[dict[str, str]] = []
         self.first_response: Any = None
+        self.clock_lead = 0.0
 
     def install(self) -> None:
         try:
@@ -90,6 +100,7 @@ class VaultWatch:
         # The provider tries four times, which would outlast the probe with hvac's default of 30 seconds.
         if adapter._kwargs.get("timeout") == 30:
             options["timeout"] = (6, 30 if is_login else 12)
+        sent = time.time()
         try:
             response = send(adapter, method, url, **options)
         except Exception as error:
@@ -115,10 +126,12 @@ class VaultWatch:
             # Building a connection may go on to read the Fernet key.
             if self.first_read is None:
                 self.first_read, self.first_response = self.reads[-1], response
+                self.clock_lead = clock_lead(response.headers.get("Date"), sent, time.time())
         return response
 
     def is_written_after(self, moment: float) -> bool:
-        """Whether the version that `first_read` got is newer than this Unix time."""
+        """Whether the version that `first_read` got is newer than this Unix time on our clock."""
+        moment += self.clock_lead
         written = self.first_response.json()["data"].get("metadata", {}).get("created_time")
         # KV version 1 has no dates.
         return bool(written) and calendar.timegm(time.strptime(written[:19], "%Y-%m-%dT%H:%M:%S")) > moment
