@@ -99,3 +99,11 @@ describe('an override', () => {
     expect([...(loaded(text, { files }).entries[1]?.fields.keys() ?? [])]).toEqual(['conn_type', 'host'])
   })
 })
+
+it('does not call a project empty if only another environment has its entries', () => {
+  const text = `${HEAD}environments:
+  dev: { vault: embedded }
+  prod: { vault: embedded, overrides: { dba: { variables: { a: b } } } }
+projects: { dba: { owner: a }, idle: { owner: a } }`
+  expect(shownMessages(load(text))).toEqual([expect.stringContaining('projects.idle')])
+})

@@ -34,12 +34,18 @@ export function checkNames({ draft, document, findings }: RuleContext): void {
   for (const environment of environments.keys()) {
     report({ path: ['environments', environment], on: 'key' }, nameComplaint('an environment name', environment))
   }
+  const overrides = [...environments.keys()].map(
+    (one) => valueAt(document.plain ?? null, ['environments', one, 'overrides']) ?? null,
+  )
   for (const project of projects) {
     const path = ['projects', project.name]
     report({ path, on: 'key' }, nameComplaint('a project name', project.name) ?? projectComplaint(project.name))
     report({ path: [...path, 'owner'], on: 'value' }, ownerComplaint(project.owner))
     const isEmpty = !['connections', 'variables', 'secrets'].some((section) => document.has([...path, section]))
-    if (isEmpty) findings.warning({ path, on: project.file === undefined ? 'key' : 'value' }, EMPTY_PROJECT)
+    // Another environment's file of overrides is not read.
+    const mayHaveOverrides = overrides.some((one) => typeof one === 'string' || valueAt(one, [project.name]))
+    if (isEmpty && !mayHaveOverrides)
+      findings.warning({ path, on: project.file === undefined ? 'key' : 'value' }, EMPTY_PROJECT)
   }
   const written = valueAt(document.plain ?? null, ['projects'])
   if (isMapping(written) && Object.keys(written).length === 0)
