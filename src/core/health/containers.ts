@@ -1,4 +1,5 @@
 /** Checks that this folder's running containers read the selected environment, and have its current values. */
+import { overridingVariables } from '../../airflow/option-variables.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { realPath } from '../../base/system/programs.ts'
 import type { InspectedContainer } from '../docker/inspect.ts'
@@ -10,7 +11,7 @@ import { MOUNTED } from '../runtime/credential-files.ts'
 import { commandLineFor } from '../runtime/open-hub.ts'
 import { joinedHosts } from '../runtime/served.ts'
 import { dockerOf } from '../runtime/service/docker.ts'
-import { roleFoldersOf } from '../workloads/containers.ts'
+import { componentOf, roleFoldersOf } from '../workloads/containers.ts'
 import type { CheckContext } from './context.ts'
 import { ifDenied } from './denied.ts'
 import { type Finding, notChecked, note, type Outcome, problem, routine } from './outcome.ts'
@@ -35,6 +36,8 @@ export async function checkContainers(context: CheckContext): Promise<Outcome> {
     ...started.map((env) => checkValues(context, env, running)),
     context.comparesValues === true ? startedBeforeChange(context, running) : [],
   ])
+  // `verify` and `why` set `readsValues`, and ask Airflow instead.
+  if (context.readsValues === undefined) findings.push(checkOptions(session, running))
   const stopped = envs.filter((one) => !started.includes(one))
   const summary = [
     `no running container reads another environment than ${environment}`,
@@ -89,6 +92,20 @@ async function checkEnvironment(session: Session, container: InspectedContainer)
   if (read === undefined || read === session.environment) return []
   const message = visible(`container ${service} reads ${read}, not ${session.environment}`)
   return [problem(message, 'run `docker compose up -d --force-recreate`', { evidence: `container ${service}` })]
+}
+
+function checkOptions({ hub }: Session, running: readonly InspectedContainer[]): Finding[] {
+  const found = running
+    .filter((one) => componentOf(one) !== undefined)
+    .flatMap(({ variables }) =>
+      overridingVariables(hub.airflow.options.keys(), variables).map((name) => ({ name, value: variables.get(name) })),
+    )
+  if (found.length === 0) return []
+  // Any other value may be the one that Vault has.
+  const report = found.some(({ value }) => value?.reveal() === '') ? problem : note
+  const names = [...new Set(found.map(({ name }) => name))].join(', ')
+  const hint = 'delete those lines from your env files, even if they are empty, and run `docker compose up -d`'
+  return [report(`Airflow's containers have ${names}, so they ignore Vault's value`, hint)]
 }
 
 async function checkValues(

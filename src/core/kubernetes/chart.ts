@@ -1,4 +1,5 @@
 /** Facts about Airflow's official Helm chart: its service accounts and its built-in environment variables. Pure. */
+import { variableOfOption } from '../../airflow/option-variables.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { valueAt } from '../../hub/value.ts'
 
@@ -37,11 +38,6 @@ export const CHART_VERSIONS = { volumes: '1.9.0', workerSets: '1.19.0' } as cons
 
 /** The chart value that turns each of the chart's built-in environment variables on or off. */
 export const BUILT_IN_VARIABLES_KEY = 'enableBuiltInSecretEnvVars'
-
-/** Returns an option's environment variable, such as `AIRFLOW__CORE__FERNET_KEY` for `core.fernet_key`. */
-export function variableOfOption(option: string): string {
-  return `AIRFLOW__${option.replace('.', '__').toUpperCase()}`
-}
 
 /** Returns the items of `options` that are overridden by one of the chart's built-in variables. */
 export function hiddenOptions(options: Iterable<string>, values: Json): string[] {

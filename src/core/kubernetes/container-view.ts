@@ -3,9 +3,9 @@
  * be secrets.
  */
 import { posix } from 'node:path'
+import { variableOfOption } from '../../airflow/option-variables.ts'
 import { parseAirflowCfg } from '../../airflow/db/airflow-cfg.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
-import { variableOfOption } from './chart.ts'
 import type { Container, FileSource, Pod } from './workloads.ts'
 
 /** Reads a Secret or ConfigMap in the pod's namespace. The data is undefined if the object does not exist. */

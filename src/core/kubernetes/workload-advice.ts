@@ -2,10 +2,11 @@
  * Builds hints for fixing a workload. If the official chart created the workload, the hint suggests changing the
  * chart's values. Otherwise it suggests a patch.
  */
+import { variableOfOption } from '../../airflow/option-variables.ts'
 import type { Json, Sensitive } from '../../base/sensitive/index.ts'
 import type { HubRole } from '../../hub/index.ts'
 import { type AirflowWorkload, NOT_AIRFLOW } from './airflow-processes.ts'
-import { BUILT_IN_OPTIONS, BUILT_IN_VARIABLES_KEY, variableOfOption } from './chart.ts'
+import { BUILT_IN_OPTIONS, BUILT_IN_VARIABLES_KEY } from './chart.ts'
 import type { ContainerView, GivenOption } from './container-view.ts'
 import { KEPT_FOR_ROLLBACK, type ReleaseProblem, UPGRADE } from './release-findings.ts'
 

@@ -1,11 +1,12 @@
 /**
  * The Kubernetes formats of `plenum airflow config`: Helm chart values, a patch for manifests, and a `pod_override`.
  */
+import { variableOfOption } from '../../airflow/option-variables.ts'
 import type { AirflowSetting } from '../../airflow/index.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import { airflowCredentialFiles, type AirflowEndpoint } from '../../core/credentials/airflow-files.ts'
 import { whyNoSidecar } from '../../core/kubernetes/agent-sidecar.ts'
-import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../core/kubernetes/chart.ts'
+import { hiddenOptions, BUILT_IN_VARIABLES_KEY } from '../../core/kubernetes/chart.ts'
 import { routed } from '../../core/kubernetes/chart-values.ts'
 import { type HubPods, podsOf } from '../../core/kubernetes/hub-pods.ts'
 import { podEndpoint } from '../../core/kubernetes/pod-endpoint.ts'

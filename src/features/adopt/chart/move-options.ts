@@ -3,14 +3,9 @@
  *
  * Invariant: a variable is switched off only by `--remove-old`, and only if Vault has the value that the pods use.
  */
+import { variableOfOption } from '../../../airflow/option-variables.ts'
 import type { Json, Sensitive } from '../../../base/sensitive/index.ts'
-import {
-  BUILT_IN_VARIABLES_KEY,
-  executorOf,
-  hiddenOptions,
-  textAt,
-  variableOfOption,
-} from '../../../core/kubernetes/chart.ts'
+import { BUILT_IN_VARIABLES_KEY, executorOf, hiddenOptions, textAt } from '../../../core/kubernetes/chart.ts'
 import { podFilesIn } from '../../../sources/clean-up/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import { matchesText } from '../../../sources/read/patterns.ts'

@@ -1,6 +1,6 @@
 /** Checks with the probe that a release's pods no longer need the values that `--remove-old` removes. */
+import { variableOfOption } from '../../../airflow/option-variables.ts'
 import { fingerprint, fingerprintKey } from '../../../base/sensitive/index.ts'
-import { variableOfOption } from '../../../core/kubernetes/chart.ts'
 import { VOLUME } from '../../../core/kubernetes/pod-setup.ts'
 import { requireServed } from '../../../core/probe/served.ts'
 import { verifyWithCredentials } from '../../../core/reconcile/verify-roles.ts'

@@ -1,8 +1,8 @@
 /** The untracked files that Compose needs in a clone, and the old values in them. */
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
+import { overridingVariables } from '../../../airflow/option-variables.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { variableOfOption } from '../../../core/kubernetes/chart.ts'
 import type { LeftAlone } from '../../../core/reconcile/up-report.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
@@ -147,14 +147,13 @@ export function warnOfFallbacks(
     ({ kind, id, external }) => external && kind !== 'secret' && !missing.has(`${kind}:${id}`),
   )
   const containers = project.airflow()
-  const keys = [...hub.hub.airflow.options.keys()]
-    .map(variableOfOption)
-    .filter((name) => containers.some(({ environment }) => environment.has(name) && environment.has(`${name}_SECRET`)))
-  if (keys.length > 0)
+  const { options } = hub.hub.airflow
+  const keys = new Set(containers.flatMap(({ environment }) => overridingVariables(options.keys(), environment)))
+  if (keys.size > 0)
     observer.tell({
       kind: 'warning',
       code: 'clone-stale-env',
-      text: `the containers get ${keys.join(', ')}, so Airflow ignores Vault's value and may not start`,
+      text: `the containers get ${[...keys].join(', ')}, so Airflow ignores Vault's value and may not start`,
       hint: 'delete those lines from your env files, even if they are empty',
       isUrgent: true,
     })

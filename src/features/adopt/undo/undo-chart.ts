@@ -2,8 +2,9 @@
  * The checks that run before `plenum adopt --undo` changes a Helm chart's values. Reverting only some of the Vault
  * settings would be worse than reverting none. Pure.
  */
+import { variableOfOption } from '../../../airflow/option-variables.ts'
 import { POD_FILES } from '../../../airflow/index.ts'
-import { BUILT_IN_OPTIONS, variableOfOption } from '../../../core/kubernetes/chart.ts'
+import { BUILT_IN_OPTIONS } from '../../../core/kubernetes/chart.ts'
 import type { SkippedChange } from '../../../sources/clean-up/index.ts'
 import { restored } from '../../../sources/clean-up/restore.ts'
 import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'

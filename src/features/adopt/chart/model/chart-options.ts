@@ -1,6 +1,7 @@
 /** Decides whether the Fernet key and the database URL can leave a chart's values. Pure. */
+import { variableOfOption } from '../../../../airflow/option-variables.ts'
 import type { Json } from '../../../../base/sensitive/index.ts'
-import { BUILT_IN_VARIABLES_KEY, textAt, variableOfOption } from '../../../../core/kubernetes/chart.ts'
+import { BUILT_IN_VARIABLES_KEY, textAt } from '../../../../core/kubernetes/chart.ts'
 import type { ValueChange } from '../../../../core/kubernetes/chart-values.ts'
 import { valueAt, withValue } from '../../../../hub/value.ts'
 import type { CodeFile } from '../../../../sources/dags/index.ts'

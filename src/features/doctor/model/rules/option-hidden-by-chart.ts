@@ -2,7 +2,8 @@
  * Finds Airflow options that are stored in Vault but overridden by the official Helm chart. The chart sets some
  * environment variables by default, and Airflow gives those variables precedence over Vault.
  */
-import { hiddenOptions, BUILT_IN_VARIABLES_KEY, variableOfOption } from '../../../../core/kubernetes/chart.ts'
+import { variableOfOption } from '../../../../airflow/option-variables.ts'
+import { hiddenOptions, BUILT_IN_VARIABLES_KEY } from '../../../../core/kubernetes/chart.ts'
 import { isSample, placeName } from '../places.ts'
 import type { Rule } from '../rule.ts'
 
