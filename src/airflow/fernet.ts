@@ -13,7 +13,14 @@
  * Not supported: the empty key, which makes Airflow store plaintext. This module cannot tell plaintext from a token,
  * so callers must check the database row's flags, such as `is_encrypted`.
  */
-import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto'
+import {
+  createCipheriv,
+  createDecipheriv,
+  createHmac,
+  createSecretKey,
+  type KeyObject,
+  timingSafeEqual,
+} from 'node:crypto'
 import { type Sensitive, sensitive } from '../base/sensitive/index.ts'
 
 export class FernetError extends Error {
@@ -34,8 +41,8 @@ export interface FernetOptions {
 }
 
 interface Key {
-  readonly sign: Buffer
-  readonly encrypt: Buffer
+  readonly sign: KeyObject
+  readonly encrypt: KeyObject
 }
 
 const VERSION = 0x80
@@ -110,7 +117,7 @@ function parseKey(text: string, index: number, { length }: readonly string[]): K
       `${which} is invalid: expected 32 bytes in padded base64url (44 characters)`,
     )
   }
-  return { sign: bytes.subarray(0, 16), encrypt: bytes.subarray(16) }
+  return { sign: createSecretKey(bytes.subarray(0, 16)), encrypt: createSecretKey(bytes.subarray(16)) }
 }
 
 function macOf({ sign }: Key, signed: Uint8Array): Buffer {

@@ -6,12 +6,11 @@
  * Airflow re-encrypts a value on every save and on key rotation, which changes the raw row. Re-encryption alone does
  * not create a new version in Vault, because sync also compares a digest of the decrypted content (see `AirflowRow`).
  */
-import { createHmac } from 'node:crypto'
 import type { AirflowDatabase, RawRow } from '../../../airflow/db/index.ts'
 import type { RowReader } from '../../../sources/read/airflow-db/index.ts'
 import type { Finding, FoundEntry, Reading } from '../../../sources/read/found.ts'
 import type { Selection } from '../../../sources/read/selection.ts'
-import type { FingerprintKey } from '../../../base/sensitive/index.ts'
+import { type FingerprintKey, hmacWith } from '../../../base/sensitive/fingerprint.ts'
 import type { AirflowRow } from './follow.ts'
 import { digestOf } from './record.ts'
 
@@ -28,7 +27,7 @@ export async function readTablesDigest(
   key: FingerprintKey,
   signal: AbortSignal,
 ): Promise<string> {
-  const hmac = createHmac('sha256', key.reveal())
+  const hmac = hmacWith(key)
   await database.readRows((rows) => {
     for (const row of rows) hmac.update(textOf(row))
   }, signal)
@@ -41,7 +40,7 @@ export async function readRowDigests(
   key: FingerprintKey,
   signal: AbortSignal,
 ): Promise<RowDigests> {
-  const whole = createHmac('sha256', key.reveal())
+  const whole = hmacWith(key)
   const rows = new Map<string, string>()
   await database.readRows((page) => {
     for (const row of page) {
@@ -116,7 +115,7 @@ function textOf({ table, key, columns, team, unreadable }: RawRow): string {
 }
 
 function addDigest(digests: Map<string, string>, address: string, text: string, key: FingerprintKey): void {
-  const hmac = createHmac('sha256', key.reveal())
+  const hmac = hmacWith(key)
   // Two rows can have the same `kind:id`. Mix in the digest of the earlier row, so that a change to either row is
   // detected.
   hmac.update(digests.get(address) ?? '').update(text)
