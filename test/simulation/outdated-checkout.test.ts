@@ -71,3 +71,73 @@ it("does not confirm one team's guess at an old password of another team's delet
   const { output } = await apply(guess)
   expect(output.match(/(?<=! connection +)\w+/g)).toEqual(['ours'])
 })
+
+it('keeps an old password out of an entry whose ID and team changed at once', async () => {
+  const world = await startWorld()
+  const at = world.alice
+  const outdated = at.read('.env')
+  await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
+  const { declaration } = at
+  const { trading, analytics } = declaration.projects
+  analytics.connections['broker_v2'] = trading.connections['broker']
+  delete trading.connections['broker']
+  at.declaration = declaration
+  const apply = () => world.run({ at, line: 'apply -e dev --yes --at-once' })
+  expect((await apply()).status).toBe(0)
+  at.write('.env', outdated)
+  const { status } = await apply()
+  const stored = (await world.contents('dev')).get('airflow/connections/analytics/broker_v2')
+  expect([status, stored?.live?.['password']]).toEqual([1, `${CANARY}second`])
+})
+
+it('keeps an old password out after an overwrite gave the ID from before a rename to another team', async () => {
+  const world = await startWorld()
+  const at = world.alice
+  const [outdated, declaration] = [at.read('.env'), at.declaration]
+  await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
+  await world.run({ at, line: 'rename broker broker_v2 -e dev --yes' })
+  const { trading, analytics } = declaration.projects
+  analytics.connections['broker'] = trading.connections['broker']
+  delete trading.connections['broker']
+  at.declaration = declaration
+  at.write('.env', `${outdated}\nBROKER_PASSWORD=${CANARY}third\n`)
+  expect((await world.run({ at, line: 'apply -e dev --yes --at-once --overwrite' })).status).toBe(0)
+  await world.run({ at, line: 'rename broker broker_v3 -e dev --yes' })
+  at.write('.env', outdated)
+  const { status } = await world.run({ at, line: 'apply -e dev --yes' })
+  const stored = (await world.contents('dev')).get('airflow/connections/analytics/broker_v3')
+  expect([status, stored?.live?.['password']]).toEqual([1, `${CANARY}third`])
+})
+
+it("searches another team's digests for a former ID only once that ID is free", async () => {
+  const world = await startWorld()
+  const at = world.alice
+  const guess = at.variables()['BROKER_PASSWORD']
+  const { declaration } = at
+  const { trading, analytics } = declaration.projects
+  const apply = async () => {
+    at.declaration = declaration
+    expect((await world.run({ at, line: 'apply -e dev --yes' })).status).toBe(0)
+  }
+  await world.run({ at, line: 'set broker password -e dev --yes', input: `${CANARY}second` })
+  const env = at.read('.env')
+  at.write('.env', `${env}\nTHEIRS=${CANARY}other\n`)
+  analytics.connections['theirs'] = { conn_type: 'http', password: { env: 'THEIRS' } }
+  trading.connections['ours'] = trading.connections['broker']
+  delete trading.connections['broker']
+  await apply()
+
+  const isHeldAs = async (formerId: string) => {
+    const path = 'airflow/connections/analytics/theirs'
+    const { marks } = (await world.contents('dev')).get(path)
+    await world.vaults.dev.request('POST', `${world.hub}/metadata/${path}`, {
+      custom_metadata: { ...marks, 'plenum-renamed-from': formerId },
+    })
+    at.write('.env', `${env}\nTHEIRS=${guess}\n`)
+    return /! connection +theirs/.test((await world.run({ at, line: 'plan -e dev' })).output)
+  }
+  expect([await isHeldAs('*'), await isHeldAs('ours')]).toEqual([false, false])
+  delete trading.connections['ours']
+  at.declaration = declaration
+  expect(await isHeldAs('ours')).toBe(true)
+})

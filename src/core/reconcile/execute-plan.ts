@@ -15,6 +15,7 @@ import { warnOfValue } from './value-warnings.ts'
 import { type Connected, recordEnvironment } from '../runtime/check-environment.ts'
 import { withdrawAnyId } from '../apply/any-id.ts'
 import { deletedPath } from '../apply/delete.ts'
+import { fieldsAfter } from './hold-back.ts'
 
 export interface ExecuteOptions extends OperationOptions {
   readonly access: HubAccess
@@ -89,7 +90,12 @@ async function recordLostHistories({ hub }: OpenHub, { changes }: Plan, options:
       ? { kind, address, version, path: deletedPath(hub, change) }
       : []
   })
-  await unlessDenied(() => recordDeleted({ hub, client, signal }, deleted))
+  if (deleted.length === 0) return
+  const isNew = new Set(changes.flatMap(({ action, address, place }) => (action === 'create' && !place ? address : [])))
+  const created = resolved
+    .filter(({ entry }) => isNew.has(addressOf(entry.kind, entry.id)))
+    .map((one) => ({ entry: one.entry, fields: fieldsAfter(one, undefined) }))
+  await unlessDenied(() => recordDeleted({ hub, client, signal }, deleted, created))
 }
 
 /** Pure. */

@@ -210,7 +210,7 @@ async function check(
  * are returned with their current value in Vault. A `vault` reference may bring in a new value, but the checks on the
  * source entry already cover that value.
  */
-function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
+export function fieldsAfter(resolved: ResolvedEntry, present: Fields | undefined): Fields {
   const { entry, fields } = resolved
   const others = [...fields].flatMap(([name, { kind }]) => (kind === 'value' ? [] : `${name}.`))
   const kept = [...(present ?? [])].filter(([name]) => others.some((other) => `${name}.`.startsWith(other)))

@@ -2,7 +2,9 @@
  * Checks a renamed entry against the history of its old ID. Changing an ID in plenum.yaml deletes one entry and creates
  * another.
  */
+import { append } from '../../base/collections/groups.ts'
 import { canonicalJson, type Json, type Sensitive } from '../../base/sensitive/index.ts'
+import { fieldsOf, RENAMED_FROM } from '../../hub/index.ts'
 import type { KvMount } from '../../vault/kv-mount.ts'
 import { type ActualEntry, idOf, type RevertedField } from '../plan/index.ts'
 import { readVersionsBefore } from './history.ts'
@@ -43,6 +45,29 @@ export async function readPredecessors(
       const found = kept.has(text) ? undefined : replaced.get(text)
       return found === undefined ? [] : [{ field, reason: 'replaced', version: found.version, of: found.address }]
     })
+  }
+}
+
+export interface CreatedEntry {
+  readonly entry: EntryName
+  readonly fields: Fields
+}
+
+/** Returns a function that finds the new entries with a predecessor's ID before a rename, or with all its secrets. */
+export function successorFinder(
+  kv: KvMount,
+  created: readonly CreatedEntry[],
+): (one: Predecessor) => Promise<EntryName[]> {
+  const byId = new Map(created.map(({ entry }) => [`${entry.kind}:${entry.id}`, entry]))
+  const holders = new Map<string, EntryName[]>()
+  for (const { entry, fields } of created) for (const { text } of secretsOf(entry, fields)) append(holders, text, entry)
+  return async ({ kind, address, path, version }) => {
+    const entry = { kind, id: idOf(address) }
+    const { data, marks } = await kv.readValue(path, version)
+    const secrets = data === undefined ? [] : secretsOf(entry, fieldsOf(entry, data))
+    const former = byId.get(`${kind}:${marks[RENAMED_FROM] ?? ''}`)
+    const [first = [], ...rest] = secrets.map(({ text }) => holders.get(text) ?? [])
+    return former === undefined ? first.filter((one) => rest.every((all) => all.includes(one))) : [former]
   }
 }
 

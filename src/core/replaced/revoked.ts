@@ -22,7 +22,7 @@ import { kvMount } from '../../vault/kv2-mount.ts'
 import { unlessDenied } from '../apply/index.ts'
 import { readVersionsBefore } from './history.ts'
 import { type EntryName, type Fields, isDistinctive, isSecretValue, revocableFields } from './secrets.ts'
-import { type Predecessor, readReplacedSecrets } from './predecessors.ts'
+import { type CreatedEntry, type Predecessor, readReplacedSecrets, successorFinder } from './predecessors.ts'
 import { locateInHub, owningFolder } from '../apply/locate.ts'
 import { ignoring } from '../../vault/errors.ts'
 
@@ -122,19 +122,27 @@ export class RevokedValues {
    * Checks whether the field has an old secret from a version history that a move or a deletion left behind.
    *
    * `formerId` is the entry's previous ID. It comes from custom metadata, so the entry's team could forge it. With
-   * `teams: apart`, only that team's own digests are searched for `formerId` and for deleted entries.
+   * `teams: apart`, only that team's own digests are searched for deleted entries, and for a `formerId` that is in use.
+   * A free ID reveals no more than declaring it would.
    * @throws {CommandError | VaultError}
    */
   async wasLeftBehind(entry: EntryName, formerId: string | undefined, fields: Fields, field: string): Promise<boolean> {
     const { hub } = this.#vault
     const value = fields.get(field)
     if (value === undefined) return false
+    const isFree =
+      formerId !== undefined &&
+      formerId !== ANY_ID &&
+      entry.kind !== 'secret' &&
+      hub.onlyFor === undefined &&
+      !hub.broken?.length &&
+      !hub.entries.some(({ id }) => id === formerId)
     for (const path of (await (this.#listed ??= this.#list())).paths) {
       const index = await this.#read(path)
       if (typeof index !== 'object') continue
       const digest = digestOf(value, index.key)
       const isOwn = hub.teams !== 'apart' || path === revokedPath(hub, entry)
-      const ids = isOwn && formerId !== undefined ? [entry.id, formerId] : [entry.id]
+      const ids = (isOwn || isFree) && formerId !== undefined ? [entry.id, formerId] : [entry.id]
       if (isOwn && isDistinctive(entry, fields, field)) ids.push(ANY_ID)
       if (ids.some((id) => index.replaced.get(`${entry.kind}:${id}`)?.includes(digest))) return true
     }
@@ -175,10 +183,15 @@ export function recordLeftBehind(vault: Vault, entries: readonly Versioned[]): P
 }
 
 /** Records the secrets that were replaced in entries that are about to be deleted. @throws {CommandError | VaultError} */
-export async function recordDeleted(vault: Vault, entries: readonly Predecessor[]): Promise<void> {
+export async function recordDeleted(
+  vault: Vault,
+  entries: readonly Predecessor[],
+  created: readonly CreatedEntry[],
+): Promise<void> {
   const { hub, client, signal } = vault
   const byRecord: ValuesByRecord = new Map()
   const kv = kvMount(client, hub.vault.mount, { signal })
+  const successorsOf = successorFinder(kv, created)
   await mapBounded(entries, client.pace, async (entry) => {
     const { kind, path } = entry
     const replaced = await readReplacedSecrets(kv, [entry])
@@ -186,7 +199,13 @@ export async function recordDeleted(vault: Vault, entries: readonly Predecessor[
     const located = locateInHub(hub, path)
     const owner = (located && owningFolder(located)) ?? (await kv.readState(path)).marks[PROJECT]
     const record = revokedPath(hub, { kind, project: projectNamed(hub, owner) })
-    for (const { value } of replaced.values()) append(byRecord, record, [`${kind}:${ANY_ID}`, value])
+    const successors = await successorsOf(entry)
+    for (const { value } of replaced.values()) {
+      append(byRecord, record, [`${kind}:${ANY_ID}`, value])
+      // As in a move, the digests follow the entry to its new team.
+      for (const one of successors)
+        for (const id of [one.id, ANY_ID]) append(byRecord, revokedPath(hub, one), [`${one.kind}:${id}`, value])
+    }
   })
   await writeDigests(vault, byRecord, 'replaced')
 }
