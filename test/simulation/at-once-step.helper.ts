@@ -77,8 +77,11 @@ export const AT_ONCE_STEP: Kind = {
           served().map(({ path, secret }) => `${path} has ${secret}`),
         )
     }
-    // The second command may have replaced the first one's value.
-    const unfinished = other === 'set' ? { unfinished: () => [] } : {}
+    // The second command may have replaced the first one's value, or dropped a field that its files lack.
+    const { project, id } = theirs.entry([name])
+    const declared = theirs.at.declaration.projects[project]?.connections?.[id]
+    const drops = other === 'apply --overwrite' && declared?.['password'] === undefined
+    const unfinished = other === 'set' || drops ? { unfinished: () => [] } : {}
     return actions.with(actions.indexOf(first), {
       ...first,
       ...unfinished,

@@ -37,8 +37,12 @@ function thereAndBack(context: Context): Action[] {
   note(`${at.name}'s files are applied, then ${how} that lacks the ${lacks} of ${GENERATED}, then those files again`)
 
   const [onMain, onOlder] = [applying(context, carol, APPLY), applying(context, from, APPLY)]
-  const { path } = context.entry([GENERATED])
+  const { path, project, id } = context.entry([GENERATED])
   const isServed = (): boolean => oracle.values.prod.secret(path) !== undefined
+  // A revoked password is not recovered, and only a generated one gets a replacement without a prompt.
+  const { prod } = oracle.values
+  const isPrompted = 'prompt' in Object(main.projects[project]?.connections?.[id]?.['password'])
+  const mustAsk = isPrompted && prod.revoked.has(prod.secret(path) ?? '')
   let isApplied = false
   return [
     {
@@ -70,7 +74,8 @@ function thereAndBack(context: Context): Action[] {
       before: () => void carol.commit(main),
       async after(ran, isDone) {
         await onMain.after?.(ran, isDone)
-        if (isApplied && !isServed()) requireNone('done', [`the password of ${GENERATED} did not come back`])
+        if (isApplied && !isServed() && (isDone || !mustAsk))
+          requireNone('done', [`the password of ${GENERATED} did not come back`])
       },
     },
   ]

@@ -103,7 +103,7 @@ export class Values {
     return found
   }
 
-  #comeBack(before: Contents, { mayRevert, isCut, isRename, passing }: Change): string[] {
+  #comeBack(before: Contents, { mayRevert, orders, isCut, isRename, passing }: Change): string[] {
     const [idsBefore, idsNow] = [liveIds(before), liveIds(this.contents)]
     for (const id of idsBefore) if (isRename && !idsNow.has(id)) this.#formerIds.add(id)
     const back: string[] = []
@@ -111,7 +111,11 @@ export class Values {
     const arrived: string[] = []
     for (const path of new Set([...before.keys(), ...this.contents.keys()])) {
       const [old, now] = [secretAt(path, before.get(path)?.live), this.secret(path)]
-      if (old === now) continue
+      // An overwrite may order the very value at which a move was interrupted.
+      const [was, is] = [before.get(path), this.contents.get(path)]
+      const isRewritten = is?.versions.at(-1)?.number !== was?.versions.at(-1)?.number
+      const isOrdered = isRewritten && !isCut && mayRevert(nameAt(path)) && orders(nameAt(path), now)
+      if (old === now && !(this.halfway.has(path) && isOrdered)) continue
       const wasHalfway = this.halfway.delete(path)
       if (now === undefined) continue
       // Versions are copied oldest first (docs/reference/entries.md#history). An interrupted copy must not be reported as healthy until a
