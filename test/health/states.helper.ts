@@ -131,6 +131,10 @@ export const COMPOSE_STATES: State<ComposeSite>[] = [
   },
   { ...broken('the credentials are not mounted', /kwargs/i), arrange: (site) => site.up({ volumes: [] }) },
   {
+    ...broken("the host's name is unknown", /extra_hosts/),
+    arrange: (site) => site.up({ extra_hosts: [], network_mode: 'none' }),
+  },
+  {
     ...broken('no route to Vault', /host\.docker\.internal/),
     arrange: (site) => site.up({ network_mode: 'none' }),
   },

@@ -1,4 +1,5 @@
 /** Explains why a real Airflow does not read its entries from Vault. Pure. */
+import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import type { Answered, BackendInfo, ProbeFailure } from './answer.ts'
 
 export interface Cause {
@@ -58,11 +59,15 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
   const vault = address === undefined ? 'Vault' : `Vault at ${address}`
   const route =
     "check that Vault (or `plenum agent`) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network"
+  const gateway = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services`
   const renew =
     "run `plenum up`, deliver the role's credential folder to Airflow or its agent, and restart Airflow; a host that has joined needs a new invitation instead"
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
-    dns: [`the host name of ${vault} does not resolve`, route],
+    dns: [
+      `the host name of ${vault} does not resolve`,
+      address?.includes(`//${CONTAINER_HOST_NAME}:`) ? gateway : route,
+    ],
     refused: [`the connection to ${vault} was refused`, route],
     timeout: [`the request to ${vault} timed out`, route],
     unreachable: [`${vault} is unreachable (${error})`, route],

@@ -53,6 +53,8 @@ def log_in(kwargs: dict[str, Any], audit_mark: str) -> None:
         raise NotReady(f"{vault} has an invalid certificate") from None
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = "unknown host" if isinstance(error, socket.gaierror) else type(error).__name__
+        if isinstance(error, socket.gaierror) and url.hostname == "host.docker.internal":
+            cause += f': add "{url.hostname}:host-gateway" to extra_hosts'
         raise NotReady(f"{vault} is unreachable ({cause})") from None
     if response.status in (400, 401, 403):
         raise Rejected(f"{vault} rejected Airflow's login")
