@@ -5,6 +5,8 @@
 import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
+import { abridged } from '../../../base/text/plural.ts'
+import { warn } from '../../../core/runtime/observer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../../base/system/public-files.ts'
 import { PLAIN, type Screen } from '../../../terminal/screen.ts'
@@ -14,7 +16,7 @@ import { readBackSummary } from './outcome.ts'
 import type { OpenedImport } from '../opened-import.ts'
 import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
-/** Prints the import report. For `import check`, prints only the errors that occurred while reading the source. */
+/** Prints the import report. For `import check`, prints only the source's errors and what is not compared. */
 export function reportSelection(
   { readings, selection }: OpenedImport,
   { all = false, check = false, finish }: ImportOptions,
@@ -30,6 +32,15 @@ export function reportSelection(
       : []
   for (const { code, where, id, text } of news)
     screen.sayAlways(`${[where, id, text].filter((part) => part !== undefined).join(': ')}  [${code}]`)
+  const skipped = report.leftOut.filter(({ reason }) => ['refused', 'declared', 'by-service'].includes(reason))
+  if (check && skipped.length > 0) {
+    const names = abridged([...new Set(skipped.map(({ id }) => id))], 20)
+    warn(
+      screen,
+      `not compared with Vault, because the import skips them: ${names}`,
+      'keep them in the source; a dry run of the import gives the reasons',
+    )
+  }
   return report
 }
 
