@@ -4,6 +4,7 @@
  * Invariant: a variable takes its value from an entry of its own project. With `teams: apart`, it reaches other teams
  * and the shared processes only if that entry is shared with all, and plenum.yaml itself declares the project.
  */
+import { connectionEnvName, variableEnvName } from '../airflow/ids.ts'
 import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import { findProject } from './layout.ts'
 import { isRoleInUse, pathForReader } from './access/readers.ts'
@@ -25,6 +26,18 @@ export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
       .filter((one) => purpose.kind === 'project' || isForAirflow(one))
       .map((one) => ({ ...one, entry, path }))
   })
+}
+
+/** Returns the variables from service secrets that Airflow gets. Any other only mirrors a connection or variable. */
+export function secretEnvVars(hub: Hub): DeliveredVar[] {
+  return envVarsOf(hub, { kind: 'airflow' }).filter(({ entry }) => entry.kind === 'secret')
+}
+
+/** Returns the `AIRFLOW_CONN_` or `AIRFLOW_VAR_` variable that answers a lookup if Vault has no such entry. */
+export function envVarDefining(hub: Hub, kind: string, id: string): DeliveredVar | undefined {
+  if (kind !== 'connection' && kind !== 'variable') return undefined
+  const name = kind === 'connection' ? connectionEnvName(id) : variableEnvName(id)
+  return secretEnvVars(hub).find((one) => one.name === name)
 }
 
 export const TO_AIRFLOW = 'airflow'

@@ -1,9 +1,11 @@
 /** The checks that a probe's answers give besides the verdict on the lookups. Pure. */
 import { maskingWarning } from '../../airflow/masking.ts'
 import { wantsPlenumBackend } from '../../airflow/settings.ts'
+import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { differingFields } from '../verify/digest.ts'
 import { type Answered, subjectOf } from './answer.ts'
 import { lostOptionCauses } from './causes.ts'
 import type { WorkloadAnswer } from './combine.ts'
@@ -22,6 +24,11 @@ const FALLBACKS = {
     hint: "remove them from Airflow's environment (for a chart, with `plenum adopt --remove-old`), and restart or recreate Airflow",
   },
 } as const
+
+const LISTED_COPY: Advice = {
+  message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables under env_vars differ from the entries that hooks get',
+  hint: 'store the right value in the variable with `plenum set`, and remove the entry',
+}
 
 /** `--remove-rows` would also delete the rows that users edit. */
 const DELETE_IN_AIRFLOW = "delete these rows in Airflow's UI, unless `plenum sync` needs them"
@@ -49,11 +56,15 @@ function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: 
   if (answer.hiddenRows?.length) for (const subject of hidden) warn('airflow-fallback', { ...HIDDEN_ROW, subject })
   for (const lookup of lookups) {
     const subject = subjectOf(lookup)
-    const { source, fallback } = results.get(subject) ?? {}
+    const { source, fallback, digests = {}, inEnvironment = digests } = results.get(subject) ?? {}
     // An equal row is what lets users edit the connection in Airflow.
     const isWanted = target.airflowWrites === true && lookup.kind === 'connection' && lookup.external
     if (source !== 'vault' || fallback === undefined || (fallback === 'database' && (isWanted || hidden.has(subject))))
       continue
+    if (fallback === 'environment' && envVarDefining(hub, lookup.kind, lookup.id) !== undefined) {
+      if (differingFields(inEnvironment, digests).length > 0) warn('airflow-fallback', { ...LISTED_COPY, subject })
+      continue
+    }
     const { message, hint } = FALLBACKS[fallback]
     const fix = fallback === 'database' && target.airflowWrites === true ? DELETE_IN_AIRFLOW : hint
     warn('airflow-fallback', { message: `${message}, which tasks get ${when}`, hint: fix, subject })

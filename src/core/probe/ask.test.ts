@@ -10,6 +10,7 @@ import { type OpenHub, openHub } from '../runtime/open-hub.ts'
 import type { LookupOutcome } from '../verify/findings.ts'
 import { lookupsOf } from '../verify/lookup.ts'
 import type { Component, Workload } from '../workloads/workload.ts'
+import { adviceChecks } from './advice.ts'
 import { askAirflow } from './ask.ts'
 import { ANSWER_MARK } from './answer.ts'
 import { askInTurn } from './in-turn.ts'
@@ -252,4 +253,16 @@ it('names the workloads and the cause of a result', async () => {
     { state: 'problem', evidence: 'a, b', workloads: ['a, b'], cause: 'no-entry' },
     { state: 'not-checked', evidence: null, workloads: ['scheduler'] },
   ])
+})
+
+it('warns of a variable under env_vars only if it differs from the connection of its name', () => {
+  const hub = hubWith('  own: { secrets: { s: { external: true } }, env_vars: { AIRFLOW_CONN_A: { secret: s } } }')
+  const adviceWith = (host: string) => {
+    const result = { source: 'vault', fallback: 'environment', digests: { host: 'now' }, inEnvironment: { host } }
+    const lookups = [{ kind: 'connection', id: 'a' }]
+    const answer = { workload: 'scheduler', airflow: '3.3.2', backend: BACKEND, lostOptions: [], lookups }
+    return adviceChecks(hub, [{ ...answer, results: new Map([['connection:a', result]]) }])
+  }
+  expect(adviceWith('now')).toEqual([])
+  expect(adviceWith('old')).toMatchObject([{ code: 'airflow-fallback', hint: expect.stringContaining('plenum set') }])
 })

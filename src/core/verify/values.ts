@@ -1,25 +1,30 @@
 /**
  * Checks that an entry's values are usable. They must be well-formed, and every `prompt` field must be filled in. Pure.
  */
-import { isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
+import { connectionEnvName, isJsonObject, type JsonObject, parseJsonText } from '../../airflow/index.ts'
 import { type Json, visible } from '../../base/sensitive/index.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
+import { unsetHint } from '../../hub/external.ts'
 import { type DeclaredEntry, type Hub, problemsOfData, splitFieldPath, type ValueProblem } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
+import { textAtKeys } from '../../vault/listed-variables.ts'
 import type { ValueFinding, VerifyReport } from './findings.ts'
 
-export function valueFindings({ airflow }: Hub, entry: DeclaredEntry, data: SecretData): ValueFinding[] {
+export function valueFindings(hub: Hub, entry: DeclaredEntry, data: SecretData): ValueFinding[] {
   const { kind, id, project } = entry
-  return [...unanswered(entry, data.reveal()), ...problemsOfData(entry, data, airflow)].map(
-    ({ field, severity, text, hint }) => ({
-      kind,
-      id,
-      project,
-      field,
-      severity,
-      text,
-      hint,
-    }),
-  )
+  return [
+    ...unanswered(entry, data.reveal()),
+    ...emptyConnections(hub, entry, data),
+    ...problemsOfData(entry, data, hub.airflow),
+  ].map(({ field, severity, text, hint }) => ({
+    kind,
+    id,
+    project,
+    field,
+    severity,
+    text,
+    hint,
+  }))
 }
 
 /**
@@ -65,6 +70,19 @@ export function withoutUntried(report: VerifyReport): VerifyReport {
     isolation: report.isolation.filter(({ role }) => !untried.has(role)),
   }
   return { ...tried, ok: report.ok || (untried.size > 0 && isOk(tried)) }
+}
+
+function emptyConnections(hub: Hub, { project, envVars = [] }: DeclaredEntry, data: SecretData): ValueProblem[] {
+  return envVars
+    .filter((one) => isForAirflow(one) && one.name.startsWith('AIRFLOW_CONN_'))
+    .filter(({ field }) => textAtKeys(data, splitFieldPath(field))?.reveal() === '')
+    .filter(({ name }) => !hub.entries.some(({ kind, id }) => kind === 'connection' && connectionEnvName(id) === name))
+    .map(({ name, field }) => ({
+      field,
+      severity: 'error',
+      text: `${name} is empty, so it defines no connection`,
+      hint: unsetHint(hub, { project, name }),
+    }))
 }
 
 function unanswered({ kind, id, fields }: DeclaredEntry, data: JsonObject): ValueProblem[] {

@@ -16,6 +16,7 @@ import {
   pathsOfObject,
 } from '../../hub/index.ts'
 import { readConnectionText } from '../../hub/connection-text.ts'
+import { envVarDefining } from '../../hub/env-vars.ts'
 import { SNOWFLAKE_PASSWORD, snowflakeKeyAdvice } from '../../airflow/snowflake.ts'
 import { hasSnowflakePassword, misspeltType } from '../../hub/value-problems.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -93,6 +94,7 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
     const shapeNotes = declaration === undefined ? [] : recordAdded(edits, declaration, fieldsOf(entry, data))
     const how = withFieldNames({ kind: 'put', data })
     const { save, mark } = writeSteps(session, entry, how)
+    const hidden = envVarDefining(hub.hub, kind, id)?.name
     const added = await propose(
       session,
       {
@@ -107,6 +109,9 @@ export function addEntry(hub: OpenHub, asked: NewEntry, options: ChangeOptions):
             : []),
           ...misspeltType(typeOf(entry, fields)),
           ...shapeNotes,
+          ...(hidden === undefined
+            ? []
+            : [`Airflow will prefer this entry to ${hidden} under env_vars, which keeps its own value`]),
           ...forOtherEnvironments(
             session,
             edits,

@@ -156,11 +156,13 @@ async function traceReads(
         steps.push({ step: 'ask Vault', status, text: `GET ${mount}/data/${tried}: ${text}` })
       },
       onFound(data) {
-        if (reader.isNamesOnly() || kind === 'env') return
+        if (reader.isNamesOnly()) return
         const problems = entry?.declared
           ? valueFindings(hub, entry.declared, data)
-          : problemsOfData({ kind, id }, data, hub.airflow)
-        malformed = problems.find(({ severity }) => severity === 'error')
+          : kind === 'env'
+            ? []
+            : problemsOfData({ kind, id }, data, hub.airflow)
+        malformed = problems.find(({ severity, field }) => severity === 'error' && field === (variable?.field ?? field))
       },
     },
   )

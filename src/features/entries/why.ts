@@ -18,11 +18,12 @@ import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { checkServing } from '../../core/workloads/serving.ts'
 import { type CheckResult, lookupsPass, THIS_MACHINE, VERDICT } from '../../hub/formats/check-result.ts'
-import { findEnvVars } from '../../hub/env-var-name.ts'
-import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
+import { ENV_PREFIX, findEnvVars } from '../../hub/env-var-name.ts'
+import { containersOf, type DeliveredVar, envVarDefining, isForAirflow } from '../../hub/env-vars.ts'
 import {
   accessOf,
   centralReader,
+  type Hub,
   isMeantFor,
   OBJECT_KINDS,
   type ObjectKind,
@@ -99,12 +100,14 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   )
   const { kind, here, steps, workloads } = evidence
   const verdict = verdictOf(here, evidence.checks)
-  const checks = [checkOf(here, `${kind}:${id}`), ...evidence.checks]
+  const isAlias = kind === 'env' && findEnvVars(hub.hub.entries, name).length === 0
+  const found = (isAlias && listedFor(hub.hub, name)?.name) || id
+  const checks = [checkOf(here, `${kind}:${found}`), ...evidence.checks]
   const message = kind === 'connection' ? `The conn_id \`${id}\` isn't defined` : `Variable ${id} does not exist`
   return {
     ok: verdict.reason === null && lookupsPass(checks, options.strict),
     kind,
-    id,
+    id: found,
     ...verdict,
     message:
       kind !== 'env' && verdict.outcome === 'not-found' && !workloads.some(hasValue) && !evidence.isFatal
@@ -117,6 +120,11 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
     workloads,
     checks,
   }
+}
+
+function listedFor(hub: Hub, name: string): DeliveredVar | undefined {
+  const { kind, id } = parseName(name)
+  return (kind ? [kind] : OBJECT_KINDS).flatMap((one) => envVarDefining(hub, one, id) ?? [])[0]
 }
 
 async function requestOf(session: Session, name: string, asProject: string | undefined): Promise<LookupRequest> {
@@ -138,6 +146,9 @@ async function requestOf(session: Session, name: string, asProject: string | und
       key: fingerprintKey(),
     }
   }
+  const listed = listedFor(hub, name)
+  if (listed !== undefined && entry?.declared === undefined && !isLive(entry?.stored))
+    return requestOf(session, `${ENV_PREFIX}${listed.entry.project}/${listed.name}`, asProject)
   const near = entry === undefined ? await nearestTo(session, id) : undefined
   const kind = (given ?? (entry ?? near)?.kind) === 'variable' ? 'variable' : 'connection'
   const project = asProject ?? (entry === undefined ? near?.project : projectReading(hub, entry))

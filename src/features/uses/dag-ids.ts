@@ -5,6 +5,8 @@ import { resolve } from 'node:path'
 import type { DagId } from '../../core/health/context.ts'
 import type { DagCode } from '../../core/kubernetes/check-sharing.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { secretEnvVars } from '../../hub/env-vars.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 import { readingCode } from '../../sources/clean-up/index.ts'
 import { type Facts, type FolderFiles, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { joinUses, type Needed } from './join.ts'
@@ -24,7 +26,10 @@ export function neededFromHub({ hub }: OpenHub, facts: Facts): Needed[] {
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )
-  return joinUses(facts.dags.uses, { definitions, hasHub: true, valueless: [] })
+  const listed = secretEnvVars(hub)
+    .flatMap(({ name }) => objectOfName(name) ?? [])
+    .map((one) => ({ ...one, store: 'environment' as const }))
+  return joinUses(facts.dags.uses, { definitions: [...definitions, ...listed], hasHub: true, valueless: [] })
 }
 
 /** Returns undefined if the hub's folder has no DAG code. */
@@ -43,7 +48,8 @@ export async function findDagIds(hub: OpenHub): Promise<readonly DagId[]> {
   const stamps = files.paths
     .filter((path) => !/\.(?:db(?:-\w+)?|log|out|err|pid)$/.test(path))
     .map((path) => [path, statSync(resolve(files.folder, path), { throwIfNoEntry: false })?.ctimeMs])
-  const key = hash('sha256', JSON.stringify([hub.hub.envFiles, stamps]), 'buffer')
+  const listed = secretEnvVars(hub.hub).map(({ name }) => name)
+  const key = hash('sha256', JSON.stringify([hub.hub.envFiles, listed, stamps]), 'buffer')
   const cached = files.cache?.read(CACHE_NAME, key) as DagId[] | undefined
   if (cached !== undefined) return cached
   const ids = neededFromHub(hub, await gatherFacts(files)).flatMap(({ kind, id, state }) =>

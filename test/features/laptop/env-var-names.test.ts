@@ -38,6 +38,7 @@ function hubWith(projects: string, settings = '') {
     run,
     yaml: () => readFileSync(file, 'utf8'),
     value: async (name: string) => (await run(`show ${name} --reveal`)).trim(),
+    dag: (text: string) => writeFileSync(join(place.hub, 'dag.py'), text),
     dotenv: (text: string) => writeFileSync(join(place.hub, '.env'), text),
   }
 }
@@ -117,6 +118,7 @@ it('imports listed names to where they are served from, and names those that it 
   const said = await run('import env-file .env --yes --port 0')
   for (const name of ['MAIL_KEY', 'KEY_FILE', 'DBT_PASSWORD']) expect(said).toContain(`\`plenum set ${name}`)
   expect([await value('TILL_KEY'), await value('MAIL_KEY'), await value('region')]).toEqual(['till', 'kept', 'north'])
+  expect(await run('import check env-file .env --port 0')).toMatch(/not compared.*MAIL_KEY, KEY_FILE, DBT_PASSWORD/)
   expect(yaml()).toBe(before)
 })
 
@@ -151,4 +153,22 @@ it('gives Airflow a new name from a file only with --names env', async () => {
   await run('import env-file .env --names env --yes --port 0')
   expect([await value('TILL_TOKEN'), await value('ZONE')]).toEqual(['till-4711', 'north'])
   expect(yaml()).not.toMatch(/PYTHONPATH|EMPTY|unassigned/)
+})
+
+it('knows a connection that Airflow gets as a variable', async () => {
+  const { run, dag, dotenv } = hubWith(`
+  shop:
+    secrets: { airflow_env: { external: true } }
+    env_vars: { AIRFLOW_CONN_SEA: { secret: airflow_env }, TILL_KEY: { secret: airflow_env } }`)
+  dag('with DAG("a"):\n    PostgresHook("sea"), PostgresHook("land")\n')
+  dotenv('AIRFLOW_CONN_SEA=\nTILL_KEY=planted\n')
+  await run('up --detach --port 0')
+  dotenv('')
+  for (const line of ['status', 'verify', 'why sea', 'why AIRFLOW_CONN_SEA'])
+    expect(await run(line, '', 1)).toContain('AIRFLOW_CONN_SEA is empty')
+  await run('why TILL_KEY')
+  await run('set AIRFLOW_CONN_SEA --yes', 'postgres://u:planted@h')
+  expect(await run('why sea')).toContain('variable AIRFLOW_CONN_SEA was found')
+  for (const line of ['status', 'verify']) expect(await run(line)).toContain('1 used by DAGs but not defined: land')
+  expect(await run('add connection sea --dry-run', 'ftp://h')).toContain('prefer this entry to AIRFLOW_CONN_SEA')
 })
