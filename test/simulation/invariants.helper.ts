@@ -103,7 +103,7 @@ export class Oracle {
       const ran = await this.world.run({ at: this.world.alice, line })
       this.checkOutput(ran)
       if (ran.status === 2) throw new Error(`plenum ${line} is not a valid check:\n${ran.output}`)
-      if (ran.status === 0)
+      if (ran.status === 0 && !(view === 'monitor' && isRestoring && (await this.#alertsOfRestore(line))))
         requireNone(
           'green',
           due.map(({ text }) => `plenum ${line} succeeds, but ${text}`),
@@ -111,6 +111,12 @@ export class Oracle {
       outcomes.push([view, due.length > 0 ? 'broken' : ran.status === 0 ? 'green' : 'alerting'])
     }
     return outcomes
+  }
+
+  /** This alert belongs to the backup checks, which `line` skips. */
+  async #alertsOfRestore(line: string): Promise<boolean> {
+    const { status, output } = await this.world.run({ at: this.world.alice, line: line.replace(' backup', '') })
+    return status === 1 && output.includes('PlenumRestoreUnfinished')
   }
 
   async failingLookups(entry: Entry): Promise<string[]> {
