@@ -1,14 +1,17 @@
-/** Compares the services under `to` in plenum.yaml with the env files that the compose files name. */
+/** Finds what the compose files lack for this environment: the env files of the services under `to`, or Vault's host. */
 import { basename } from 'node:path'
 import { describeFailure } from '../../../base/findings/failure.ts'
 import { type Finding, note } from '../../../core/health/outcome.ts'
 import { serviceEnvFiles } from '../../../core/runtime/compose-links.ts'
+import { MOUNTED } from '../../../core/runtime/credential-files.ts'
+import { CONTAINER_HOST_NAME } from '../../../core/runtime/embedded/container-listener.ts'
 import { type Observer, warn } from '../../../core/runtime/observer.ts'
 import { commandLineFor, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { writeFiles } from '../journal.ts'
 import { projectOf } from '../upgrade/old-store.ts'
 import type { Project } from '../project.ts'
+import { composeFilesOf } from './env-edits.ts'
 import { wireListedServices } from './wire-containers.ts'
 
 export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
@@ -18,10 +21,15 @@ export function warnOfUnwiredServices(open: OpenHub, observer: Observer): void {
 /** These are only warnings, because the user may start Compose with more files than Plenum knows. */
 export function findUnwiredServices(open: OpenHub): Finding[] {
   const envs = containerEnvsOf(open.hub)
-  if (open.served?.environment !== open.environment || envs.length + serviceEnvFiles(open).length === 0) return []
+  const needsHost = open.target.kind === 'embedded' && open.target.containers === true && process.platform === 'linux'
+  const hasEnvFiles = envs.length + serviceEnvFiles(open).length > 0
+  if (open.served?.environment !== open.environment || !(needsHost || hasEnvFiles)) return []
   let named: Map<string, string[]>
+  let ofHost: Finding[]
   try {
-    named = envFilesByService(open)
+    const project = projectOf(open)
+    named = envFilesByService(project)
+    ofHost = needsHost ? missingHost(project) : []
   } catch (error) {
     const why = describeFailure(error).problems[0]?.message
     return [note(`the compose files were not checked: ${why}`, 'run `docker compose config --quiet`')]
@@ -31,6 +39,7 @@ export function findUnwiredServices(open: OpenHub): Finding[] {
     files.flatMap((file) => (file.includes('@') && !envs.some((env) => env.file === file) ? { service, file } : [])),
   )
   return [
+    ...ofHost,
     ...unread.map(({ service, project }) =>
       named.has(service)
         ? note(
@@ -60,8 +69,18 @@ export async function wireServices(open: OpenHub): Promise<string[]> {
   return changed
 }
 
-function envFilesByService(open: OpenHub): Map<string, string[]> {
-  const containers = projectOf(open).containers()
+/** A file that was adopted with the Vault service has no route to an embedded server. */
+function missingHost(project: Project): Finding[] {
+  const text = composeFilesOf(project)
+    .map((path) => project.draft.read(path))
+    .join('\n')
+  if (!text.includes(MOUNTED.target) || text.includes('extra_hosts')) return []
+  const hint = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services, and run \`docker compose up -d\``
+  return [note("without Docker Desktop, Airflow's containers cannot find the embedded server, and wait for it", hint)]
+}
+
+function envFilesByService(project: Project): Map<string, string[]> {
+  const containers = project.containers()
   return new Map(containers.map(({ name, plenumFiles }) => [name, plenumFiles.map((one) => basename(one))]))
 }
 
