@@ -76,7 +76,7 @@ export function problemLines(problems: readonly AddressProblem[], mark: string, 
 }
 
 function kindOf(address: string): string {
-  return address.slice(0, address.indexOf(':'))
+  return address.slice(0, Math.max(0, address.indexOf(':')))
 }
 
 function countKinds(addresses: readonly string[]): string {

@@ -6,7 +6,6 @@ import type { DagId } from '../../core/health/context.ts'
 import type { DagCode } from '../../core/kubernetes/check-sharing.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { secretEnvVars } from '../../hub/env-vars.ts'
-import { objectOfName } from '../../sources/dags/index.ts'
 import { readingCode } from '../../sources/clean-up/index.ts'
 import { type Facts, type FolderFiles, gatherFacts, projectFiles } from '../doctor/index.ts'
 import { joinUses, type Needed } from './join.ts'
@@ -26,10 +25,7 @@ export function neededFromHub({ hub }: OpenHub, facts: Facts): Needed[] {
   const definitions = withoutSamples(facts, hub.folder, hub.envFiles).filter(
     ({ store }) => store !== 'hub' && store !== 'vault',
   )
-  const listed = secretEnvVars(hub)
-    .flatMap(({ name }) => objectOfName(name) ?? [])
-    .map((one) => ({ ...one, store: 'environment' as const }))
-  return joinUses(facts.dags.uses, { definitions: [...definitions, ...listed], hasHub: true, valueless: [] })
+  return joinUses(facts.dags.uses, { definitions, envVars: secretEnvVars(hub), hasHub: true, valueless: [] })
 }
 
 /** Returns undefined if the hub's folder has no DAG code. */

@@ -24,6 +24,8 @@ export interface KnownDefinitions {
   readonly isUnchecked?: boolean
   /** The entries that are declared but have no value in Vault. */
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]
+  /** The variables that Airflow gets from service secrets. Whether they have values is not known here. */
+  readonly envVars?: readonly { readonly name: string }[] | undefined
 }
 
 const keyOf = ({ kind, id }: Pick<Use, 'kind' | 'id'>): string => `${kind} ${id}`
@@ -43,6 +45,7 @@ export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[]
     [...exact, ...definitions.filter((one) => !spelled.has(keyOf(one)))].map((one) => [keyOf(one), one]),
   )
   const patterns = [...places.keys()].filter((key) => key.includes('*') && / .*[^\W_]/.test(key))
+  const listed = new Set(known.envVars?.flatMap(({ name }) => objectOfName(name) ?? []).map(keyOf))
   const empty = new Set(valueless.map(keyOf))
 
   const stateOf = (row: Pick<Use, 'kind' | 'id'>, stores: Needed['definedIn']): Needed['state'] => {
@@ -51,6 +54,7 @@ export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[]
     if (here === undefined) return patterns.some((pattern) => matchesText(pattern, key)) ? 'dynamic' : 'unused'
     if (row.id.includes('*')) return 'dynamic'
     if (row.kind === 'environment') return 'unknown'
+    if (listed.has(key.toLowerCase()) && stores.every((store) => store === 'environment')) return 'unknown'
     if (stores.some((store) => store !== 'hub' || !(isUnchecked || empty.has(key))) || here.some(isCreation))
       return 'ok'
     if (

@@ -2,6 +2,7 @@
 import { nearestWord } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
+import { secretEnvVars } from '../../hub/env-vars.ts'
 import { assembleData } from '../../hub/index.ts'
 import { duplicatesOf } from '../../sources/read/duplicates.ts'
 import { fingerprintKey, visible } from '../../base/sensitive/index.ts'
@@ -63,6 +64,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
   const stored = vault?.entries ?? []
   const entries = joinUses(facts.dags.uses, {
     hasHub: hub !== undefined,
+    envVars: hub && secretEnvVars(hub.hub),
     isUnchecked: unchecked !== undefined,
     definitions: [
       ...definedBy(hub?.hub.entries ?? [], 'hub'),

@@ -119,6 +119,8 @@ it('imports listed names to where they are served from, and names those that it 
   for (const name of ['MAIL_KEY', 'KEY_FILE', 'DBT_PASSWORD']) expect(said).toContain(`\`plenum set ${name}`)
   expect([await value('TILL_KEY'), await value('MAIL_KEY'), await value('region')]).toEqual(['till', 'kept', 'north'])
   expect(await run('import check env-file .env --port 0')).toMatch(/not compared.*MAIL_KEY, KEY_FILE, DBT_PASSWORD/)
+  dotenv('TILL_KEY=till\nVENDOR=planted\nAIRFLOW__API__SECRET_KEY=planted\n')
+  expect(await run('import check env-file .env --port 0')).toMatch(/not compared.*VENDOR, AIRFLOW__API__SECRET_KEY/)
   expect(yaml()).toBe(before)
 })
 
@@ -167,6 +169,7 @@ it('knows a connection that Airflow gets as a variable', async () => {
   for (const line of ['status', 'verify', 'why sea', 'why AIRFLOW_CONN_SEA'])
     expect(await run(line, '', 1)).toContain('AIRFLOW_CONN_SEA is empty')
   await run('why TILL_KEY')
+  expect(await run('uses sea')).toContain('sea: unknown')
   await run('set AIRFLOW_CONN_SEA --yes', 'postgres://u:planted@h')
   expect(await run('why sea')).toContain('variable AIRFLOW_CONN_SEA was found')
   for (const line of ['status', 'verify']) expect(await run(line)).toContain('1 used by DAGs but not defined: land')

@@ -32,9 +32,12 @@ export function reportSelection(
       : []
   for (const { code, where, id, text } of news)
     screen.sayAlways(`${[where, id, text].filter((part) => part !== undefined).join(': ')}  [${code}]`)
-  const skipped = report.leftOut.filter(({ reason }) => ['refused', 'declared', 'by-service'].includes(reason))
+  const skipped = [
+    ...report.leftOut.filter(({ reason }) => reason !== 'not-asked' && reason !== 'default'),
+    ...report.findings.filter(({ code }) => code === 'import-setting-secret'),
+  ]
   if (check && skipped.length > 0) {
-    const names = abridged([...new Set(skipped.map(({ id }) => id))], 20)
+    const names = abridged([...new Set(skipped.flatMap(({ id }) => id ?? []))], 20)
     warn(
       screen,
       `not compared with Vault, because the import skips them: ${names}`,
