@@ -64,7 +64,8 @@ function writeInputs(pem: string): void {
 
 function declare(address: object): void {
   const hub = parse(read('plenum.yaml'))
-  const { analytics, ...connections } = parse(blocks('yaml').join(''))
+  // The optional admin is a service secret, and the recipe's commands do not use it.
+  const { analytics, snow_admin: _admin, ...connections } = parse(blocks('yaml').join(''))
   for (const [id, one] of Object.entries(connections)) {
     if (one.conn_type === 'snowflake') Object.assign(one.extra, address)
     hub.projects[one.conn_type === 'snowflake' ? 'analytics' : 'trading'].connections[id] = one
