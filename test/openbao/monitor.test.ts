@@ -278,14 +278,34 @@ it('detects that sync is unavailable', async () => {
   await expect.poll(() => look(monitor), PATIENT).toEqual([])
 })
 
-function declareMaintenance(settings = {}): plenum.OpenHub {
+function declare(path: readonly string[], settings: object): plenum.OpenHub {
   const text = readFileSync(hub.hub.file, 'utf8')
   onTestFinished(() => writeFileSync(hub.hub.file, text))
   const document = parseDocument(text)
-  document.setIn(['environments', 'prod', 'maintenance'], settings)
+  document.setIn(['environments', 'prod', ...path], settings)
   writeFileSync(hub.hub.file, String(document))
   return plenum.openHub({ hub: hub.hub.file, environment: 'prod' }, plenum.silent)
 }
+
+const declareMaintenance = (settings = {}): plenum.OpenHub => declare(['maintenance'], settings)
+
+// test/vault/rejected-logins.test.ts has real logins.
+it("detects that the logins of Airflow's pods are rejected", async () => {
+  const kubernetes = { service_accounts: ['worker'], namespaces: ['airflow'] }
+  const request = { operation: 'update', path: 'auth/kubernetes/login', data: { role: 'plenum-keys-airflow', jwt: '' } }
+  const lines = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((address) => {
+    const entry = { type: 'response', time: new Date(), error: 'permission denied' }
+    return `${JSON.stringify({ ...entry, request: { ...request, remote_address: address } })}\n`
+  })
+  writeFileSync(c.at('pods.log'), lines.join(''))
+  const skip = MONITOR_CHECKS.filter((name) => name !== 'audit')
+  const options = { interval: 1000, fullEvery: 1000, window: DAY, skip, signal: new AbortController().signal }
+  const monitor = new Monitor(declare(['vault', 'airflow_auth'], { kubernetes }), {
+    ...options,
+    auditLog: [c.at('pods.log')],
+  })
+  expect(await look(monitor)).toEqual(['AirflowLoginRejected airflow plenum-keys-airflow'])
+})
 
 it('detects that no maintenance service runs', async () => {
   const options = { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal }

@@ -38,6 +38,12 @@ export interface AuditRecord {
   readonly isLogin: boolean
   /** For a login request: the log's hash of the role or role ID. Absent in a raw log. */
   readonly roleHash?: string
+  /** For a Kubernetes or JWT login: the role, if the log does not hash it. */
+  readonly roleName?: string
+  /** For a Kubernetes or JWT login: the log's hash of the token. Absent in a raw log. */
+  readonly jwtHash?: string
+  /** For a read of a role that has exactly one policy: the log's hash of the policy's name. */
+  readonly policyHash?: string
   /** The client's port. Together with the caller's address, it identifies the network connection. */
   readonly clientPort?: number
   /**
@@ -83,6 +89,7 @@ type Fields = Readonly<Record<string, unknown>>
 const NONE: Fields = {}
 const fields = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : NONE)
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
+const isHash = (value: unknown): value is string => text(value).startsWith('hmac-')
 
 /** Parses one log line. Text before the first brace, such as an audit device's prefix, is ignored. */
 export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
@@ -99,6 +106,8 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
   const port = fields(entry['request'])['remote_port']
   const sent = fields(fields(entry['request'])['data'])
   const role = text(sent['role_id'] ?? sent['role'])
+  const policies = data['token_policies']
+  const policy = Array.isArray(policies) && policies.length === 1 ? policies[0] : undefined
   return {
     time,
     who: callerOf(fields(isLogin ? response['auth'] : entry['auth']), text(address)),
@@ -108,7 +117,10 @@ export function parseLine(line: string): AuditRecord | 'request' | 'damaged' {
     outcome: outcomeOf(text(entry['error']), operation, response),
     mountAccessor: text(mount),
     isLogin,
-    ...(role.startsWith('hmac-') ? { roleHash: role } : {}),
+    ...(isHash(role) ? { roleHash: role } : {}),
+    ...('jwt' in sent && !isHash(sent['role']) ? { roleName: text(sent['role']) } : {}),
+    ...(isHash(sent['jwt']) ? { jwtHash: sent['jwt'] } : {}),
+    ...(isHash(policy) ? { policyHash: policy } : {}),
     ...(typeof port === 'number' ? { clientPort: port } : {}),
     ...(entry['error'] === 'invalid request' && LOGIN.test(text(path)) ? { mayBeForwarded: true } : {}),
     ...(PROBE in sent ? { isProbe: true } : {}),

@@ -11,6 +11,7 @@ import {
 import { accessOf } from '../../hub/index.ts'
 import { ForwardedLogins } from './model/forwarded-logins.ts'
 import { createLookupClassifier } from './model/lookups.ts'
+import { RoleLogins } from './model/role-logins.ts'
 import { addTo, Tally } from './model/tally.ts'
 import { openAuditLogs } from '../../core/audit-log/find.ts'
 import { isHeartbeat } from '../../core/audit-log/writers.ts'
@@ -37,6 +38,7 @@ export function auditCheck({
   const tally = new Tally()
   const timeline = new Timeline(silenceMs)
   const logins = new ForwardedLogins()
+  const roles = new RoleLogins()
   let from: AuditPosition = {}
   let newest = 0
   /** The unreadable lines of each log. They count until the log is rotated, or all its new lines are readable. */
@@ -49,13 +51,16 @@ export function auditCheck({
       ...log,
       files: log.files.filter((file) => file === log.name || statSync(file).mtimeMs >= since),
     }))
-    const classify = createLookupClassifier(hub.hub, accessOf(hub.hub, hub.target))
+    const access = accessOf(hub.hub, hub.target)
+    roles.watch(access)
+    const classify = createLookupClassifier(hub.hub, access, (record) => roles.roleOf(record))
     // Count the new records separately, and add them to the total only after all logs have been read. Otherwise, a
     // retry after a failed read would count some records twice.
     const pass = new Map<string, Sample>()
     const count = (record: AuditRecord): void => {
       const seen = classify(record)
       tally.add(record, seen)
+      roles.add(record)
       if (seen.total !== undefined) addTo(pass, seen.total)
     }
     const hasStandbyLogs = !writers.isActiveOnly && logs.length > 1
@@ -63,6 +68,8 @@ export function auditCheck({
     const visit = (record: AuditRecord): void => {
       if (isHeartbeat(record) || !isOfNamespace(record, namespace)) return
       last = Math.max(last ?? 0, record.time)
+      // Records from before the window also identify roles, which matters after a restart.
+      roles.learn(record)
       if (record.time >= since && !(hasStandbyLogs && logins.holds(record))) count(record)
     }
     const readings = []
@@ -90,6 +97,10 @@ export function auditCheck({
         `audit logs are available for only ${logs.length} of ${writers.nodes} nodes: specify every node's log with --audit-log`,
       )
     else if (newest < now - silenceMs) gaps.push("the audit logs do not contain the monitor's own recent requests")
-    return { samples: tally.samples(hub.hub, classify, since, now), gaps }
+    const { rejected, samples } = roles.judge(since)
+    // Rejections that raise the critical alert do not also raise the warning.
+    const classifyRest = (record: AuditRecord) =>
+      rejected.includes(roles.roleOf(record) ?? '') ? {} : classify(record)
+    return { samples: [...tally.samples(hub.hub, classifyRest, since, now), ...samples], gaps }
   }
 }

@@ -35,6 +35,13 @@ export const ALERTS: readonly Alert[] = [
   critical('PlenumSealed', ['plenum_node_sealed', '>', 0], 2, 'a node is sealed'),
   critical('PlenumLookupsFailing', ['plenum_recent_lookup_failures', '>', 0], 0, "Airflow's lookups are failing"),
   critical(
+    'PlenumAirflowLoginRejected',
+    ['plenum_recent_login_failures', '>', 0, { client: 'airflow' }],
+    // If only one pod is rejected, the role's other pods get time to log in.
+    2,
+    "Vault is rejecting Airflow's logins",
+  ),
+  critical(
     'PlenumVerifyFailing',
     ['plenum_verify_failures', '>', 0],
     6,
@@ -70,7 +77,12 @@ export const ALERTS: readonly Alert[] = [
   warning('PlenumCheckFailed', ['plenum_check_ok', '<', 1], 10, 'a check could not run'),
   warning('PlenumClusterDegraded', ['plenum_cluster_problems', '>', 0], 6, 'a node is unavailable or lagging'),
   warning('PlenumDiskLow', ['plenum_disks_low', '>', 0], 2, 'a disk is nearly full, so logins or backups may fail'),
-  warning('PlenumLoginsFailing', ['plenum_recent_login_failures', '>', 0], 0, 'Vault is rejecting logins'),
+  warning(
+    'PlenumLoginsFailing',
+    ['plenum_recent_login_failures', '>', 0, { client: '' }],
+    0,
+    'Vault is rejecting logins',
+  ),
   warning(
     'PlenumDatabaseFallback',
     ['plenum_recent_fallbacks', '>', 0, { kind: 'connection' }],
@@ -140,7 +152,8 @@ export function firingOf(samples: readonly Sample[]): Firing[] {
   return ALERTS.flatMap(({ name, severity, summary, when: [wanted, is, limit, only = {}] }) =>
     samples
       .filter(({ metric, value }) => metric === wanted && (is === '<' ? value < limit : value > limit))
-      .filter(({ labels }) => Object.entries(only).every(([key, value]) => labels[key] === value))
+      // As in Prometheus, a missing label equals an empty one.
+      .filter(({ labels }) => Object.entries(only).every(([key, value]) => (labels[key] ?? '') === value))
       .map((one) => ({ name, severity, summary, labels: one.labels, notes: notesOf(one) })),
   )
 }

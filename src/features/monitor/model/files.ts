@@ -83,6 +83,7 @@ export function routesText(scope: Scope, projects: readonly Project[], { mailTo,
     })),
     inhibit_rules: [
       inhibit('PlenumVaultDown', 'PlenumCheckFailed|PlenumClusterDegraded|PlenumSyncFailing'),
+      inhibit('PlenumAirflowLoginRejected', 'PlenumVerifyFailing|PlenumAirflowFailing'),
       inhibit('PlenumCredentialEnded', 'PlenumCredentialEnding', 'role'),
     ],
   })

@@ -36,7 +36,12 @@ interface Failure {
   readonly endedBy: readonly string[]
 }
 
-export function createLookupClassifier(hub: Hub, access: HubAccess): (record: AuditRecord) => Observation {
+/** `roleOf` identifies the logins of Airflow's Kubernetes and JWT roles. */
+export function createLookupClassifier(
+  hub: Hub,
+  access: HubAccess,
+  roleOf?: (record: AuditRecord) => string | undefined,
+): (record: AuditRecord) => Observation {
   const { mount } = hub.vault
   const readers = readersOf(access)
   const logins = new Set(readers.filter(isVaultRole).map((role) => `auth/${locationOfRole(role).mount}/login`))
@@ -59,7 +64,7 @@ export function createLookupClassifier(hub: Hub, access: HubAccess): (record: Au
   )
   return (record) => {
     const { who, path, operation, outcome, isProbe, isCheck } = record
-    if (logins.has(path)) return observeLogin(record)
+    if (logins.has(path)) return observeLogin(record, roleOf?.(record))
     if (operation !== 'read') return observeWrite(record, mount)
     const folder = who.policies.flatMap((name) => folders.get(name) ?? []).find(({ start }) => path.startsWith(start))
     // Ignore a miss in a team's folder, because Airflow tries the shared folder next.
@@ -95,10 +100,11 @@ export function createLookupClassifier(hub: Hub, access: HubAccess): (record: Au
   }
 }
 
-function observeLogin({ who, path, outcome, roleHash, isProbe }: AuditRecord): Observation {
+function observeLogin({ who, path, outcome, roleHash, isProbe }: AuditRecord, role: string | undefined): Observation {
   if (isProbe) return {}
-  const key = `login ${path} ${who.address} ${roleHash}`
-  if (outcome === 'ok') return roleHash === undefined ? {} : { facts: [key] }
+  // A task pod's address never comes back, so a login from any address ends the failure of its role.
+  const key = `login ${path} ${role ?? `${who.address} ${roleHash}`}`
+  if (outcome === 'ok') return (role ?? roleHash) === undefined ? {} : { facts: [key] }
   const samples = [sample('plenum_recent_login_failures', 1, {}, [`a login from ${who.address}`])]
   return { failure: { key, of: 'login', samples, endedBy: [key] } }
 }
