@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { PROMISES } from './health/contract/promises.helper.ts'
-import { CHART_IN_PODS } from './health/set-ups/chart.helper.ts'
+import { chartInPods } from './health/set-ups/chart.helper.ts'
 import { COMPOSE_WITH_REMOTE_VAULT, COMPOSE_WITH_SERVICE } from './health/set-ups/compose.helper.ts'
 import { JOINED_HOST } from './health/set-ups/host.helper.ts'
 import { plenumRun } from './health/set-ups/run.helper.ts'
 
-const SET_UPS = [plenumRun('3.4'), COMPOSE_WITH_SERVICE, COMPOSE_WITH_REMOTE_VAULT, JOINED_HOST, CHART_IN_PODS]
+const SET_UPS = [plenumRun('3.4'), COMPOSE_WITH_SERVICE, COMPOSE_WITH_REMOTE_VAULT, JOINED_HOST, chartInPods({})]
 
 it("shows the contract's promises and marks on the compatibility page", () => {
   const page = readFileSync(join(import.meta.dirname, '../docs/reference/compatibility.md'), 'utf8')

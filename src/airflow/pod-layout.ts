@@ -13,7 +13,12 @@ export const POD_FILES = {
   ca: 'ca.pem',
   clientCert: 'client.pem',
   kwargs: 'backend_kwargs.json',
+  /** Plenum's Python package. A new one must not replace it under a running Python, so it is a `subPath` mount. */
+  zip: '/opt/plenum.zip',
 } as const
+
+/** Starts the name of the Secret with that package and its lists, which holds no secret. */
+export const PACKAGE_SECRET = 'plenum-files-'
 
 /** Converts a role or project name to a valid Kubernetes object name. */
 export function objectName(name: string): string {

@@ -290,7 +290,7 @@ export function tokenKwargsText(options: BackendOptions, tokenFile: string): str
   return fileText(kwargsWith({ auth_type: 'token', token_path: tokenFile }, { ...options, authMount: 'token' }))
 }
 
-function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: PlatformIdentity): Kwargs {
+export function platformKwargs(options: BackendOptions, { kind, role, tokenFile }: PlatformIdentity): Kwargs {
   checkOptions(options)
   checkFile('tokenFile', tokenFile)
   return kwargsWith(

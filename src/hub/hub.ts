@@ -171,6 +171,7 @@ export type VaultTarget =
       readonly kind: 'embedded'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly airflowWrites?: boolean | undefined
+      readonly chartValues?: string | undefined
       readonly keepsOldValues?: boolean | undefined
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
@@ -184,6 +185,7 @@ export type VaultTarget =
       readonly kind: 'service'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly airflowWrites?: boolean | undefined
+      readonly chartValues?: string | undefined
       readonly keepsOldValues?: boolean | undefined
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
@@ -214,6 +216,8 @@ export type VaultTarget =
       readonly clientCert: string | undefined
       readonly clientKey: string | undefined
       readonly auth: VaultAuth
+      /** Set if the pods get Plenum's Python package: the file with the generated values, relative to plenum.yaml. */
+      readonly chartValues?: string | undefined
       /** True between the two steps of a Helm release's adoption. */
       readonly keepsOldValues?: boolean | undefined
       /** True if only the Vault administrator may write mounts, policies and roles. */

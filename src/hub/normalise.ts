@@ -88,6 +88,7 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
           ...(agent && { agent: needsNoPorts(name, agent) ? { ...agent, ports: {} } : agent }),
           ...(maintenance && { maintenance }),
           ...(airflow.airflow_location && { airflowLocation: airflow.airflow_location }),
+          ...(airflow.chart_values && { chartValues: airflow.chart_values }),
           ...(airflow.airflow_writes !== undefined && { airflowWrites: airflow.airflow_writes }),
         },
       ] as const,

@@ -118,6 +118,7 @@ export interface WrittenEnvironment {
   readonly listen?: string | undefined
   readonly containers?: boolean | undefined
   readonly airflow_writes?: boolean | undefined
+  readonly chart_values?: string | undefined
   readonly old_values?: 'kept' | undefined
   readonly airflow_location?: AirflowLocation | undefined
   readonly agent?: AgentRule | undefined

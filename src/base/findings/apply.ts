@@ -93,6 +93,10 @@ export const APPLY = {
     happened: "a compose service's env file, or a file from `plenum env --out`, lacks a current value",
     fix: 'run the command in the hint, then restart what reads the file',
   },
+  'chart-values': {
+    happened: "a Helm release's generated values are missing, or differ from what plenum.yaml gives",
+    fix: 'run `plenum adopt`, then upgrade the release',
+  },
   'container-state': {
     happened: 'a running container has an old value, or reads another environment',
     fix: 'recreate it with `docker compose up -d`',

@@ -8,8 +8,15 @@ import type { ListedVariable } from '../../vault/listed-variables.ts'
 import type { ClientFile } from './client-file.ts'
 import { entryPointFiles, programFile } from './package-files.ts'
 
-function listText(variables: readonly ListedVariable[]): string {
-  return `${JSON.stringify({ format: 1, variables }, undefined, 2)}\n`
+const PROGRAM = `${ENV_VARS_MODULE}.py`
+const METADATA = { name: ENV_VARS_MODULE, group: 'airflow.policy' }
+
+/** `teams` has the lists of a chart's teams, each under the folder in which that team's backend looks first. */
+export function listText(
+  variables: readonly ListedVariable[],
+  teams?: Record<string, readonly ListedVariable[]>,
+): string {
+  return `${JSON.stringify({ format: 1, variables, teams }, undefined, 2)}\n`
 }
 
 /** The value of `DELIVERED_VARIABLE` in a process that has these variables. */
@@ -19,13 +26,16 @@ export function deliveredMark(variables: readonly ListedVariable[]): string {
 
 /** Airflow finds the module through its metadata, so that is written last and removed first. */
 export function envVarsFiles(folder: string, variables: readonly ListedVariable[]): ClientFile[] {
-  const entryPoint = variables.length === 0 ? undefined : ENV_VARS_MODULE
-  const metadata = entryPointFiles(folder, { name: ENV_VARS_MODULE, group: 'airflow.policy', entryPoint })
-  const [list, program] = [join(folder, ENV_VARS_LIST), join(folder, `${ENV_VARS_MODULE}.py`)]
-  if (entryPoint === undefined) return [...metadata, ...[program, list].map((path) => ({ path, text: undefined }))]
+  const list = join(folder, ENV_VARS_LIST)
+  if (variables.length > 0)
+    return [{ path: list, format: 'exact', text: sensitive(listText(variables)) }, ...envVarsModule(folder)]
+  const metadata = entryPointFiles(folder, { ...METADATA, entryPoint: undefined })
+  return [...metadata, ...[join(folder, PROGRAM), list].map((path) => ({ path, text: undefined }))]
+}
+
+export function envVarsModule(folder: string): ClientFile[] {
   return [
-    { path: list, format: 'exact', text: sensitive(listText(variables)) },
-    programFile(program, pythonSource(`standalone/${ENV_VARS_MODULE}.py`)),
-    ...metadata,
+    programFile(join(folder, PROGRAM), pythonSource(`standalone/${PROGRAM}`)),
+    ...entryPointFiles(folder, { ...METADATA, entryPoint: ENV_VARS_MODULE }),
   ]
 }

@@ -1,4 +1,4 @@
-/** Computes the files of Plenum's plugin for Airflow in a compose project. Pure. */
+/** Computes the files of Plenum's plugin for Airflow. Pure. */
 import { join } from 'node:path'
 import { pageSettings, type SettingsOptions } from '../../airflow/settings.ts'
 import { type Json, sensitive } from '../../base/sensitive/index.ts'
@@ -13,7 +13,7 @@ export function writerSettings({
   hub,
   target,
   environment,
-}: Pick<OpenHub, 'hub' | 'target' | 'environment'>): Json | undefined {
+}: Pick<OpenHub, 'hub' | 'target' | 'environment'>): Readonly<Record<string, Json>> | undefined {
   if (target.airflowWrites !== true) return undefined
   const rule = (prefix: string, { name: project, owner }: { name: string; owner?: string | undefined }) => ({
     prefix,
@@ -36,9 +36,13 @@ export function pluginFiles(folder: string, options: SettingsOptions, writer: Js
   const page = options.page === undefined ? [] : pageSettings(options, options.page)
   const settings = { ...Object.fromEntries(page.map(({ key, value }) => [key, value])), writer }
   const isUsed = page.length > 0 || writer !== undefined
-  const entryPoint = isUsed && options.packageFolder !== undefined ? 'plenum_airflow.plugin:COPIED' : undefined
   return [
     { path: join(folder, 'plugin.json'), text: isUsed ? sensitive(`${JSON.stringify(settings)}\n`) : undefined },
-    ...entryPointFiles(folder, { name: 'plenum_plugin', group: 'airflow.plugins', entryPoint }),
+    ...pluginEntryPoint(folder, isUsed && options.packageFolder !== undefined),
   ]
+}
+
+export function pluginEntryPoint(folder: string, isUsed: boolean): ClientFile[] {
+  const entryPoint = isUsed ? 'plenum_airflow.plugin:COPIED' : undefined
+  return entryPointFiles(folder, { name: 'plenum_plugin', group: 'airflow.plugins', entryPoint })
 }

@@ -230,7 +230,7 @@ function asEnvFile(kwargs: string): string {
   return jsonEnvLine('AIRFLOW__SECRETS__BACKEND_KWARGS', JSON.stringify(JSON.parse(kwargs)))
 }
 
-/** Returns the options with the certificate paths changed to their locations in a pod, which has no copy of the package. */
+/** Returns the options with the certificate paths changed to their locations in a pod, which has no credential folder. */
 export function inPod<T extends BackendOptions>(options: T): T {
   const at = (file: string | undefined, name: string): string | undefined => file && `${POD_FILES.folder}/${name}`
   return {

@@ -4,6 +4,7 @@ import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { servesContainers } from '../runtime/served.ts'
+import { updateHint } from '../kubernetes/hub-pods.ts'
 
 /** Returns the names under `env_vars` that carry one of the fields. */
 export function envVarsOf(declared: DeclaredEntry | undefined, fields: readonly string[]): string[] {
@@ -21,7 +22,9 @@ export function restartNotes(
   const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined
-  const names = isInPods ? options : [...variables, ...options]
+  const needsUpgrade = isInPods && variables.length > 0 && (isNew || open.target.chartValues === undefined)
+  const names = needsUpgrade ? options : [...variables, ...options]
+  const restart = isInPods ? "restart Airflow's pods" : 'restart Airflow, and any `plenum run` or `exec`'
   const services = [...new Set(changed.flatMap(containersOf))]
   const first = servesContainers(open)
     ? ''
@@ -31,13 +34,11 @@ export function restartNotes(
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
   const unlisted = fields.filter(isUnlisted)
   return [
-    ...(isInPods && variables.length > 0
-      ? [`pods do not get ${variables.join(', ')} from env_vars: read the value as a connection or variable`]
-      : []),
+    ...(needsUpgrade ? [`to give the pods ${variables.join(', ')}, ${updateHint(open)}`] : []),
     ...(names.length === 0
       ? []
       : [
-          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: restart Airflow, and any \`plenum run\` or \`exec\``,
+          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: ${restart}`,
         ]),
     ...(changed.some(({ to }) => to?.length === 0)
       ? ['what `plenum exec` started keeps the old value until you start it again']

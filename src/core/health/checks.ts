@@ -9,6 +9,7 @@ import type { Session } from '../entries/find.ts'
 import { checkAirflowAddress } from './airflow-address.ts'
 import { checkBackend } from './backend.ts'
 import { checkBackup } from './backup.ts'
+import { checkChartValues } from './chart-values.ts'
 import { type CheckContext, type CheckOptions, createContext } from './context.ts'
 import { checkCredentials, checkFiles, checkLiveSecretIds, checkManagedSettings } from './credentials.ts'
 import { isDenied } from './denied.ts'
@@ -32,6 +33,7 @@ import { hasExports } from '../runtime/exported-env.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { checkContainers } from './containers.ts'
 import { checkEnvFiles } from './env-files.ts'
+import { envVarsOf } from '../../hub/env-vars.ts'
 
 export type CheckName =
   | 'server'
@@ -52,6 +54,7 @@ export type CheckName =
   | 'role-logins'
   | 'airflow'
   | 'airflow-address'
+  | 'chart-values'
   | 'service-env'
   | 'container-state'
   | 'masking'
@@ -101,6 +104,13 @@ const CHECKS: Readonly<Record<CheckName, Check>> = {
     title: 'airflow_address',
     run: (context, [probe]) => checkAirflowAddress(context, probe?.findings.some(isPassedProbe) === true),
     after: ['airflow'],
+  },
+  'chart-values': {
+    title: "the chart's generated values",
+    run: ({ session }) => checkChartValues(session),
+    appliesTo: ({ hub, target }) =>
+      target.chartValues !== undefined ||
+      (target.airflowLocation?.kubernetes !== undefined && envVarsOf(hub, { kind: 'airflow' }).length > 0),
   },
   'service-env': {
     title: 'env files',

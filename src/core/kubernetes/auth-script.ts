@@ -10,7 +10,7 @@ import type { Json } from '../../base/sensitive/index.ts'
 import type { PlatformLogin } from '../../hub/index.ts'
 import { command, hereDocument, script } from '../admin/shell.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
-import { kubernetesYaml } from './render.ts'
+import { kubernetesYaml } from './kubernetes-yaml.ts'
 
 export type AuthMethod = Pick<PlatformLogin, 'kind' | 'mount'>
 

@@ -11,6 +11,7 @@ import { isMapping, type Mapping, valueAt } from '../../hub/value.ts'
 import { AGENT, withSidecars } from './agent-sidecar.ts'
 import { accountPrefix, executorOf, type Release, textAt, type ValueChange, workerSets } from './chart.ts'
 import { chartCa } from './chart-ca.ts'
+import { generatedChanges } from './generated-values.ts'
 import { commonFolder, type PodSetup, TEAM_VOLUME, teamFolder, type TeamPods, VOLUME } from './pod-setup.ts'
 import { type RoutedTeam, routesIn, teamEnv, withTeamPolicy } from './team-policy.ts'
 import { queueSettings } from './worker-queue.ts'
@@ -22,8 +23,7 @@ const SETS = ['workers', 'celery', 'sets']
 
 export function chartChanges(setup: PodSetup, release: Release): ValueChange[] {
   const { values } = release
-  const ca = chartCa(setup.ca, values)
-  const { volumes, mounts } = commonFolder(setup, ca.source)
+  const { volumes, mounts } = commonFolder(setup, chartCa(setup.ca, values).source)
   const teams = setup.teams.map((team) => routed(team, release))
   const code = textAt(values, [LOCAL_SETTINGS])
   const policy = withTeamPolicy(code ?? '', teams, executorOf(values).includes('Kubernetes'))
@@ -41,8 +41,7 @@ export function chartChanges(setup: PodSetup, release: Release): ValueChange[] {
       const keys = ['config', 'workers', `secrets_backend${suffix}`]
       return textAt(values, keys) === undefined ? [] : { keys, value: undefined }
     }),
-    ...setup.central.settings.map(({ section, key, value }) => ({ keys: ['config', section, key], value })),
-    ...ca.changes,
+    ...generatedChanges(setup, values),
     list('volumes', volumes),
     list('volumeMounts', mounts),
     ...(teams.length + workerSets(values).length === 0 ? [] : [{ keys: SETS, value: withTeamSets(values, teams) }]),

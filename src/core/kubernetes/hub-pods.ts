@@ -1,7 +1,7 @@
 /** Describes a hub's Airflow pods: the roles that they use and the paths of their files. */
 import { type BackendOptions, objectName, POD_FILES, secretsSettings } from '../../airflow/index.ts'
 import { certificatesIn } from '../../airflow/ca-text.ts'
-import { readsKwargsCommand } from '../../airflow/settings.ts'
+import { readsKwargsCommand, type SettingsOptions } from '../../airflow/settings.ts'
 import { usageError } from '../../base/findings/failure.ts'
 import {
   accessOf,
@@ -16,8 +16,9 @@ import {
 } from '../../hub/index.ts'
 import { type AirflowEndpoint, settingsOptions } from '../credentials/airflow-files.ts'
 import { inPod } from '../credentials/role-folder.ts'
-import type { OpenHub } from '../runtime/open-hub.ts'
+import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
+import { podPackage } from './pod-package.ts'
 import type { PodReader, PodSetup } from './pod-setup.ts'
 
 /**
@@ -78,7 +79,8 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
     audience,
     path: index === 0 ? POD_FILES.token : `${POD_FILES.token}-${index + 1}`,
   }))
-  const reader = (role: HubRole, folder: string): PodReader => {
+  const hasPackage = only === undefined && hub.target.chartValues !== undefined
+  const optionsOf = (role: HubRole, folder: string): SettingsOptions => {
     const login = asPlatformLogin(role.login)
     const options = inPod(settingsOptions(hub, role, endpoint))
     // Only service account logins use a projected token. A JWT from an external issuer is read from the path in
@@ -88,16 +90,21 @@ export function podsOf(hub: OpenHub, endpoint: AirflowEndpoint, only?: HubRole):
       options.platform && token
         ? { ...options.platform, tokenFile: `${POD_FILES.folder}/${token.path}` }
         : options.platform
-    const direct = { ...options, platform, kwargsFile: `${folder}/${POD_FILES.kwargs}`, agentPort: undefined }
+    const packageFolder = hasPackage ? POD_FILES.zip : undefined
+    return { ...options, platform, packageFolder, kwargsFile: `${folder}/${POD_FILES.kwargs}`, agentPort: undefined }
+  }
+  const reader = (role: HubRole, folder: string): PodReader => {
+    const direct = optionsOf(role, folder)
     const { settings } = secretsSettings(direct)
     const sidecar = whyNoSidecar(hub, roles) === undefined ? sidecarOf(hub, role, endpoint, direct) : undefined
-    const hasSecret = login === undefined || (role === central && options.clientCert !== undefined)
+    const hasSecret = direct.platform === undefined || (role === central && direct.clientCert !== undefined)
     return { settings, secret: hasSecret ? secretNameOf(hub.hub, role) : undefined, sidecar }
   }
   return {
     roles,
     tokens,
     ca: certificatesIn(endpoint.connection.caCert),
+    package: hasPackage ? podPackage(hub, optionsOf(central, POD_FILES.folder), central, roles.slice(1)) : undefined,
     central: reader(central, POD_FILES.folder),
     teams: teams.map(({ project, role }) => ({
       ...reader(role, POD_FILES.teamFolder),
@@ -114,4 +121,10 @@ function requireKwargsFile({ airflow }: Hub): void {
     `Airflow ${airflow.version} cannot read AppRole credentials from a mounted file`,
     'have the pods log in with their service accounts (docs/operate/kubernetes.md), or upgrade to Airflow 2.6.2 or later',
   )
+}
+
+/** Says how the pods come to get the names under `env_vars`. */
+export function updateHint(open: Pick<OpenHub, 'target' | 'environment'>): string {
+  const flags = open.target.chartValues === undefined ? ' --update-release' : ''
+  return `run \`${commandLineFor(`adopt --allow-dirty${flags}`, open)}\`, then upgrade the release`
 }

@@ -46,6 +46,16 @@ export interface TeamPods extends PodReader {
   readonly account: string | undefined
 }
 
+/** The Secret with Plenum's Python package. */
+export interface PodPackage {
+  readonly secret: string
+  /** Whether the Secret replaces the provider's class with Plenum's. */
+  readonly setsBackend: boolean
+  /** The Secret's texts, by key. The zip file is added to them. */
+  readonly files: Readonly<Record<string, string>>
+  readonly mounts: readonly { readonly subPath: string; readonly mountPath: string }[]
+}
+
 export interface PodSetup {
   /** The setup of all pods except the teams' workers. */
   readonly central: PodReader
@@ -54,24 +64,28 @@ export interface PodSetup {
   readonly tokens: readonly { readonly path: string; readonly audience: string | undefined }[]
   /** Vault's CA certificates in PEM format. */
   readonly ca: string | undefined
+  /** Only for a chart. Default: none. */
+  readonly package?: PodPackage | undefined
 }
 
 export interface Mounted {
   readonly volumes: readonly Json[]
-  readonly mounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly: true }[]
+  readonly mounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: true }[]
 }
 
 /**
- * Returns the projected volume that all of Airflow's pods mount. It combines the service account tokens, Vault's CA and
- * the credentials for non-team pods. `caSource` is the volume source that provides the CA file.
+ * Returns the projected volume that all of Airflow's pods mount. It combines the service account tokens, Vault's CA, the
+ * credentials for non-team pods and Plenum's package. `caSource` is the volume source that provides the CA file.
  */
-export function commonFolder({ tokens, ca, central }: PodSetup, caSource: Json): Mounted {
+export function commonFolder({ tokens, ca, central, package: python }: PodSetup, caSource: Json): Mounted {
   const sources = [
     ...tokens.map(({ path, audience }) => ({ serviceAccountToken: { path, ...(audience ? { audience } : {}) } })),
     ...(ca === undefined ? [] : [caSource]),
-    ...(central.secret === undefined ? [] : [{ secret: { name: central.secret } }]),
+    ...[central.secret, python?.secret].flatMap((name) => (name === undefined ? [] : { secret: { name } })),
   ]
-  return sources.length === 0 ? NOTHING : mounted(VOLUME, POD_FILES.folder, { projected: { sources } })
+  if (sources.length === 0) return NOTHING
+  const { volumes, mounts } = mounted(VOLUME, POD_FILES.folder, { projected: { sources } })
+  return { volumes, mounts: [...mounts, ...(python?.mounts ?? []).map((one) => ({ name: VOLUME, ...one }))] }
 }
 
 export function teamFolder({ secret }: PodReader): Mounted {

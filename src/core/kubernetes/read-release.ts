@@ -113,7 +113,7 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
     const hasError = problems.some(({ severity }) => severity === 'error')
     for (const init of !hasError && hub.hub.airflow.options.size > 0 ? workload.inits : [])
       problems.push(...(await checkInit(workload, init, { wanted, all, hidden })))
-    problems.push(...(await workload.startProblems()))
+    problems.push(...(await workload.startProblems()), ...writerProblems(hub, workload))
     problems.push(...exposedVariables(hub.hub, wanted.role, await workload.main.variableNames(), isKept))
   } catch (error) {
     problems.push(unchecked(error))
@@ -129,6 +129,14 @@ async function check(hub: OpenHub, workload: AirflowWorkload, roles: Roles): Pro
     return one.hint === UPGRADE ? { ...one, hint: update } : one
   })
   return { ...workload, role: wanted.role, problems: advised }
+}
+
+function writerProblems({ hub, target }: OpenHub, { component, account }: AirflowWorkload): ReleaseProblem[] {
+  const login = accessOf(hub, target).roles.find(({ purpose }) => purpose.kind === 'writer')?.login
+  if (login === undefined || ['api-server', 'webserver'].includes(component) || !admitsAccount(login, account))
+    return []
+  const hint = 'give the API server a service account of its own, or remove airflow_writes'
+  return [{ severity: 'error', text: `its service account ${account.name} may write connections to Vault`, hint }]
 }
 
 async function checkInit(

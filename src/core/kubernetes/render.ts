@@ -1,21 +1,14 @@
 /** Renders a pod setup as chart values, a patch for plain manifests, or a `pod_override`. Pure. */
-import { stringify } from 'yaml'
 import { envItems } from '../../airflow/index.ts'
 import type { Json } from '../../base/sensitive/index.ts'
 import { withValue } from '../../hub/value.ts'
 import { AGENT_VOLUME } from './agent-sidecar.ts'
 import type { Release } from './chart.ts'
 import { chartChanges } from './chart-values.ts'
+import { kubernetesYaml } from './kubernetes-yaml.ts'
 import { CA_ANNOTATION, CA_FROM_ANNOTATION, commonFolder, type PodSetup, teamFolder } from './pod-setup.ts'
 import type { RoutedTeam } from './team-policy.ts'
 import { compactValues, HEADING } from './values-layout.ts'
-
-/**
- * Serializes as YAML 1.1, because Helm and Kubernetes use that version and would read an unquoted `no` as a boolean.
- */
-export function kubernetesYaml(value: Json): string {
-  return stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false })
-}
 
 export function renderChartValues(setup: PodSetup, release: Release): string {
   const values = chartChanges(setup, release).reduce<Json>((all, { keys, value }) => withValue(all, keys, value), {})

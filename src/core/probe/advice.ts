@@ -10,6 +10,7 @@ import { type Answered, subjectOf } from './answer.ts'
 import { lostOptionCauses } from './causes.ts'
 import type { WorkloadAnswer } from './combine.ts'
 import { mergeObservations, type Observation } from './observations.ts'
+import { usualHint } from './hints.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Advice = Pick<Observation, 'message' | 'hint'>
@@ -17,11 +18,11 @@ type Advice = Pick<Observation, 'message' | 'hint'>
 const FALLBACKS = {
   database: {
     message: "Airflow's database has rows with the same IDs",
-    hint: 'remove them with `plenum import finish airflow-db` (under Compose, `plenum adopt --remove-rows`; for a chart, `plenum adopt --remove-old`) or in Airflow, unless `plenum sync` needs them',
+    hint: usualHint('removeRows'),
   },
   environment: {
     message: 'AIRFLOW_CONN_* or AIRFLOW_VAR_* variables have old values',
-    hint: "remove them from Airflow's environment (for a chart, with `plenum adopt --remove-old`), and restart or recreate Airflow",
+    hint: usualHint('removeVariables'),
   },
 } as const
 
@@ -95,8 +96,6 @@ function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: 
 }
 
 const UNSAVED = 'connections that are saved in Airflow cannot reach Vault'
-const DELIVER =
-  'run `plenum up` (on a joined host, pull and join again), then `docker compose up -d`. If that does not help, run `plenum adopt --allow-dirty` first'
 
 function writerProblem({ airflowWrites }: Deployment['target'], { writer }: Answered): Advice | undefined {
   if (writer?.state === 'exposed')
@@ -105,13 +104,13 @@ function writerProblem({ airflowWrites }: Deployment['target'], { writer }: Answ
       hint: 'run `plenum adopt --allow-dirty` and `docker compose up -d`, then replace the login with `plenum revoke role:airflow-writer`',
     }
   if (writer?.state === 'no-login')
-    return { message: `${UNSAVED}, because this container lacks the writing login`, hint: DELIVER }
+    return { message: `${UNSAVED}, because this container lacks the writing login`, hint: usualHint('deliverWriter') }
   if (writer?.state === 'off' && airflowWrites === true)
-    return { message: `${UNSAVED}, despite airflow_writes`, hint: DELIVER }
+    return { message: `${UNSAVED}, despite airflow_writes`, hint: usualHint('deliverWriter') }
   if (writer?.failure === undefined) return undefined
   return {
     message: `${UNSAVED}, because role airflow-writer cannot use Vault (${writer.failure.cause})`,
-    hint: 'run `plenum up` (on a joined host, join again)',
+    hint: usualHint('writerLogin'),
   }
 }
 
@@ -128,7 +127,7 @@ function guardWarning(hub: Hub, { airflow, backend, results }: Answered): Advice
   if (backend.isGuarded || !readsVault || !wantsPlenumBackend(hub.airflow)) return undefined
   return {
     message: `Airflow does not use the secrets backend that plenum.yaml chooses, ${UNGUARDED}`,
-    hint: "update Airflow's settings (under Compose, with `plenum adopt --allow-dirty`; see docs/reference/secrets-backend.md), or set `airflow.backend: provider`",
+    hint: usualHint('backend'),
   }
 }
 

@@ -20,6 +20,7 @@ import { askInTurn, teamsByFolder } from './in-turn.ts'
 import { type ProbeOrder, runProbe } from './run.ts'
 import { checkOfObstacle, lookupChecks } from './verdict.ts'
 import { adviceChecks } from './advice.ts'
+import { withPodHint } from './hints.ts'
 
 export interface AskOptions extends OperationOptions, Pick<ProbeOrder, 'extension'> {
   readonly key: FingerprintKey
@@ -51,7 +52,8 @@ export async function askAirflow(
     ...(found.workloads.length === 0 ? [] : lookupChecks(hub, options.lookups, probed, answers)),
     ...adviceChecks(hub, answers),
   ]
-  return { checks, answers }
+  const isInPods = found.workloads.some(({ isPod }) => isPod)
+  return { checks: isInPods ? checks.map(withPodHint) : checks, answers }
 }
 
 function probeAll(

@@ -1,19 +1,19 @@
 /** Explains why a real Airflow does not read its entries from Vault. Pure. */
 import { CONTAINER_HOST_NAME } from '../runtime/embedded/container-listener.ts'
 import type { Answered, BackendInfo, ProbeFailure } from './answer.ts'
+import { usualHint } from './hints.ts'
 
 export interface Cause {
   readonly text: string
   readonly hint: string
 }
 
-const RECREATE = 'A container gets new settings only when it is recreated (`docker compose up -d`, `helm upgrade`)'
-
 /** Returns the likely causes of failed lookups. `settings` says where to find the settings that Airflow should have. */
 export function causesOf(asked: BackendInfo, settings: string): readonly Cause[] {
   const { name, isVault, backendFrom = "Airflow's configuration", kwargsFrom = "Airflow's configuration" } = asked
   const startWith = `start Airflow with ${settings}`
-  if (name === undefined) return [{ text: 'no secrets backend is configured', hint: `${startWith}. ${RECREATE}` }]
+  if (name === undefined)
+    return [{ text: 'no secrets backend is configured', hint: `${startWith}. ${usualHint('recreate')}` }]
   if (!isVault) {
     const text = `${backendFrom} selects the secrets backend ${name} instead of VaultBackend`
     return [
@@ -60,8 +60,6 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
   const route =
     "check that Vault (or `plenum agent`) is running, and that this address (airflow_address or listen in plenum.yaml) works from Airflow's network"
   const gateway = `add "${CONTAINER_HOST_NAME}:host-gateway" to the extra_hosts of Airflow's services`
-  const renew =
-    "run `plenum up`, deliver the role's credential folder to Airflow or its agent, and restart Airflow; a host that has joined needs a new invitation instead"
   const seeError = 'run `airflow config get-value secrets backend` there to see the error'
   const explanations: Readonly<Record<ProbeFailure['cause'], readonly [text: string, hint: string]>> = {
     dns: [
@@ -82,7 +80,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
     ],
     login: [
       `${vault} rejected the login (${error})`,
-      `run \`plenum plan\` to check the role, and \`plenum credentials\` for a lockout. If Airflow's credentials are outdated, ${renew}`,
+      `run \`plenum plan\` to check the role, and \`plenum credentials\` for a lockout. ${usualHint('renew')}`,
     ],
     denied: [
       `${vault} denied the read${folder === undefined ? '' : ` in ${folder}/`} (403)`,
@@ -96,10 +94,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       `the lookup raised ${error}`,
       'run `plenum why ID` to check the entry. If it is valid, run `airflow connections get ID` there',
     ],
-    'kwargs-command': [
-      `the command in ${kwargsFrom} failed`,
-      "check that the command's files exist there (`plenum up` writes them), and that Airflow's user can read them",
-    ],
+    'kwargs-command': [`the command in ${kwargsFrom} failed`, usualHint('commandFiles')],
     'kwargs-json': [
       `the kwargs from ${kwargsFrom} are not a JSON object`,
       'correct that setting or its file: `plenum airflow config` prints the right one',
@@ -112,10 +107,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       'the HashiCorp provider is not installed',
       "add apache-airflow-providers-hashicorp to Airflow's image or environment",
     ],
-    'no-package': [
-      "Plenum's secrets backend cannot be imported",
-      'run `plenum up`, and give Airflow the PYTHONPATH that `plenum airflow config` prints, or set `airflow.backend: provider` in plenum.yaml. In pods, install the wheel plenum-airflow',
-    ],
+    'no-package': ["Plenum's secrets backend cannot be imported", usualHint('noPackage')],
     'no-airflow': [
       'Airflow is not installed for this Python',
       'set airflow_location in plenum.yaml to where Airflow runs',

@@ -17,6 +17,7 @@ import { type LookupResult, type Source, subjectOf } from './answer.ts'
 import { type Cause, causesOf, explainFailure } from './causes.ts'
 import type { Probed, WorkloadAnswer } from './combine.ts'
 import { mergeObservations, type Observation } from './observations.ts'
+import { usualHint } from './hints.ts'
 
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'cause' | 'message' | 'hint'>
@@ -252,12 +253,12 @@ function causeOfMiss(
   if (delivery === 'unloaded')
     return {
       text: 'Airflow did not load the module that sets the variables under env_vars',
-      hint: 'run `plenum up`, give Airflow the PYTHONPATH that `plenum airflow config` prints (/run/plenum in an adopted compose project), and recreate Airflow. This needs Airflow 2.6.2 or later',
+      hint: usualHint('unloaded'),
     }
   if (delivery === 'unlisted')
     return {
-      text: "the list in Airflow's credential folder is outdated",
-      hint: "run `plenum up`, update any copy of the folder on Airflow's PYTHONPATH, and restart Airflow",
+      text: "Airflow's list of the env_vars is outdated",
+      hint: usualHint('unlisted'),
     }
   if (outcome.kind === 'missing' || outcome.kind === 'lost') return NO_ENTRY
   if (kind === 'option')

@@ -9,10 +9,12 @@ import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { asPlatformLogin, type HubRole, optionKey } from '../../hub/index.ts'
 import { noToken, readSecret, VaultError } from '../../vault/index.ts'
 import { withClient } from '../../vault/with-client.ts'
+import { PROBE } from '../audit-log/index.ts'
 import { accountName, listAccounts, requestRoleTokens, requestToken } from '../kubernetes/account-tokens.ts'
 import { jobFindings } from '../kubernetes/chart-jobs.ts'
 import { permissionFindings } from '../kubernetes/check-permissions.ts'
 import { type DagCode, sharingFindings } from '../kubernetes/check-sharing.ts'
+import { failedStarts } from '../kubernetes/failed-starts.ts'
 import { podsOf, teamsWithWorkers } from '../kubernetes/hub-pods.ts'
 import {
   checkedWorkloads,
@@ -66,7 +68,15 @@ export async function verifyRelease(hub: OpenHub, options: VerifyReleaseOptions)
   const permissions = await permissionFindings(facts, options.dags?.launches, kubectl)
   const jobs = await jobFindings(facts, kubectl)
   const sharing = options.dags ? sharingFindings(hub, options.dags, release.name) : []
-  const findings = inOrder([...checkReleaseFacts(facts), ...sharing, ...jobs, ...logins.flat(), ...permissions])
+  const starts = hub.target.chartValues === undefined ? [] : await failedStarts(kubectl, release, Date.now())
+  const findings = inOrder([
+    ...checkReleaseFacts(facts),
+    ...starts,
+    ...sharing,
+    ...jobs,
+    ...logins.flat(),
+    ...permissions,
+  ])
   return {
     context: kubectl.context,
     namespace: release.namespace,
@@ -158,9 +168,9 @@ async function logIn(
 ): Promise<VaultError | undefined> {
   signal.throwIfAborted()
   try {
-    await withClient(openClient(endpoint, noToken), (client) =>
-      tokensFor(hub, { as: role, endpoint, jwt }).token(client),
-    )
+    // The monitor must not take this login for one of Airflow's.
+    const marked = { ...endpoint, connection: { ...endpoint.connection, mark: PROBE } }
+    await withClient(openClient(marked, noToken), (client) => tokensFor(hub, { as: role, endpoint, jwt }).token(client))
     return undefined
   } catch (error) {
     if (error instanceof VaultError) return error

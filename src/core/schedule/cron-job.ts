@@ -1,7 +1,7 @@
 /** Generates the Kubernetes objects that run a command on a schedule, at the `restricted` Pod Security level. Pure. */
 import type { Json } from '../../base/sensitive/index.ts'
 import { CRON_JOB_VARIABLE } from '../../hub/access/job-account.ts'
-import { kubernetesYaml } from '../kubernetes/render.ts'
+import { kubernetesYaml } from '../kubernetes/kubernetes-yaml.ts'
 import { PERIODS } from './periods.ts'
 import { claimSpec, contentOf, type Pod, podOf } from './pod.ts'
 import type { Timer } from './timer.ts'

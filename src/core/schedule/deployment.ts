@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import type { Json } from '../../base/sensitive/index.ts'
 import { DEPLOYMENT_VARIABLE, UNSEAL_FOLDER_VARIABLE } from '../../hub/access/job-account.ts'
 import { RESTRICTED } from '../kubernetes/pod-setup.ts'
-import { kubernetesYaml } from '../kubernetes/render.ts'
+import { kubernetesYaml } from '../kubernetes/kubernetes-yaml.ts'
 import { type Deployment, RESOURCES_FILE } from './deployment-place.ts'
 import { claimSpec, contentOf, type Fields, type HubCopy, type Pod, podOf } from './pod.ts'
 

@@ -46,6 +46,7 @@ export function podWorkload(
   const knownErrors = [HIDDEN_SETTINGS, ...KNOWN_ERRORS]
   return {
     ...launchedWorkload(identity, { ...command, args: [...start, ...containerPython()], hint, knownErrors }),
+    isPod: true,
     pipePython: (...words) => openPipe(command.program, [...start, ...pythonCommand(...words)], command),
   }
 }

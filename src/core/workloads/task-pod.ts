@@ -21,7 +21,11 @@ type Identity = Omit<Workload, 'runPython'>
 
 /** Each run creates a pod and deletes it. */
 export function taskPodWorkload(kubectl: Kubectl, identity: Identity, template: Sensitive<TaskPod>): Workload {
-  return { ...identity, runPython: (program, limits) => runInTaskPod(kubectl, identity, template, program, limits) }
+  return {
+    ...identity,
+    isPod: true,
+    runPython: (program, limits) => runInTaskPod(kubectl, identity, template, program, limits),
+  }
 }
 
 async function runInTaskPod(

@@ -12,6 +12,7 @@ export interface Workload {
   readonly project: string | undefined
   /** True for an interpreter that runs as Plenum's user, with no sign that Airflow runs as that user too. */
   readonly runsAsUser?: true
+  readonly isPod?: true
   /** Sends `program` to the standard input of the workload's Python. Rejects only if `signal` aborts. */
   runPython(program: Sensitive<string>, limits: RunLimits): Promise<PythonRun>
 }

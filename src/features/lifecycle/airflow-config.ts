@@ -92,7 +92,9 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   const noPod = hub.target.kind === 'remote' ? undefined : `pods cannot reach ${LOCAL_VAULT[hub.target.kind]}`
   const ofKubernetes = KUBERNETES_FORMATS.find((one) => one === format)
   if (ofKubernetes !== undefined && noPod !== undefined) throw usageError(noPod, OTHER_VAULT)
-  if (ofKubernetes !== undefined && hub.target.airflowWrites === true) throw usageError(...WRITES_NEED_COMPOSE)
+  const hasPackage = (format === 'helm' || format === 'pod-override') && hub.target.chartValues !== undefined
+  if (ofKubernetes !== undefined && !hasPackage && hub.target.airflowWrites === true)
+    throw usageError(...WRITES_NEED_ADOPT)
   const endpoint = await resolveAirflowEndpoint(hub, observer)
   const service = format === 'compose' ? composeService(hub, role, endpoint) : undefined
   const hasAgent = hub.target.agent?.ports[shortRoleName(role)] !== undefined
@@ -107,7 +109,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
   for (const warning of common.warnings) warn(observer, warning)
   warnOfReplacedBackend(hub, observer)
   const hasEnvVars = envVarsOf(hub.hub, purpose).length > 0
-  if (hasEnvVars && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...NO_ENV_VARS)
+  if (hasEnvVars && !hasPackage && (ofKubernetes !== undefined || format === 'pod')) warn(observer, ...NO_PACKAGE)
   if (ofKubernetes !== undefined) {
     const { notes, ...made } = configureForKubernetes(
       hub,
@@ -122,7 +124,7 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
         [
           ...how,
           ...notes,
-          ...(format === 'pod-override' ? [] : [...wheelNotes(hub.hub, made.settings), REPLACES]),
+          ...(format === 'pod-override' ? [] : [...(hasPackage ? [] : wheelNotes(hub.hub, made.settings)), REPLACES]),
         ].join('\n') || undefined,
     }
   }
@@ -172,8 +174,8 @@ export async function configureAirflow(hub: OpenHub, options: AirflowConfigOptio
 export const INSTALL_WHEEL =
   'Airflow does not start with these settings unless it can import plenum_airflow: install that wheel first (docs/reference/secrets-backend.md)'
 
-export const WRITES_NEED_COMPOSE = [
-  'only an Airflow in Docker Compose can save connections to Vault',
+export const WRITES_NEED_ADOPT = [
+  'only a compose project or a Helm chart that `plenum adopt` has set up can save connections to Vault',
   "remove airflow_writes from this environment, and copy the edits from Airflow's UI with `plenum sync`",
 ] as const
 
@@ -188,9 +190,9 @@ export function wheelNotes({ airflow }: Hub, settings: readonly AirflowSetting[]
 const REPLACES =
   'these settings replace any other secrets backend: import it first with `plenum import backend --kubectl`'
 
-const NO_ENV_VARS = [
-  'these settings do not give pods the variables under env_vars',
-  'read the values as connections or variables, or set them from a Kubernetes Secret',
+const NO_PACKAGE = [
+  "these settings lack Plenum's package, which sets the variables under env_vars",
+  'for the official chart, run `plenum adopt`. Other pods need the variables from a Kubernetes Secret',
 ] as const
 
 function vaultServiceNote(hub: OpenHub, role: HubRole): string {

@@ -25,7 +25,7 @@ import { writeClientFiles } from '../../core/credentials/client-file.ts'
 import { compareFiles } from '../../core/credentials/compare-files.ts'
 import { readRoleFolder } from '../../core/credentials/read-role-folder.ts'
 import { filesOfRole } from '../../core/credentials/role-folder.ts'
-import { INSTALL_WHEEL, WRITES_NEED_COMPOSE } from './airflow-config.ts'
+import { INSTALL_WHEEL, WRITES_NEED_ADOPT } from './airflow-config.ts'
 import { LOCAL_VAULT } from '../../hub/local-vault.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 
@@ -101,7 +101,7 @@ function readerFor({ hub, target }: OpenHub, title: string, { project, process }
       `${title} cannot reach ${LOCAL_VAULT[target.kind]}`,
       'use -e to select an environment that has a Vault address',
     )
-  if (target.airflowWrites === true) throw usageError(...WRITES_NEED_COMPOSE)
+  if (target.airflowWrites === true) throw usageError(...WRITES_NEED_ADOPT)
   if (hub.teams === 'apart')
     throw usageError(
       `${title} gives all workers the same settings, so it cannot isolate teams`,

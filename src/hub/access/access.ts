@@ -54,7 +54,7 @@ import {
   operatorRulesForPeople,
 } from './people-policies.ts'
 import { branchHeading, branchRules, pipelineRole, pipelinesOf } from './pipeline-roles.ts'
-import { admissionSettings } from './platform-login.ts'
+import { admissionSettings, apiServerLogin } from './platform-login.ts'
 import { policyText, type PolicyRule } from './policy-text.ts'
 import { roleSettings, SETTING_NAMES, tokenSettings } from './role-settings.ts'
 import type { RolePurpose, HubRole, VaultRole } from './role.ts'
@@ -205,6 +205,7 @@ export function purposesOf(hub: Hub, target?: VaultTarget): RolePurpose[] {
 function loginOf(purpose: RolePurpose, target: VaultTarget | undefined): HubRole['login'] {
   if (target?.kind !== 'remote') return undefined
   if (purpose.kind === 'team') return target.teamAuth?.get(purpose.project)
+  if (purpose.kind === 'writer') return target.airflowAuth && apiServerLogin(target.airflowAuth)
   return ['airflow', 'shared', 'page'].includes(purpose.kind) ? target.airflowAuth : undefined
 }
 

@@ -67,6 +67,24 @@ export function admitsAccount(login: PlatformLogin | ExternalLogin, { namespace,
   return serviceAccountsOf(login).some((one) => covers(one.namespace, namespace) && covers(one.name, name))
 }
 
+/**
+ * Narrows Airflow's login to the service account of its API server or webserver. Returns undefined unless the login
+ * lists that account by its name, in one namespace.
+ */
+export function apiServerLogin(login: PlatformLogin | ExternalLogin): PlatformLogin | undefined {
+  const named = serviceAccountsOf(login).filter(
+    ({ namespace, name }) => !`${namespace}${name}`.includes('*') && /(?:^|-)(?:api-server|webserver)$/.test(name),
+  )
+  // After an upgrade to Airflow 3, the list may still have the webserver.
+  const newer = named.filter(({ name }) => name.endsWith('api-server'))
+  const [account, other] = newer.length > 0 ? newer : named
+  if (login.kind === 'external' || account === undefined || other !== undefined) return undefined
+  const { namespace, name } = account
+  return login.kind === 'kubernetes'
+    ? { ...login, serviceAccounts: [name], namespaces: [namespace] }
+    : { ...login, claims: new Map([...login.claims, ['sub', [`system:serviceaccount:${namespace}:${name}`]]]) }
+}
+
 function overlap(some: readonly string[], others: readonly string[]): boolean {
   return some.some((one) => others.some((other) => covers(one, other) || covers(other, one)))
 }

@@ -1,5 +1,6 @@
 /** Checks that `airflow_writes` is set only where the API server alone can get the writing login. */
 import { wantsPlenumBackend } from '../../airflow/settings.ts'
+import { apiServerLogin } from '../access/platform-login.ts'
 import type { Hub, VaultTarget } from '../hub.ts'
 import type { RuleContext } from './rule.ts'
 
@@ -20,8 +21,12 @@ export function checkAirflowWrites({ draft: { hub }, findings }: RuleContext): v
 
 export function obstacleToWriting({ teams, airflow }: Hub, target: VaultTarget): string | undefined {
   if (teams !== undefined) return "with team isolation, because the API server would reach every team's connections"
-  if (airflow.compose !== true) return 'outside a compose project that `plenum adopt` has set up'
   if (!wantsPlenumBackend(airflow)) return 'without `airflow.backend: plenum`'
+  if (target.kind === 'remote' && target.chartValues !== undefined)
+    return target.airflowAuth && apiServerLogin(target.airflowAuth)
+      ? undefined
+      : "unless airflow_auth lists the API server's own service account, whose name must end in api-server or webserver"
+  if (airflow.compose !== true) return 'outside a compose project or a Helm chart that `plenum adopt` has set up'
   const hasOtherLogin = target.agent?.ports['airflow'] ?? (target.kind === 'remote' ? target.airflowAuth : undefined)
   return hasOtherLogin === undefined ? undefined : 'unless it logs in with its own AppRole credentials'
 }

@@ -331,7 +331,12 @@ const environment = z
     }),
     airflow_writes: z.boolean().optional().meta({
       description:
-        "Whether a connection that is saved in Airflow's UI or REST API is written to this Vault. Only for a compose project. `plenum adopt` sets it for a local Vault.",
+        "Whether a connection that is saved in Airflow's UI or REST API is written to this Vault. Only for a compose project or a Helm chart. `plenum adopt` sets it for a local Vault.",
+    }),
+    chart_values: nonEmpty.optional().meta({
+      description:
+        "Written by `plenum adopt`: the file with the generated chart values that give Airflow's pods Plenum's backend and env_vars.",
+      examples: ['deploy/values.plenum.yaml'],
     }),
     old_values: z.enum(['kept']).optional().meta({
       description:

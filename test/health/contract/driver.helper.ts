@@ -42,6 +42,8 @@ export interface Driver {
   logs(): Promise<string>
   readonly databases: Outside['databases']
   readonly verifyFlags?: string
+  /** True if each task starts a new Airflow, which reads its environment variables anew, or exits if it cannot. */
+  readonly hasTaskPods?: boolean
   /** For an Airflow that `verify` cannot reach: has it report its lookups now. */
   report?(): Promise<unknown>
 }

@@ -100,9 +100,13 @@ export const PROMISES = {
       Object.assign(trial.values, { env: newSecret(), file: newSecret() })
       await trial.run(`printf ${trial.values.env} | plenum set FEED_TOKEN --yes
         printf ${trial.values.file} | plenum set BUCKET_KEY_FILE --yes`)
-      await checkedTask(trial)
-      await trial.restart()
       const names = ['env', 'file']
+      if (trial.driver.hasTaskPods) {
+        // The next task has the new values, but the DAG processor does not.
+        expect(only((await trial.task()).got, names)).toEqual(only(trial.values, names))
+        expect(await trial.verify()).toMatch(/has an old value.*FEED_TOKEN/)
+      } else await checkedTask(trial)
+      await trial.restart()
       return [only((await checkedTask(trial)).got, names), only(trial.values, names)]
     },
   },
@@ -116,8 +120,11 @@ export const PROMISES = {
           const task = await trial.task(['connection', 'variable', 'template', 'pager'], 'alerting')
           if (task.state === 'failed')
             await waitUntil({ waitMs: 180_000, intervalMs: 500 }, async () => alerts.length >= ALERTS.length)
-          const actual = { ...task.got, hasCause: /Vault at \S+ is (?:sealed|unreachable)/.test(await task.log()) }
           await expectAgreement(trial, task, true)
+          // A task whose pod exits has no log, so the pod must still show the cause once Vault is back.
+          if (trial.driver.hasTaskPods) await trial.driver.endOutage()
+          const report = await (trial.driver.hasTaskPods ? trial.verify() : task.log())
+          const actual = { ...task.got, hasCause: /Vault at \S+ is (?:sealed|unreachable)/.test(report) }
           const failed = { connection: 'error', variable: 'error', template: 'error', pager: 'error', hasCause: true }
           return [
             [task.state, actual, alerts.toSorted()],

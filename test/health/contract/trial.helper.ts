@@ -43,6 +43,11 @@ export class Trial {
     return succeed(this.driver.shell, script)
   }
 
+  async verify(): Promise<string> {
+    const { stdout, stderr } = await this.driver.shell(`plenum verify ${this.driver.verifyFlags ?? ''}`)
+    return stdout + stderr
+  }
+
   async start(): Promise<void> {
     const { connection, variable, env, file, login } = this.values
     const { host, port, sql } = this.driver.databases.warehouse
@@ -118,6 +123,8 @@ export class Trial {
       return instance.state
     })
     const log = async () => (await this.send('GET', `${path}/logs/1?full_content=true`)).text()
+    if (!reports.has(id) && state === 'failed' && this.driver.hasTaskPods)
+      return { state, got: Object.fromEntries(wanted.map((name) => [name, 'error'])), log }
     if (!reports.has(id)) throw new Error(`the task's code did not run:\n${await log()}\n${await this.driver.logs()}`)
     return { state, got: reports.get(id), log }
   }

@@ -1,7 +1,9 @@
-/** An adopted release of Airflow's official chart, with a pod for each task. The node must share this machine's files. */
+/** An adopted release of Airflow's official chart, after both steps. The node must share this machine's files. */
+// oxlint-disable vitest/no-standalone-expect -- tests call these functions
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { parse, stringify } from 'yaml'
+import { expect } from 'vitest'
+import { parse, parseDocument, stringify } from 'yaml'
 import {
   alertConnections,
   emptyHub,
@@ -25,19 +27,34 @@ const {
 
 const FOLDERS = ['dags', 'logs', 'plugins']
 
-export const CHART_IN_PODS: SetUp = {
+interface Shape {
+  /** Default: KubernetesExecutor. */
+  readonly isCelery?: boolean
+  readonly hasTeams?: boolean
+  readonly isAirflow2?: boolean
+  /** Renders the chart and applies the result, with the settings that the chart requires for Argo CD. */
+  readonly isArgo?: boolean
+}
+
+export const SHAPES: Record<string, Shape> = {
+  kubernetes: {},
+  celery: { isCelery: true },
+  teams: { hasTeams: true },
+  'airflow-2': { isAirflow2: true, isCelery: true },
+  argo: { isArgo: true },
+}
+
+const SIMPLE_AUTH = 'airflow.api_fastapi.auth.managers.simple.simple_auth_manager.SimpleAuthManager'
+const IGNORED = 'the row is saved, and ignored'
+
+export const chartInPods = (shape: Shape): SetUp => ({
   name: 'Helm chart',
   notKept: {
-    env: 'pods get no `env_vars`',
-    file: 'pods get no `env_vars`',
-    changedEnv: 'pods get no `env_vars`',
-    outage: "with the provider's class, the task gets an old row",
-    startsInOutage: 'the DAG processor drops the bundle',
-    savedConnection: 'the row is saved, and ignored',
-    savedVariable: 'the row is saved, and ignored',
-    revoked: "with the provider's class, the task gets an old row",
+    savedVariable: IGNORED,
+    ...(shape.hasTeams && { savedConnection: IGNORED, revoked: 'the task gets an old row' }),
   },
   async prepare(later) {
+    const { isCelery, hasTeams, isAirflow2, isArgo } = shape
     const outside = await startOutside(HOST)
     later(outside.stop)
     const { home, env, vault, ...hub } = await newProductionHub(later, 'vault', HOST)
@@ -62,10 +79,24 @@ export const CHART_IN_PODS: SetUp = {
     mkdirSync(join(hub.cwd, 'logs'))
     chmodSync(join(hub.cwd, 'logs'), 0o777)
     const base = parse(readFileSync(join(import.meta.dirname, '../../kubernetes/harbour/values.yaml'), 'utf8'))
-    const variables = { ...SETTINGS, ...OWN_ENVIRONMENT, ...alertConnections(outside), CONNECTION_CHECK_MAX_COUNT: '0' }
+    const { AIRFLOW_CONN_PAGER, AIRFLOW_CONN_SMTP_DEFAULT } = alertConnections(outside)
+    const mail = isAirflow2
+      ? {
+          AIRFLOW__SMTP__SMTP_HOST: HOST,
+          AIRFLOW__SMTP__SMTP_PORT: String(outside.ports.smtp),
+          AIRFLOW__SMTP__SMTP_STARTTLS: 'false',
+        }
+      : { AIRFLOW_CONN_SMTP_DEFAULT }
+    const variables = { ...SETTINGS, ...OWN_ENVIRONMENT, AIRFLOW_CONN_PAGER, ...mail, CONNECTION_CHECK_MAX_COUNT: '0' }
+    const [version, web] = isAirflow2 ? ['2.11.2', 'webserver'] : ['3.4.1', 'api-server']
     const values = {
       ...base,
-      executor: 'KubernetesExecutor',
+      airflowVersion: version,
+      defaultAirflowTag: version,
+      executor: isCelery ? 'CeleryExecutor' : 'KubernetesExecutor',
+      ...(isArgo && { migrateDatabaseJob: { useHelmHooks: false, applyCustomEnv: false } }),
+      webserverSecretKey: 'for-this-test-alone',
+      webserver: { ...base.apiServer, webserverConfig: "AUTH_ROLE_PUBLIC = 'Admin'\n" },
       data: {
         metadataConnection: {
           host: HOST,
@@ -81,8 +112,10 @@ export const CHART_IN_PODS: SetUp = {
       volumes: FOLDERS.map((name) => ({ name: `own-${name}`, hostPath: { path: join(hub.cwd, name) } })),
       volumeMounts: FOLDERS.map((name) => ({ name: `own-${name}`, mountPath: `/opt/airflow/own-${name}` })),
       config: {
+        celery: base.config.celery,
+        ...(isAirflow2 && { api: { auth_backends: 'airflow.api.auth.backend.default' }, webserver: { workers: 1 } }),
         core: {
-          auth_manager: 'airflow.api_fastapi.auth.managers.simple.simple_auth_manager.SimpleAuthManager',
+          ...(!isAirflow2 && { auth_manager: SIMPLE_AUTH }),
           dags_folder: '/opt/airflow/own-dags',
           plugins_folder: '/opt/airflow/own-plugins',
         },
@@ -90,27 +123,45 @@ export const CHART_IN_PODS: SetUp = {
       },
       triggerer: { enabled: false },
     }
-    const upgrade = `helm upgrade --install airflow '${CHART}' -n ${namespace} -f values.yaml --timeout 20m`
+    const chart = `airflow '${CHART}' -n ${namespace} $(ls values*.yaml | sort -r | sed 's/^/-f /')`
+    const upgrade = isArgo
+      ? `k delete jobs --all; helm template ${chart} | k apply -f -; k wait --for=condition=Complete jobs --all --timeout=15m`
+      : `helm upgrade --install ${chart} --timeout 20m`
     const settle = `k rollout status deployment --timeout=15m
       while k get pods | grep -q Terminating; do sleep 2; done`
+    const airflow = { backend: 'plenum', ...(isAirflow2 && { version: '2.11', provider: '4.7' }) }
+    const declared = { ...emptyHub(vault.address, airflow), ...(hasTeams && { teams: 'apart' }) }
     await run(`${putCode('.')}${put('values.yaml', stringify(values))}
+      ${hasTeams ? 'mkdir dags/main; mv dags/contract.py dags/main' : ''}
       echo logs >.gitignore; git init -q; git add .; git -c user.name=test -c user.email=test@example.com commit -qm start
       ${upgrade}; ${settle}
-      ${put('plenum.yaml', stringify(emptyHub(vault.address)))}plenum apply --yes`)
+      ${put('plenum.yaml', stringify(declared))}plenum apply --yes`)
     const adopt = `plenum adopt --yes --allow-dirty --login kubernetes --release airflow --namespace ${namespace} --kubectl --except pager --except smtp_default`
+    async function launch(): Promise<void> {
+      const edited = parseDocument(await run('cat plenum.yaml'))
+      // The DAG processor belongs to no team, and needs the connection of the second DAG bundle.
+      if (hasTeams) edited.setIn(['projects', 'main', 'connections', 'repo', 'shared'], true)
+      else edited.setIn(['environments', 'prod', 'airflow_writes'], true)
+      await run(`${put('plenum.yaml', String(edited))}plenum apply --yes; ${adopt}; ${upgrade}; ${settle}
+        ${adopt} --remove-old; ${upgrade}; ${settle}`)
+      expect(await run('cat values*.yaml')).not.toContain('canary-')
+    }
     return {
       outside,
       shell,
+      isAirflow2,
+      hasTaskPods: !isCelery,
       databases: outside.databases,
       switchOver: { connect: () => shell(adopt), keep: () => shell(`${adopt} --overwrite`) },
       verifyFlags: '--kubectl',
-      launch: () => run(`${upgrade}; ${settle}`),
-      restart: () => run("k delete pods -l 'component in (api-server, scheduler, dag-processor)' --grace-period=3"),
+      launch,
+      restart: () =>
+        run(`k delete pods -l 'component in (${web}, scheduler, dag-processor, worker),!dag_id' --grace-period=3`),
       apiAddress: async () =>
-        `http://${await run("k get service airflow-api-server -o 'jsonpath={.spec.clusterIP}'")}:8080`,
+        `http://${await run(`k get service airflow-${web} -o 'jsonpath={.spec.clusterIP}'`)}:8080`,
       beginOutage: vault.seal,
       endOutage: vault.unseal,
       logs: async () => (await shell('k get pods; k logs -l tier=airflow --prefix --tail 30')).stdout,
     }
   },
-}
+})

@@ -16,7 +16,7 @@ from airflow.secrets.environment_variables import EnvironmentVariablesBackend
 
 from .alerts import is_handling_failure
 from .client import Client, Denied
-from .config import KwargsFile, setting
+from .config import IS_IN_POD, POD_ZIP, KwargsFile, is_health_check, setting
 from .dag_processor import wait_at_start
 from .guard import failure
 from .retry import Unavailable, with_retries
@@ -25,6 +25,14 @@ from .stamp import leave_stamp
 
 # Airflow builds a new backend each time that it reads a `_secret` option, which its API server does for every task.
 _options: dict[str, Any] = {}
+
+# Airflow reads every option when it starts, but a health check uses only these.
+FOR_HEALTH_CHECKS = (
+    ("database", "sql_alchemy_conn_secret"),
+    ("core", "sql_alchemy_conn_secret"),
+    ("celery", "broker_url_secret"),
+    ("celery", "result_backend_secret"),
+)
 
 
 def _guarded(kind: str) -> Callable[..., Any]:
@@ -76,6 +84,8 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
         wait_at_start(self._outage)
 
     def get_config(self, key: str) -> Any:
+        if is_health_check() and all(setting(*option) != key for option in FOR_HEALTH_CHECKS):
+            return None
         place = repr([key, *map(self._kwargs.get, ("url", "namespace", "mount_point", "config_path"))])
         if place not in _options:
             value = self._read_config(key)
@@ -116,8 +126,8 @@ class VaultBackend(ProviderBackend):  # type: ignore[misc]
 
 def _export_package() -> None:
     """A task's virtualenv inherits the setting that names this class, and cannot import Airflow without it."""
-    package = os.path.dirname(__file__)
-    # Only the wheel has this folder. A copy that Plenum made is on PYTHONPATH already.
-    folder, path = os.path.join(package, "exported"), os.environ.get("PYTHONPATH", "")
-    if folder not in path.split(os.pathsep) and os.path.isdir(folder):
+    # Only the wheel has the folder `exported`. A copy in a credential folder is on PYTHONPATH already.
+    folder = POD_ZIP if IS_IN_POD else os.path.join(os.path.dirname(__file__), "exported")
+    path = os.environ.get("PYTHONPATH", "")
+    if folder not in path.split(os.pathsep) and os.path.exists(folder):
         os.environ["PYTHONPATH"] = path + os.pathsep + folder if path else folder

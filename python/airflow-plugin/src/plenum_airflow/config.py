@@ -8,7 +8,12 @@ import shlex
 import sys
 from configparser import ConfigParser
 from functools import lru_cache
+from pathlib import Path
 from typing import Any
+
+# A chart's pods have the package as a zip file, and its lists in a folder of their own.
+POD_ZIP, POD_FOLDER = "/opt/plenum.zip", "/var/run/plenum"
+IS_IN_POD = POD_ZIP in sys.path
 
 
 def setting(section: str, key: str) -> str:
@@ -18,6 +23,17 @@ def setting(section: str, key: str) -> str:
     if value is None and isinstance(conf, ConfigParser) and ConfigParser.has_option(conf, section, key):
         value = ConfigParser.get(conf, section, key)
     return os.path.expanduser(os.path.expandvars(value or ""))
+
+
+def list_beside(module: str, name: str) -> Path:
+    """The path of a list that Plenum generated for the module in the file `module`."""
+    return Path(POD_FOLDER, name) if IS_IN_POD else Path(module).with_name(name)
+
+
+def is_health_check() -> bool:
+    """Whether this process is a liveness probe of the chart or of Compose, which must pass while Vault is down."""
+    words = sys.argv[1:]
+    return words[:2] == ["jobs", "check"] or ("celery" in sys.argv[0] and {"inspect", "ping"} <= set(words))
 
 
 def read_kwargs(path: str) -> dict[str, Any] | None:
@@ -44,7 +60,7 @@ def credential_folder() -> str | None:
 
 def plugin_settings() -> dict[str, Any]:
     """A compose file names no environment, so the plugin's settings are in the folder that its containers mount."""
-    folder = credential_folder()
+    folder = POD_FOLDER if IS_IN_POD else credential_folder()
     if folder is None:
         return {}
     try:

@@ -7,9 +7,8 @@ Their IDs come with Airflow's files or settings, so a lookup of any other ID cos
 from __future__ import annotations
 
 import json
-from pathlib import Path
 
-from .config import setting
+from .config import list_beside, setting
 
 
 def other_spelling(kind: str, name: object) -> str | None:
@@ -24,6 +23,6 @@ def other_spelling(kind: str, name: object) -> str | None:
 def _listed() -> str:
     """Only a copy of the package has the file. It is read each time, so that a change needs no restart."""
     try:
-        return Path(__file__).with_name("case_insensitive.json").read_text(encoding="utf-8")
+        return list_beside(__file__, "case_insensitive.json").read_text(encoding="utf-8")
     except FileNotFoundError:
         return setting("plenum", "case_insensitive")

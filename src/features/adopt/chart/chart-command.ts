@@ -4,6 +4,7 @@ import { shellQuote } from '../../../airflow/index.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
 import { EXPORTS } from '../survey/database.ts'
 import { CHOSEN_FILES } from '../model/chart/chart-search.ts'
+import { type Item, someOf } from '../model/step.ts'
 import type { Project } from '../project/project.ts'
 
 /** Records `--file` as a comment in the last values file, for later runs. Returns the line. */
@@ -17,7 +18,27 @@ export function recordChosenFiles({ draft, deployment: { files } }: Project): st
   return `${line}\n`
 }
 
-export function upgradeCommand(project: Project, facts: ReleaseFacts): string {
+/** `unlisted` has the files that deploy the release, and to which adopt could not add the generated values. */
+export function listingSteps({ deployment, draft }: Project, generated: string, unlisted: readonly string[]): Item[] {
+  const { tool = 'helm' } = deployment.chart?.declaredIn ?? {}
+  const needed = `New pods cannot start without ${generated}`
+  if (tool !== 'helm' && unlisted.length > 0)
+    return [['left', 'wiring', `${needed}. In ${someOf(unlisted)}, ${LISTINGS[tool].replaceAll('FILE', generated)}`]]
+  const where = unlisted.length > 0 ? `in ${someOf(unlisted)}, and wherever else` : 'wherever'
+  const text = `${needed}. Give it to Helm last (-f ${shellQuote(generated)}) ${where} you deploy the release`
+  return tool === 'helm' && (unlisted.length > 0 || draft.isChanged(deployment.files.at(-1) ?? ''))
+    ? [['notes', 'wiring', text]]
+    : []
+}
+
+const LISTINGS = {
+  argo: 'add the path of FILE to the end of `helm.valueFiles`',
+  helmfile: "add the path of FILE to the end of the release's `values`",
+  kustomize: 'add the path of FILE to the end of `additionalValuesFiles`',
+  flux: "add `{ name: plenum-values, files: [values.yaml=PATH], options: { disableNameSuffixHash: true } }` to `configMapGenerator`, with the path of FILE. Then add `{ kind: ConfigMap, name: plenum-values }` to the end of the HelmRelease's `valuesFrom`",
+}
+
+export function upgradeCommand(project: Project, facts: ReleaseFacts, generated: string | undefined): string {
   const { files, chart } = project.deployment
   const { tool = 'helm', file = '' } = chart?.declaredIn ?? {}
   const changed = [
@@ -26,7 +47,7 @@ export function upgradeCommand(project: Project, facts: ReleaseFacts): string {
   const push = `git add ${changed.map(shellQuote).join(' ')} && git commit -m 'Read Airflow secrets from Vault' && git push`
   switch (tool) {
     case 'helm':
-      return helmCommand(project, facts)
+      return helmCommand(project, facts, [...files, ...(generated === undefined ? [] : [generated])])
     case 'argo':
       return `${push}  # then ${changed.includes(file) ? 'apply the Application unless Argo CD manages it, and ' : ''}let Argo CD sync`
     case 'flux':
@@ -38,7 +59,11 @@ export function upgradeCommand(project: Project, facts: ReleaseFacts): string {
   }
 }
 
-function helmCommand({ deployment: { files, chart } }: Project, { name, namespace }: ReleaseFacts): string {
+function helmCommand(
+  { deployment: { chart } }: Project,
+  { name, namespace }: ReleaseFacts,
+  files: readonly string[],
+): string {
   const { source = 'apache-airflow/airflow', version } = chart ?? {}
   const isLocal = source.startsWith('./')
   const pinned = version === undefined || isLocal ? [] : ['--version', version]

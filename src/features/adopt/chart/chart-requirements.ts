@@ -7,6 +7,8 @@ import { posix } from 'node:path'
 import { shellQuote } from '../../../airflow/index.ts'
 import type { Json } from '../../../base/sensitive/index.ts'
 import {
+  accountOf,
+  centralAccounts,
   CHART_VERSIONS,
   executorOf,
   hasOwnPodTemplate,
@@ -19,8 +21,8 @@ import type { HubPods } from '../../../core/kubernetes/hub-pods.ts'
 import { unadmittedAccounts } from '../../../core/kubernetes/release.ts'
 import { queueSettings } from '../../../core/kubernetes/worker-queue.ts'
 import { HUB_FILE, type OpenHub } from '../../../core/runtime/open-hub.ts'
-import { shortRoleName, type VaultTarget } from '../../../hub/index.ts'
-import { isMapping } from '../../../hub/value.ts'
+import { accessOf, admitsAccount, shortRoleName, type VaultTarget } from '../../../hub/index.ts'
+import { isMapping, withValue } from '../../../hub/value.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
 import { backendSettings } from '../model/chart/chart-backend.ts'
 import { chartValues } from '../model/chart/chart-files.ts'
@@ -49,6 +51,29 @@ export function requireOwnFile({ draft, deployment }: Project, { hub, environmen
     throw new NotWirable(
       `${someOf(files)} points to the Vault of environment ${other}. Create a separate values file for this release`,
       [`${RERUN_ADOPT} ${[...deployment.files.map(shellQuote), 'FILE'].map((file) => `--file ${file}`).join(' ')}`],
+    )
+}
+
+/** Airflow does not start if it cannot import its secrets backend. */
+export function requireWheel({ early, live }: Survey, pods: HubPods): void {
+  if (early.hub.airflow.backend === 'wheel' && pods.package === undefined && live?.python.hasWheel === false)
+    throw new NotWirable(
+      `${HUB_FILE} has \`backend: wheel\`, but the pods cannot import plenum_airflow. Deploy an image with that wheel first, or set \`backend: plenum\``,
+      [RERUN_ADOPT],
+    )
+}
+
+/** Requires that no other component has the service account that may write connections. */
+export function requireOwnWriter({ hub, target }: OpenHub, release: Release, { namespace }: ReleaseFacts): void {
+  const login = accessOf(hub, target).roles.find(({ purpose }) => purpose.kind === 'writer')?.login
+  if (login === undefined) return
+  const key = release.airflowVersion.startsWith('2') ? 'webserver' : 'apiServer'
+  const name = accountOf(key, release)
+  const without = { ...release, values: withValue(release.values, [key, 'enabled'], false) }
+  if (!admitsAccount(login, { namespace, name }) || centralAccounts(without, []).includes(name))
+    throw new NotWirable(
+      `airflow_writes needs a service account that only ${key} uses, and whose name ends in api-server or webserver. Correct ${key}.serviceAccount and airflow_auth, or remove airflow_writes`,
+      [RERUN_ADOPT],
     )
 }
 

@@ -20,7 +20,7 @@ interface Wired extends WiredTeams {
 }
 
 export function chartSteps(wired: Wired): Item[] {
-  return [...address(wired), ...variables(wired), ...backend(wired), ...teamSteps(wired)]
+  return [...address(wired), ...variables(wired), ...wheel(wired), ...teamSteps(wired)]
 }
 
 function* address({ hub: { target } }: Wired): Generator<Item> {
@@ -33,12 +33,13 @@ function* address({ hub: { target } }: Wired): Generator<Item> {
     ]
 }
 
-function* backend({ hub: { hub } }: Wired): Generator<Item> {
-  if (hub.airflow.backend !== 'wheel' && hub.airflow.backend !== 'provider')
+function* wheel({ hub: { hub, target }, inPods }: Wired): Generator<Item> {
+  if (hub.airflow.backend === 'wheel' && target.chartValues === undefined && inPods === undefined)
     yield [
       'notes',
       'wiring',
-      "Pods get the provider's secrets backend, so a lookup gets an old value or its default while Vault is unavailable. To fail the task instead, install Plenum's wheel in the image and set `airflow.backend: wheel` (docs/reference/secrets-backend.md)",
+      "Airflow does not start unless its image has Plenum's wheel. To check that, run",
+      `${RERUN_ADOPT} --kubectl`,
     ]
 }
 

@@ -14,7 +14,7 @@ import { accessOf, type DeclaredAddition, type NotEditable, roleOf, vaultNameOf 
 import { valueAt } from '../../../hub/value.ts'
 import { OLD_SECRET, readingCode } from '../../../sources/clean-up/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
-import { recordChosenFiles, upgradeCommand } from './chart-command.ts'
+import { listingSteps, recordChosenFiles, upgradeCommand } from './chart-command.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
 import { type ChartOptions, NO_EMBEDDED, WITH_VAULT } from '../project/chart-release.ts'
 import { chartSteps } from './chart-steps.ts'
@@ -30,7 +30,19 @@ import type { Project } from '../project/project.ts'
 import { provideForTasks } from '../provider/provide.ts'
 import { planVaultRecord } from '../wiring/record-vault.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
-import { requireOwnFile, requireProvider, requireQueues, requireWirable } from './chart-requirements.ts'
+import {
+  requireOwnFile,
+  requireOwnWriter,
+  requireProvider,
+  requireQueues,
+  requireWheel,
+  requireWirable,
+} from './chart-requirements.ts'
+import { generatedChanges } from '../../../core/kubernetes/generated-values.ts'
+import { projectFiles } from '../../doctor/index.ts'
+import { generatedFileOf } from '../model/chart/chart-layers.ts'
+import { listGenerated, writeGenerated } from '../model/chart/generated-file.ts'
+import type { PackageChoice } from './choose-package.ts'
 
 /** Shares each new entry with the teams that need it. Entries already in plenum.yaml keep their sharing settings. */
 export function withSharing(project: Project, survey: Survey, entries: readonly ImportedEntry[]): ImportedEntry[] {
@@ -110,7 +122,7 @@ export async function connectChart(
   survey: Survey,
   facts: ReleaseFacts,
   hub: OpenHub,
-  options: SurveyOptions & { readonly moved: OptionsPlan },
+  options: SurveyOptions & { readonly moved: OptionsPlan; readonly packaging: PackageChoice },
 ): Promise<Connection | NotEditable> {
   if (hub.target.kind !== 'remote') return new NotWirable(`${NO_EMBEDDED}. Specify your Vault`, [WITH_VAULT])
   const { draft, deployment } = project
@@ -118,10 +130,14 @@ export async function connectChart(
   const { endpoint } = record
   const pods = podsOf(hub, endpoint)
   const others = new Set(draft.changed())
+  const generated = pods.package && generatedFileOf(deployment)
+  let unlisted: string[] = []
   const refusal = draft.refusalOf('wiring', () => {
     const release = releaseOf(project, facts, hub)
     requireWirable(project, survey, pods, release, facts)
     requireOwnFile(project, hub)
+    requireWheel(survey, pods)
+    requireOwnWriter(hub, release, facts)
     const settings = backendSettings(release.values)
     const place = { address: survey.inPlace?.url ?? endpoint.airflowAddress ?? endpoint.address, vault: hub.hub.vault }
     const foreign = settings.find(({ value }) => !leadsToHub(value, place))
@@ -140,8 +156,14 @@ export async function connectChart(
     // Earlier versions of Plenum passed the backend kwargs to pods in a Kubernetes Secret. That setup still works, so
     // leave it unchanged.
     const isOld = settings.some(({ value }) => value.includes(OLD_SECRET))
-    if (isOld && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
+    if (isOld && pods.package === undefined && pods.teams.length === 0 && pods.roles[0]?.login === undefined) return
     changeValues(draft, deployment, withoutBackendVariables(release.values))
+    if (generated !== undefined) {
+      const drafted = draft.changed()
+      writeGenerated(draft, deployment, generated, generatedChanges(pods, release.values))
+      unlisted = listGenerated(draft, projectFiles(project.folder, project.env.all()), deployment.files.at(-1) ?? '')
+      for (const path of draft.changed().filter((one) => !drafted.includes(one))) others.add(path)
+    }
     changeValues(draft, deployment, chartChanges(pods, releaseOf(project, facts, hub)))
     requireQueues(pods, chartValues(draft, deployment))
   })
@@ -184,6 +206,8 @@ export async function connectChart(
         holding: survey.teams.rules.holding,
         code: codeOf(survey, release.values, teamsOf(pods)),
       }),
+      ...options.packaging.steps,
+      ...(generated === undefined ? [] : listingSteps(project, generated, unlisted)),
       ...options.moved.steps,
       ...check,
     ],
@@ -194,7 +218,7 @@ export async function connectChart(
               ? []
               : [`# rebuild and push the Airflow image to include the changes to ${someOf(rebuilt)}`]),
             ...secretCommands(hub, pods, facts.namespace),
-            upgradeCommand(project, facts),
+            upgradeCommand(project, facts, generated),
             verify,
           ]
         : [],

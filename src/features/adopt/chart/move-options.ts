@@ -59,10 +59,10 @@ export function planOptions(project: Project, survey: Survey, { removeOld, excep
     const value = stored ?? inPods[0]
     const user = otherUser(option, values, code)
     const isWritten = value !== undefined && holdsSecret(values, option, value)
-    const outside = option === DATABASE_URL && !isWritten ? 'its password does not come from these values' : undefined
+    const probed = option === DATABASE_URL ? NEEDED_BY_PROBES : undefined
     const obstacle =
       (inPods.length > 0 ? shared : undefined) ??
-      (id === undefined ? (user ?? outside ?? whyNotDeclared(survey)) : undefined)
+      (id === undefined ? (probed ?? user ?? whyNotDeclared(survey)) : undefined)
     const hidden = `Airflow ignores Vault's value for the option ${option}, because the chart sets ${name}`
     if (obstacle !== undefined) {
       steps.push(['notes', 'value', `The option ${option} stays with the chart, because ${obstacle}`])
@@ -109,6 +109,8 @@ export function planOptions(project: Project, survey: Survey, { removeOld, excep
   )
   return { moves: placed, entries, switched, variables, removed, steps }
 }
+
+export const NEEDED_BY_PROBES = "the pods' liveness probes need it while Vault is unavailable"
 
 const PASSWORD_LATER =
   'Task pods that start during the upgrade still need the database password in the values. To remove it afterwards, run'

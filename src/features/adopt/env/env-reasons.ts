@@ -48,9 +48,7 @@ export function reasonsToStay(context: Context): Check {
 }
 
 function excluded({ survey, sourcesOf, held }: Context): Check {
-  // In a chart, `name:*` is adopt's own exclusion.
-  const except = (survey.importOptions.except ?? []).filter((one) => survey.release === undefined || one !== 'name:*')
-  const filters = { only: [], except }
+  const filters = { only: [], except: survey.importOptions.except ?? [] }
   return (move) => {
     const { name, keyFile = name } = move
     const object = objectOfName(name)
@@ -162,7 +160,6 @@ function ofDelivery(context: Context): Check {
 /** Returns why Plenum cannot deliver any variable that plenum.yaml does not list yet. */
 function whyNoDelivery({ project, survey, isConnected }: Context): Reason | undefined {
   const { kind } = project.deployment
-  if (kind === 'helm') return { why: 'Plenum sets no environment variables in pods', todo: 'use a Kubernetes Secret' }
   if (kind === 'cfg' || !isConnected)
     return {
       why: 'adopt cannot change how this Airflow is started',

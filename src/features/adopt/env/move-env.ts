@@ -34,6 +34,8 @@ export interface EnvPlan {
   readonly record: MoveRecord
   /** The variables that the moved variables and connections were built from. */
   readonly sources: readonly string[]
+  /** For a chart: the variables that this run removes from the values. */
+  readonly leaving?: readonly string[]
   /** Call after the connections and variables have left the files. Returns the variables that need a new plan. */
   remove(): ReadonlyMap<string, Reason>
 }
@@ -101,7 +103,7 @@ function haveCommonSource(variables: readonly Variable[], { sourcesOf }: Origins
   return (a, b) => family.get(a)?.some((one) => family.get(b)?.includes(one)) === true
 }
 
-function projectChooser({ teams, early }: Survey): (move: EnvMove) => string {
+export function projectChooser({ teams, early }: Survey): (move: EnvMove) => string {
   const assign = projectAssigner(teams.rules)
   return (move) => {
     const [first, ...others] = containersOf(move).map((service) => assign(service, 'name'))

@@ -5,6 +5,7 @@ import { setValue } from '../../../hub/index.ts'
 import type { ImportedEntry } from '../../../sources/read/index.ts'
 import type { Declared } from '../../import/index.ts'
 import type { ChartOptions } from '../project/chart-release.ts'
+import type { PackageChoice } from '../chart/choose-package.ts'
 import { withAccounts } from '../chart/connect-chart.ts'
 import type { Connection } from '../wiring/connect.ts'
 import { declareMoves } from '../env/env-edits.ts'
@@ -23,6 +24,7 @@ interface Declaring extends ChartOptions, Pick<SurveyOptions, 'provider'> {
   readonly entries: readonly ImportedEntry[]
   readonly missing: readonly UndefinedEntry[]
   readonly wires: boolean
+  readonly packaging: PackageChoice
   readonly record: MoveRecord
   readonly moves: readonly PlacedMove[]
 }
@@ -48,6 +50,10 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
       const own = { name, values, airflowVersion: declared.hub.hub.airflow.version }
       const corrected = withoutGuess(wired, { environment: options.environment, release: own, namespace }, wrongGuess)
       wired = withAccounts(project, release, corrected, declared.reopen(corrected), options)
+      const { file, setsBackend } = options.packaging
+      if (setsBackend) wired = setValue(wired, ['airflow', 'backend'], 'plenum')
+      if (file !== undefined && file !== declared.hub.target.chartValues)
+        wired = withEnvironment(wired, [options.environment, 'chart_values'], file)
     })
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)

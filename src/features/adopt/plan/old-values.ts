@@ -49,8 +49,9 @@ function unknownTaskAccounts({ project, survey, hub }: Planned, namespace: strin
 }
 
 /** Whether `--remove-old` has anything to do. */
-function hasOldValues({ opened, project, hub: { hub, target }, before }: Planned): boolean {
+function hasOldValues({ opened, project, hub: { hub, target }, before, env }: Planned): boolean {
   return (
+    env.moves.some(({ name }) => !env.held.some((one) => one.name === name)) ||
     opened.selection.entries.length > 0 ||
     before.some(({ readsHub }) => !readsHub) ||
     target.keepsOldValues === true ||

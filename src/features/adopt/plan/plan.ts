@@ -41,6 +41,8 @@ import { type EnvPlan, NO_ENV_PLAN, planEnv } from '../env/move-env.ts'
 import { NO_OPTIONS, type OptionsPlan, planOptions } from '../chart/move-options.ts'
 import { declare, draftOldValues } from './declare.ts'
 import { objectOfName } from '../../../sources/dags/index.ts'
+import { choosePackage, NO_PACKAGE, type PackageChoice } from '../chart/choose-package.ts'
+import { planKeys } from '../chart/move-keys.ts'
 
 export interface PlanOptions extends ConnectOptions, SurveyOptions, LocationOptions {
   readonly overwrite?: boolean | undefined
@@ -84,6 +86,7 @@ export interface Planned {
   /** The secrets that arrive as environment variables or options, and those that stay. */
   readonly env: Omit<EnvPlan, 'remove'>
   readonly options: OptionsPlan
+  readonly packaging: PackageChoice
 }
 
 /** The changes that earlier planning attempts found to be unsafe. */
@@ -176,16 +179,23 @@ async function attempt(
   )
   const isAccepted = ({ kind, id }: { readonly kind: string; readonly id: string }): boolean =>
     accepted.has(`${kind}:${id}`.toLowerCase())
-  const hasPlenumBackend = first.connection?.hasPlenumBackend === true
+  const packaging = wiresChart ? choosePackage(project, survey, { ...options, wasWired }) : NO_PACKAGE
+  const hasPlenumBackend =
+    first.connection?.hasPlenumBackend === true ||
+    packaging.setsBackend ||
+    (packaging.file !== undefined && survey.early.hub.airflow.backend === 'plenum')
   const spelled = hasPlenumBackend ? withOneSpelling(survey) : survey
   const { movable, held } = chooseMovable(spelled, project, before, limits.kept)
   const selection = selectEntries(spelled, (one) => takesValues && movable.has(one) && !isAccepted(one))
   const imported = toImport(project, survey, { recovered, own: selection.entries, wasWired })
   const objects = imported.filter(({ kind }) => kind !== 'secret')
   const delivery = { isConnected: first.connection !== undefined, writesEnvFiles: first.connection?.writesEnvFiles }
-  const env = moves
-    ? planEnv(project, survey, { ...options, ...delivery, entries: objects, held, refused: limits.refused })
-    : NO_ENV_PLAN
+  const { refused } = limits
+  const env = !moves
+    ? NO_ENV_PLAN
+    : release === undefined
+      ? planEnv(project, survey, { ...options, ...delivery, entries: objects, held, refused })
+      : planKeys(project, survey, { ...options, packaging, refused })
   const ofChart = wiresChart && moves ? planOptions(project, survey, options) : NO_OPTIONS
   const entries = withSecrets(imported, [...env.entries, ...ofChart.entries])
   const wired = draft.snapshot()
@@ -201,7 +211,12 @@ async function attempt(
   // Values defined in plenum.yaml are written to Vault by the next `plenum up`.
   const toApply = survey.early.hub.entries.flatMap((one) => (one.external ? [] : { ...one, data: UNKNOWN }))
   const vault = new Map([...storeOf(toApply), ...stores.vault, ...storeOf(entries)])
-  const storesAfter = { ...stores, vault, isWired: stores.isWired || (isWired && !project.hasContainers) }
+  const storesAfter = {
+    ...stores,
+    vault,
+    isWired: stores.isWired || (isWired && !project.hasContainers),
+    podsHaveBackend: wiresChart ? hasPlenumBackend : stores.podsHaveBackend,
+  }
   const missing = undefinedIds(
     survey,
     processesOf(project, {
@@ -215,6 +230,7 @@ async function attempt(
     entries,
     missing,
     wires,
+    packaging,
     record: env.record,
     moves: [...env.moves, ...ofChart.moves],
   })
@@ -228,7 +244,7 @@ async function attempt(
     : []
   const failed = env.remove()
   const { connection, refusal } = wiresChart
-    ? outcomeOf(await connectChart(project, survey, release, declared.hub, { ...options, moved: ofChart }))
+    ? outcomeOf(await connectChart(project, survey, release, declared.hub, { ...options, moved: ofChart, packaging }))
     : first
   const isMoving =
     !wasWired ||
@@ -269,6 +285,7 @@ async function attempt(
     compared: survey.inPlace?.keepsLogin === true || (wasWired && options.overwrite === true) ? 0 : compared,
     held: held.filter((one) => !superseded.some((other) => caselessKey(other) === caselessKey(one))),
     options: ofChart,
+    packaging,
     copies,
     undefinedIds: missing,
     env,

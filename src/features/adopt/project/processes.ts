@@ -25,6 +25,8 @@ export interface Stores {
   readonly database: Store
   /** Whether Airflow uses the hub's Vault through settings that are not in the project's files. */
   readonly isWired: boolean
+  /** Whether a release's generated values give its pods Plenum's backend. */
+  readonly podsHaveBackend?: boolean | undefined
   /** The variables that each workload of a running release has. */
   readonly inPods?: ReadonlyMap<string, Environment> | undefined
 }
@@ -50,7 +52,7 @@ export function processesOf(project: Project, stores: Stores): Process[] {
     ? project.airflow()
     : [{ name: 'Airflow', runsDags: true, environment: plainEnvironment(project), envFiles: [] }]
   const configured = configuredSettings(project)
-  const marked = new Map(stores.caseInsensitive?.toReversed().map((one) => [caselessKey(one), one.id]))
+  const marked = markedIn(stores)
   return all.map(({ name, runsDags, environment, envFiles }) => {
     const given = (key: string): string | undefined => environment.get(key)?.reveal()
     const backend = given('AIRFLOW__SECRETS__BACKEND') ?? configured.get('AIRFLOW__SECRETS__BACKEND') ?? ''
@@ -76,6 +78,10 @@ export function processesOf(project: Project, stores: Stores): Process[] {
       database: stores.database,
     }
   })
+}
+
+function markedIn({ caseInsensitive }: Stores): Map<string, string> {
+  return new Map(caseInsensitive?.toReversed().map((one) => [caselessKey(one), one.id]))
 }
 
 /** Returns the options in the project's airflow.cfg, by the name of their environment variable. */
@@ -115,7 +121,8 @@ function podsOfChart(project: Project, stores: Stores): Process[] {
   const backend = readsHub ? stores.vault : oldBackend(stores, settings.length > 0)
   // The User-Community chart writes its lists of connections and variables to the database.
   const database = new Map([...storeOf(found.filter((one) => one.environmentName === undefined)), ...stores.database])
-  const pods = { name: 'the release', runsDags: true, environment, readsHub, backend, database }
+  const caseInsensitive = readsHub && stores.podsHaveBackend === true ? markedIn(stores) : undefined
+  const pods = { name: 'the release', runsDags: true, environment, readsHub, backend, database, caseInsensitive }
   const differing = findings.flatMap(({ code, id = '' }) =>
     code === 'import-helm-differs' && !id.startsWith('AIRFLOW__') ? id : [],
   )

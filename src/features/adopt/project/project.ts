@@ -28,6 +28,7 @@ import { isKeyFile } from '../model/file-secrets.ts'
 import { type MoveRecord, readMoveRecord, namedServices } from '../model/move-record.ts'
 import { composeEnvFiles } from './compose-env.ts'
 import { shellQuote } from '../../../airflow/index.ts'
+import { GENERATED } from '../../../sources/read/helm/releases/declaration.ts'
 
 /** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
@@ -292,7 +293,9 @@ export class Project {
           hunks.map((hunk, index) => (index === 0 ? { ...hunk, names: [...hunk.names, ...more] } : hunk)),
         ),
         names,
-        diff: shownDiff(path, from.get(path) ?? original, to.get(path) ?? original, this.#names, parse, own(path)),
+        diff: GENERATED.test(path)
+          ? `--- ${path}\n+++ ${path}\n(generated, and without secrets)`
+          : shownDiff(path, from.get(path) ?? original, to.get(path) ?? original, this.#names, parse, own(path)),
         notes: [],
       }
     })

@@ -37,6 +37,8 @@ function departedNames(project: Project, wired: Snapshot): Map<string, Set<strin
 }
 
 export function readersOf({ survey, project, env, hub, wired }: Planned): OtherReader[] {
+  // A chart's variables never reached a program on this machine.
+  if (survey.release !== undefined) return []
   const departed = [...departedNames(project, wired)]
   const moves = env.moves.filter(({ option }) => option === undefined)
   const names = new Set([

@@ -14,6 +14,8 @@ import { containersOf } from '../../../hub/env-vars.ts'
 import { localSecrets } from '../model/local-secrets.ts'
 import { existsSync } from 'node:fs'
 import type { Project } from '../project/project.ts'
+import { NEEDED_BY_PROBES } from '../chart/move-options.ts'
+import { DATABASE_URL } from '../model/chart/chart-options.ts'
 
 /** Call before the files are written. */
 export function secretsLeft(planned: Planned, options: PlanOptions): SecretCount {
@@ -97,7 +99,13 @@ function reasonFor(
         place.parts?.some((one) => one.file === project.at(file) && one.line <= line && line <= one.lastLine),
     ),
   )
-  if (survey.release !== undefined && removeOld !== true && (isImported || /FERNET_KEY$|metadataConnection/.test(name)))
+  const isChart = survey.release !== undefined
+  if (isChart && name.includes('metadataConnection') && !planned.hub.hub.airflow.options.has(DATABASE_URL))
+    return { why: NEEDED_BY_PROBES, todo: 'put the URL into a Secret of your own, and set data.metadataSecretName' }
+  const isKey = env.moves.some(
+    (one) => holds(one.name, one.value.reveal(), parts.reveal()) && !env.held.some((it) => it.name === one.name),
+  )
+  if (isChart && (isKey || (removeOld !== true && (isImported || /FERNET_KEY$|metadataConnection/.test(name)))))
     return { why: 'a rollback needs it', todo: 'after the upgrade, run `plenum adopt --remove-old`' }
   const same = env.held.filter((one) => holds(one.name, one.value.reveal(), parts.reveal()))
   const own = same.find((one) => one.name === name)

@@ -25,6 +25,7 @@ import type { UndefinedEntry } from '../survey/undefined-ids.ts'
 import { append } from '../../../base/collections/groups.ts'
 import type { Difference } from '../model/observed.ts'
 import type { SecretCount } from '../model/secret-count.ts'
+import { keyItems } from './key-items.ts'
 import { oldValueItems } from '../plan/old-values.ts'
 import { usesKubectl } from '../survey/survey.ts'
 import { keepsOwnLogin } from '../../../hub/index.ts'
@@ -74,7 +75,7 @@ function inFirstAdoption(item: Item, { survey }: Planned): Item {
 }
 
 function adoptionItems(planned: Planned, { secrets, proof, rows }: Outcome, options: PlanOptions): Item[] {
-  const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects, oldValueItems]
+  const own = [wiring, database, values, sources, defects, undefinedValues, sideEffects, keyItems, oldValueItems]
     .flatMap((part) => [...part(planned, options)])
     .concat([...remainingRows(planned, options, rows), ...verificationItems(proof, planned)])
     .concat([...secretItems(planned, secrets, options)])
@@ -109,6 +110,7 @@ function repeated(items: readonly Item[], options: PlanOptions): (command: strin
     ...skip.map((step) => ` --skip ${step}`),
     ...except.map((pattern) => ` --except ${shellQuote(pattern)}`),
     ...(wired === true ? [' --wired'] : []),
+    ...(options.updateRelease === true ? [' --update-release'] : []),
     ...(usesKubectl(options) ? [' --kubectl'] : []),
     ...file.map((path) => ` --file ${shellQuote(path)}`),
     ...airflowService.map((name) => ` --airflow-service ${shellQuote(name)}`),
@@ -329,10 +331,13 @@ function* values(
     yield [
       'left',
       'value',
-      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}If an env file has the values, run \`plenum up --from FILE\`. If this is a shallow clone, fetch the full git history and run \`plenum up\`. Otherwise use \`plenum backup restore\` (docs/operate/backup.md), or add the values`,
+      `plenum.yaml declares ${ids}, but no value was found in this Vault or in the project's files. ${survey.early.hub.teams ? 'If you moved the entries to another project, run `plenum apply`. ' : ''}${survey.release === undefined ? FROM_ELSEWHERE : 'Add the values before you upgrade the release'}`,
       ...lacking.map(({ kind, id }) => inEnvironment(`plenum add ${kind} ${shellQuote(id)}`, { environment })),
     ]
 }
+
+const FROM_ELSEWHERE =
+  'If an env file has the values, run `plenum up --from FILE`. If this is a shallow clone, fetch the full git history and run `plenum up`. Otherwise use `plenum backup restore` (docs/operate/backup.md), or add the values'
 
 /**
  * The codes of findings that this report omits. Another step reports some of them, and the rest are unrelated to

@@ -1,8 +1,8 @@
 /** Reads what a running release has and its repository does not: database rows, DAG code and the values of Secrets. */
 import { CommandError } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
+import { PYTHON_PACKAGE } from '../../../base/system/python-package.ts'
 import type { AirflowWorkload } from '../../../core/kubernetes/airflow-processes.ts'
-import { BUILT_IN_OPTIONS } from '../../../core/kubernetes/chart.ts'
 import { findRelease } from '../../../core/kubernetes/find-release.ts'
 import { type Kubectl, openKubectl } from '../../../core/kubernetes/kubectl.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
@@ -11,10 +11,9 @@ import { repositoryRoot } from '../../../core/workloads/launcher.ts'
 import type { PodWorkload } from '../../../core/workloads/pod-exec.ts'
 import { findComponentPod } from '../../../core/workloads/pods.ts'
 import type { Obstacle } from '../../../core/workloads/workload.ts'
-import { type CodeFile, type Launch, objectOfName, readDagCode, type Use } from '../../../sources/dags/index.ts'
+import { type CodeFile, type Launch, readDagCode, type Use } from '../../../sources/dags/index.ts'
 import type { ReleaseFacts } from './chart-names.ts'
 import type { ChartOptions } from '../project/chart-release.ts'
-import { variablesOfOption } from '../model/chart/chart-options.ts'
 import { PROVIDER } from '../model/provider.ts'
 
 type Variables = ReadonlyMap<string, Sensitive<string>>
@@ -24,7 +23,9 @@ export interface LiveRelease {
   readonly scheduler: PodWorkload
   /** The version of the HashiCorp provider, if the scheduler has it. */
   readonly provider: string | undefined
-  /** For each workload, the variables that hold a connection, an Airflow variable or one of the chart's options. */
+  /** The scheduler's `sys.path`, and whether it has Plenum's wheel. */
+  readonly python: { readonly path: readonly string[]; readonly hasWheel: boolean }
+  /** The variables in each workload's template. */
   readonly variables: ReadonlyMap<string, Variables>
   /** The deployed files that the repository lacks, and what they do. */
   readonly code: readonly CodeFile[]
@@ -57,7 +58,7 @@ export async function readLiveRelease(
   return {
     kubectl,
     scheduler,
-    provider: await providerIn(scheduler, options.signal),
+    ...(await pythonIn(scheduler, options.signal)),
     variables,
     code,
     uses: dags.uses.filter(isNew),
@@ -77,17 +78,21 @@ function kubectlOf(hub: OpenHub, { kubeContext, signal }: ClusterOptions): Promi
   return openKubectl({ folder: repositoryRoot(hub), env: hub.env.all(), context, signal })
 }
 
-async function providerIn(pod: PodWorkload, signal: AbortSignal): Promise<string | undefined> {
-  const program = `from importlib import metadata\nfor one in metadata.distributions(name="${PROVIDER}"): print(one.version)`
+async function pythonIn(pod: PodWorkload, signal: AbortSignal): Promise<Pick<LiveRelease, 'provider' | 'python'>> {
+  const program = `import sys
+from importlib import metadata, util
+for one in metadata.distributions(name="${PROVIDER}"): print(one.version)
+print(*sys.path, "wheel" if util.find_spec("${PYTHON_PACKAGE}") else "", sep="\\n")`
   const { stdout, failure } = await pod.runPython(sensitive(program), { timeoutMs: 60_000, signal })
-  return /^\d+\.\d+\.\d+/m.exec(required(failure ?? stdout).reveal())?.[0]
+  const text = required(failure ?? stdout).reveal()
+  const lines = text.split('\n')
+  return { provider: /^\d+\.\d+\.\d+/m.exec(text)?.[0], python: { path: lines, hasWheel: lines.includes('wheel') } }
 }
 
 async function variablesOf({ main }: AirflowWorkload): Promise<Variables> {
-  const options = BUILT_IN_OPTIONS.flatMap(variablesOfOption)
   const found = new Map<string, Sensitive<string>>()
   for (const name of await main.variableNames()) {
-    const value = objectOfName(name) || options.includes(name) ? await main.variable(name) : undefined
+    const value = await main.variable(name)
     if (value !== undefined) found.set(name, sensitive(value))
   }
   return found

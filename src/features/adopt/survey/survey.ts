@@ -140,6 +140,8 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const { observer, signal } = options
   if (options.removeOld === true && deployment.kind !== 'helm')
     throw usageError('--remove-old applies only to a Helm chart', "for a compose project's database, use --remove-rows")
+  if (options.updateRelease === true && deployment.kind !== 'helm')
+    throw usageError('--update-release applies only to a Helm chart')
   const first = new Project(path, deployment, options)
   requireServices(first, options.airflowService ?? [])
   const { examination, facts: inFiles } = await examineWithFacts({ folder: path, processEnv: options.processEnv })
@@ -319,6 +321,7 @@ export async function surveyProject(path: string, deployment: Deployment, option
       fromBackend,
       database: storeOf(inDatabase(sources.readings, rows)),
       isWired: options.wired === true || inPlace?.keepsLogin === true,
+      podsHaveBackend: target.chartValues !== undefined && early.hub.airflow.backend === 'plenum',
       inPods: live?.variables,
     },
   }

@@ -1,5 +1,5 @@
-/** The comparison before a release's values first get Vault's settings. */
-import { fingerprintKey } from '../../../base/sensitive/index.ts'
+/** The comparison before a release's pods first get an entry or an environment variable from Vault. */
+import { fingerprintKey, type Sensitive } from '../../../base/sensitive/index.ts'
 import type { Plan } from '../../../core/plan/index.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import { withVault } from '../../../core/runtime/with-vault.ts'
@@ -12,12 +12,14 @@ import {
   type Today,
   type VaultValue,
 } from '../../../core/switch-over/compare.ts'
-import { withVariables } from '../../../core/switch-over/in-variables.ts'
+import { type VariableSet, withVariables } from '../../../core/switch-over/in-variables.ts'
 import { type Choices, requireSameValues, type SwitchOptions } from '../../../core/switch-over/require-same.ts'
 import { type Digesting, digestingFor, digestsOfData, readHubValues } from '../../../core/switch-over/vault-values.ts'
 import { resultOf } from '../../../sources/clean-up/index.ts'
 import type { Planned } from '../plan/plan.ts'
 import type { LiveRelease } from '../survey/live-release.ts'
+import { envVarsOf } from '../../../hub/env-vars.ts'
+import { isDelivered } from '../chart/move-keys.ts'
 
 const CHOICES: Choices = {
   code: 'adopt-not-in-vault',
@@ -32,8 +34,7 @@ const WITHOUT_KUBECTL: Gap = {
 }
 
 /**
- * `changes` are what adopt is about to write. The pods keep their options and environment variables for now, so only
- * connections and variables count.
+ * `changes` are what adopt is about to write. The pods keep their options for now, so those do not count.
  * @throws {CommandError | VaultError}
  */
 export async function requireReleaseUnchanged(
@@ -41,8 +42,12 @@ export async function requireReleaseUnchanged(
   changes: Plan['changes'],
   options: SwitchOptions & OperationOptions & { readonly dryRun?: boolean | undefined },
 ): Promise<void> {
-  const { hub, survey, opened, connection, refusal, before } = planned
-  if (survey.release === undefined || (connection ?? refusal) === undefined || before.every(({ readsHub }) => readsHub))
+  const { hub, survey, opened, connection, refusal, before, project, packaging, env } = planned
+  const isFirst = before.some(({ readsHub }) => !readsHub)
+  const variables = envVarsOf(hub.hub, { kind: 'airflow' }).flatMap(({ name }) =>
+    packaging.file === undefined || isDelivered(project, survey, name) ? [] : name,
+  )
+  if (survey.release === undefined || (connection ?? refusal) === undefined || !(isFirst || variables.length > 0))
     return
   const { observer, signal } = options
   const digesting = digestingFor(hub.hub, fingerprintKey())
@@ -53,18 +58,26 @@ export async function requireReleaseUnchanged(
     readOnly: true,
     work: (_, client) => readHubValues(hub, { client, signal }, digesting.key),
   })
-  const stored = all.filter(
-    ({ kind, digests }) => digests !== undefined && (kind === 'connection' || kind === 'variable'),
+  const stored = all.filter(({ kind, id, service, digests }) =>
+    kind === 'env'
+      ? service === undefined && variables.includes(id)
+      : isFirst && kind !== 'option' && digests !== undefined,
   )
   // The plan has compared what this run imports.
   if (stored.length === 0) return
   const addresses = new Set<string>(changes.map(({ address }) => address))
   const written = opened.selection.entries.flatMap(({ kind, id, data }): VaultValue | [] =>
-    kind !== 'secret' && addresses.has(`${kind}:${id}`)
+    isFirst && kind !== 'secret' && addresses.has(`${kind}:${id}`)
       ? { kind, id, digests: digestsOfData({ kind, id }, data, digesting) }
       : [],
   )
-  const names = [...new Map([...stored, ...written].map((one) => [nameOf(one), one])).values()]
+  const keys = env.moves.flatMap(({ name: id, value }): VaultValue | [] => {
+    const data = value.map((text) => ({ value: text }))
+    return variables.includes(id)
+      ? { kind: 'env', id, digests: digestsOfData({ kind: 'env', id }, data, digesting) }
+      : []
+  })
+  const names = [...new Map([...stored, ...written, ...keys].map((one) => [nameOf(one), one])).values()]
   // A dry run does not load Airflow. The plan still has the pods' variables and rows.
   const today =
     survey.live === undefined || options.dryRun === true
@@ -83,8 +96,7 @@ async function inPods(
   const { values, gaps } = await askForValues([scheduler], question, { ...options, isRunning: true })
   const fromBackend = values.filter(({ source }) => source === 'backend')
   const inOthers = [...variables].flatMap(
-    ([where, own]) =>
-      withVariables({ values: fromBackend, gaps }, [{ where, get: (name) => own.get(name) }], question).values,
+    ([where, own]) => withVariables({ values: fromBackend, gaps }, [variableSet(where, own)], question).values,
   )
   return { values: [...values, ...inOthers], gaps }
 }
@@ -99,5 +111,17 @@ function inPlan({ before, survey }: Planned, names: readonly VaultValue[], diges
       return digests === undefined ? [] : { kind, id, digests, source: 'environment', where: process.name }
     }),
   )
-  return { values, gaps: survey.live === undefined ? [WITHOUT_KUBECTL] : [] }
+  const gaps = survey.live === undefined ? [WITHOUT_KUBECTL] : []
+  const sets = [...(survey.live?.variables ?? []), ...before.map((one) => [one.name, one.environment] as const)]
+  const question = { key: digesting.key, names: names.filter(({ kind }) => kind === 'env') }
+  return withVariables(
+    { values, gaps },
+    sets.map(([where, own]) => variableSet(where, own)),
+    question,
+  )
+}
+
+/** Only a pod shows the content of a key file. */
+function variableSet(where: string, own: ReadonlyMap<string, Sensitive<string>>): VariableSet {
+  return { where, get: (variable, { isFile }) => (isFile === true ? undefined : own.get(variable)) }
 }

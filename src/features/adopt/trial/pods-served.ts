@@ -35,9 +35,10 @@ export async function requirePodsServed(
     signal,
     work: (endpoint, user) => verifyWithCredentials(hub, { access, endpoint, key, user, observer, signal }),
   })
-  const entries = lookups.filter(
-    ({ kind, id }) =>
-      (kind === 'connection' || kind === 'variable') && (stage === 'imported' || stores.vault.has(`${kind}:${id}`)),
+  const entries = lookups.filter(({ kind, id }) =>
+    kind === 'env'
+      ? planned.env.leaving?.includes(id)
+      : kind !== 'option' && (stage === 'imported' || stores.vault.has(`${kind}:${id}`)),
   )
   const verify = `run \`${commandLineFor('verify --kubectl', hub)}\` for details`
   const options = [...planned.options.switched].map(([option, value]) => {

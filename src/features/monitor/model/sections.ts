@@ -19,7 +19,7 @@ export const CHECKS_OF: Readonly<Record<SectionName, readonly CheckName[]>> = {
   rotations: ['rotations', 'rotation-admins'],
   backup: ['backup', 'key-shares'],
   maintenance: ['maintenance'],
-  airflow: ['airflow', 'airflow-address', 'container-state', 'masking', 'backend'],
+  airflow: ['airflow', 'airflow-address', 'chart-values', 'container-state', 'masking', 'backend'],
 }
 
 const isUnchecked = ({ state }: Finding): boolean => state === 'not-checked'

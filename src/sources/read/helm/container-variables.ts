@@ -6,6 +6,7 @@
  * Invariant: each item is either returned once or reported as a finding with its location.
  */
 import { findStandIn } from '../../../airflow/detect/index.ts'
+import { PACKAGE_SECRET } from '../../../airflow/pod-layout.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import type { Finding, Note } from '../found.ts'
 import type { YamlScalar } from '../located-tree.ts'
@@ -161,6 +162,7 @@ export class VariableCollector {
       return []
     }
     return [...from.node.entries].flatMap(([name, placed]) => {
+      if (name.startsWith(PACKAGE_SECRET)) return []
       if (placed.node.kind !== 'map') {
         if (!isNothing(placed.node))
           this.#shape(placed, name, 'expected a mapping', 'add "data" or "stringData" under the name')

@@ -3,12 +3,12 @@
 import asyncio
 import json
 import os
+import pkgutil
 import time
 from collections import defaultdict
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 import requests
@@ -141,7 +141,7 @@ async def entries(user: GetUserDep) -> Response:
 
 
 def _file_route(name: str, media_type: str) -> Any:
-    content = (Path(__file__).parent / "static" / name).read_bytes()
+    content = pkgutil.get_data("plenum_airflow.page", f"static/{name}")
 
     async def route() -> Response:
         return Response(content, media_type=media_type, headers=HEADERS)

@@ -10,6 +10,7 @@ import os
 import sys
 from typing import Any
 
+from ..config import POD_ZIP
 from .digest import digests_of
 from .settings import component_processes, read_proc, start_times
 from .vault import VaultWatch, failure_of
@@ -40,7 +41,8 @@ def stamps_of_running(module: Any) -> list[dict[str, Any]] | None:
     processes = list(component_processes())
     stamps = [stamp for stamp in read_stamps(ENV_VARS_MODULE) if stamp["module"] == module.__file__]
     # Outside a container, the components may belong to another Airflow.
-    is_running = processes if module.__file__.startswith(MOUNTED_FOLDER + "/") else any(start_times(["PYTHONPATH"]))
+    is_container = module.__file__.startswith((MOUNTED_FOLDER + "/", POD_ZIP + "/"))
+    is_running = processes if is_container else any(start_times(["PYTHONPATH"]))
     return stamps if stamps or is_running else None
 
 

@@ -6,7 +6,7 @@ import os
 from importlib import import_module, metadata
 from typing import Any
 
-from ..config import credential_folder, plugin_settings, writer_kwargs_file
+from ..config import POD_FOLDER, credential_folder, plugin_settings, writer_kwargs_file
 from .env_vars import MOUNTED_FOLDER
 from .settings import component_processes
 from .vault import VaultWatch, failure_of
@@ -17,10 +17,13 @@ RUN_DAGS = {"scheduler", "worker", "triggerer", "dag-processor", "standalone"}
 def writer_state(component: str, watch: VaultWatch) -> dict[str, Any] | None:
     """Returns None if the workload has nothing to do with saving."""
     is_on, has_login = "writer" in plugin_settings(), os.path.exists(writer_kwargs_file())
-    is_container = credential_folder() == MOUNTED_FOLDER
+    is_container, is_pod = credential_folder() == MOUNTED_FOLDER, credential_folder() == POD_FOLDER
+    if "vault" in plugin_settings().get("writer", {}):
+        # Every pod has these kwargs. Vault decides by the service account.
+        has_login = component == "api-server"
     if has_login and (component != "api-server" or (is_container and any(component_processes(RUN_DAGS)))):
         return {"state": "exposed"}
-    if component not in ("api-server", "all") or not (is_on or is_container):
+    if component not in ("api-server", "all") or not (is_on or is_container or is_pod):
         return None
     if not (is_on and has_login):
         return {"state": "no-login" if is_on else "off"}

@@ -11,23 +11,38 @@ import hashlib
 import json
 import os
 import sys
+from contextlib import suppress
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 from airflow import __version__, configuration, settings
 from airflow.policies import hookimpl
 
 from plenum_airflow import key_files, stamp
+from plenum_airflow.config import is_health_check, list_beside
 from plenum_airflow.masking import mask
 from plenum_airflow.retry import Unavailable, with_retries
 from plenum_airflow.secret_parts import texts_to_mask
 
 # Set once a process has the variables, so that its children do not read Vault again.
 DELIVERED = "PLENUM_HAS_ENV_VARS"
-LIST = Path(__file__).with_name("env_vars.json").read_bytes()
+LIST = list_beside(__file__, "env_vars.json").read_bytes()
 SKIPPED = os.environ.get("PLENUM_SKIP_ENV_VARS", "").replace(",", " ").split()
-WANTED = [one for one in json.loads(LIST)["variables"] if one["name"] not in SKIPPED and "*" not in SKIPPED]
+
+
+def open_backend() -> Any:
+    return configuration.get_custom_secret_backend(**({} if __version__.startswith("2.") else {"worker_mode": True}))
+
+
+def listed_variables() -> list[dict[str, Any]]:
+    """All pods of a chart have the same list. A team's part is under the folder in which its backend looks first."""
+    listed = json.loads(LIST)
+    folders = getattr(open_backend(), "connections_path", None) if "teams" in listed else None
+    folder = folders[0] if isinstance(folders, (list, tuple)) else folders
+    return list(listed.get("teams", {}).get(folder, listed["variables"]))
+
+
+WANTED = [] if "*" in SKIPPED or is_health_check() else [v for v in listed_variables() if v["name"] not in SKIPPED]
 
 # The probe reads these. `denied` is keyed by path.
 values: dict[str, str] = {}
@@ -67,7 +82,7 @@ def read_entries(client: Any) -> dict[str, Any]:
 
 
 def read_vault() -> bool:
-    backend = configuration.get_custom_secret_backend(**({} if __version__.startswith("2.") else {"worker_mode": True}))
+    backend = open_backend()
     if backend is None:
         return False  # Tests turn the backend off, and set their own values.
     entries = read_entries(backend.vault_client)
@@ -120,6 +135,13 @@ def before_dag() -> None:
         sys.stderr.write(f"plenum: {name} is not set, because Vault did not provide it when Airflow started\n")
 
 
+def leave_cause(text: str) -> None:
+    """Kubernetes keeps this file's text in the pod's status. A task whose pod exits now has no log in Airflow."""
+    with suppress(OSError), open("/dev/termination-log", "r+") as file:
+        file.write(text)
+        file.truncate()
+
+
 def start() -> None:
     global failure
     mark = hashlib.sha256(LIST).hexdigest()
@@ -137,6 +159,7 @@ def start() -> None:
                 f"plenum: cannot read {', '.join(one['name'] for one in WANTED)} from Vault: {why}. Run plenum verify"
             )
             if os.environ.get("PLENUM_NO_WAIT") != "1":
+                leave_cause(f"plenum: cannot read env_vars from Vault: {why}")
                 raise SystemExit(text) from None
             sys.stderr.write(text + "\n")
             return

@@ -35,7 +35,8 @@ class Step:
 def open_vault(settings: Mapping[str, Any]) -> Vault:
     if settings.get("format") != 1:
         raise Refusal("Plenum was upgraded. Restart Airflow's API server.", 503)
-    kwargs = read_kwargs(writer_kwargs_file())
+    # A pod logs in with its service account, so its kwargs have no credential.
+    kwargs = settings.get("vault") or read_kwargs(writer_kwargs_file())
     if kwargs is None:
         raise Refusal("This container has no login for writing to Vault. Run `plenum verify` to see why.", 503)
     return Vault(kwargs, settings["hub"])

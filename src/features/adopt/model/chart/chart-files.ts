@@ -1,19 +1,28 @@
 /** Reads and edits a release's values files as one tree, merged the way Helm merges them. Pure. */
+import { PACKAGE_SECRET } from '../../../../airflow/pod-layout.ts'
 import { isSameJson, type Json } from '../../../../base/sensitive/index.ts'
 import type { ValueChange } from '../../../../core/kubernetes/chart-values.ts'
 import { compactValues, expandValues, withHeading } from '../../../../core/kubernetes/values-layout.ts'
 import { isMapping, type Mapping, valueAt, withValue } from '../../../../hub/value.ts'
-import { layerTexts, parameterValues, writeLastLayer } from './chart-layers.ts'
+import { generatedFileOf, layerTexts, parameterValues, writeLastLayer } from './chart-layers.ts'
 import type { Deployment } from '../deployment.ts'
 import type { Draft } from '../draft.ts'
 import { readValues, rewriteValues } from './helm-yaml.ts'
 
 type Files = Pick<Deployment, 'files' | 'chart'>
 
-/** Returns the merged values of the Airflow chart, even if it is a subchart. @throws {NotEditable} */
+/**
+ * Returns the merged values of the Airflow chart, even if it is a subchart. They include Plenum's generated values,
+ * except for the Secret with its package.
+ * @throws {NotEditable}
+ */
 export function chartValues(draft: Draft, { files, chart }: Files): Json {
-  const all = layerTexts(draft, { files, chart }).map(({ file, text }) => readValues(file, text))
-  return valueAt(mergedValues([...all, parameterValues({ files, chart })]), chart?.root ?? []) ?? {}
+  const generated = [generatedFileOf({ files, chart }) ?? []].flat().map((file) => ({ file, text: draft.read(file) }))
+  const all = [...layerTexts(draft, { files, chart }), ...generated].map(({ file, text }) => readValues(file, text))
+  const values = valueAt(mergedValues([...all, parameterValues({ files, chart })]), chart?.root ?? []) ?? {}
+  return Object.keys(valueAt(values, ['extraSecrets']) ?? {})
+    .filter((name) => name.startsWith(PACKAGE_SECRET))
+    .reduce((rest, name) => withValue(rest, ['extraSecrets', name], undefined), values)
 }
 
 /** Applies the changes to the last values file only, since it takes precedence. @throws {NotEditable} */

@@ -3,7 +3,7 @@ import { diffArrays } from 'diff'
 import { isSameJson } from '../../../../base/sensitive/index.ts'
 import { NotEditable } from '../../../../hub/index.ts'
 import { type Mapping, withValue } from '../../../../hub/value.ts'
-import type { ValuesSource } from '../../../../sources/read/helm/releases/declaration.ts'
+import { generatedBeside, type ValuesSource } from '../../../../sources/read/helm/releases/declaration.ts'
 import { inlineText, withInlineText } from '../../../../sources/read/helm/releases/inline-values.ts'
 import type { Deployment } from '../deployment.ts'
 import type { Draft } from '../draft.ts'
@@ -13,6 +13,12 @@ type Files = Pick<Deployment, 'files' | 'chart'>
 
 function layersOf({ files, chart }: Files): readonly ValuesSource[] {
   return chart?.layers.filter(({ file }) => files.includes(file)) ?? files.map((file) => ({ file }))
+}
+
+/** Returns the file for Plenum's generated values. Undefined if the last values are inline, and so get those keys too. */
+export function generatedFileOf(deployment: Files): string | undefined {
+  const last = layersOf(deployment).at(-1)
+  return last === undefined || last.at !== undefined ? undefined : generatedBeside(last.file)
 }
 
 /** Returns the texts in Helm's order. @throws {NotEditable} */

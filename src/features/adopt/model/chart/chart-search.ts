@@ -7,7 +7,7 @@ import { posix } from 'node:path'
 import { parseJsonText } from '../../../../airflow/index.ts'
 import { groupBy } from '../../../../base/collections/groups.ts'
 import type { ReleaseOptions } from '../../../../core/kubernetes/release.ts'
-import type { RepositoryFiles as Tree } from '../../../../sources/read/helm/releases/declaration.ts'
+import { GENERATED, type RepositoryFiles as Tree } from '../../../../sources/read/helm/releases/declaration.ts'
 import { airflowReleases, type ChartDeployment, deploymentsOf, filesOf } from './chart-declared.ts'
 import { chartOf } from './chart-kind.ts'
 
@@ -30,7 +30,7 @@ export function chartsIn(tree: Tree, environmentOf: EnvironmentOf, names: Releas
   const byName = tree.paths.flatMap((path) => {
     const base = baseBeside(tree, path) ?? ''
     const isOverlay = base !== path && found.includes(base) && (OVERLAY.test(path) || found.includes(path))
-    if (COPY.test(posix.basename(path))) return []
+    if (COPY.test(posix.basename(path)) || GENERATED.test(path)) return []
     return isOverlay ? [[base, path]] : found.includes(path) ? [[path]] : []
   })
   const guessed = byName.filter((one) => !named.some((files) => files.includes(lastOf(one))))
@@ -67,7 +67,8 @@ export function chartsIn(tree: Tree, environmentOf: EnvironmentOf, names: Releas
 
 /** Describes the releases that use the files that the user chose. Returns none if they are not Airflow's values. */
 export function chartsWith(tree: Tree, files: readonly string[], names: ReleaseOptions): ChartDeployment[] {
-  return narrowed(deploymentsOf(tree, airflowReleases(tree), files, true), hasNames(names))
+  const own = files.filter((file) => !GENERATED.test(file))
+  return narrowed(deploymentsOf(tree, airflowReleases(tree), own, true), hasNames(names))
 }
 
 type Preference = (one: ChartDeployment) => boolean

@@ -6,7 +6,7 @@
 import { type Document, isMap, isScalar, isSeq, type Node, type Pair, parseDocument, type YAMLSeq } from 'yaml'
 import { isSameJson, type Json } from '../../../../base/sensitive/index.ts'
 import { appendLine, lineEndOf, splice } from '../../../../base/text/edit.ts'
-import { kubernetesYaml } from '../../../../core/kubernetes/render.ts'
+import { kubernetesYaml } from '../../../../core/kubernetes/kubernetes-yaml.ts'
 import { isMapping, type Mapping } from '../../../../hub/value.ts'
 import { endOf, lineEndAfter } from '../../../../hub/edit/yaml-edit.ts'
 import { NotEditable, startOf } from '../../../../hub/edit/yaml-insert.ts'

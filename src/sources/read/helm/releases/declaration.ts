@@ -43,6 +43,15 @@ export interface Declaration {
   /** A later layer overrides an earlier one, and parameters override all layers. */
   readonly layers: readonly Layer[]
   readonly parameters: readonly Parameter[]
+  /** Whether the last values file is the one that Plenum generates, which `layers` omits. */
+  readonly listsGenerated?: boolean
+}
+
+export const GENERATED: RegExp = /\.plenum\.yaml$/
+
+/** Returns the path of the values that Plenum generates for a release whose own values end with `file`. */
+export function generatedBeside(file: string): string {
+  return `${file.replace(/\.(?:ya?ml|json)$/, '')}.plenum.yaml`
 }
 
 /** Helm allows 53 characters in a release name. Flux shortens a longer name with a hash. */

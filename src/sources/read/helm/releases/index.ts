@@ -10,6 +10,7 @@ import {
   agreed,
   type Declaration,
   fileLayer,
+  GENERATED,
   isComputed,
   type Layer,
   literalName,
@@ -48,7 +49,16 @@ export function declaredReleases(files: RepositoryFiles): Declaration[] {
     .flatMap(documents)
   const repository = { ...files, documents, overlays: all.flatMap(overlaysOf) }
   const ofTools = all.flatMap(sectionsOf).flatMap((section) => READERS[section.format](repository, section))
-  return [...ofTools, ...helmCommands(files)].map((one) => withChartDefaults(files, one))
+  return [...ofTools, ...helmCommands(files)].map((one) => withoutGenerated(withChartDefaults(files, one)))
+}
+
+function withoutGenerated(declaration: Declaration): Declaration {
+  const isGenerated = (one: Layer): boolean => GENERATED.test('file' in one ? one.file : one.unread)
+  const last = declaration.layers.findLast((one) => 'file' in one || isGenerated(one))
+  const layers = declaration.layers.filter((one) => !isGenerated(one))
+  return last !== undefined && isGenerated(last)
+    ? { ...declaration, layers, listsGenerated: true }
+    : { ...declaration, layers }
 }
 
 const READERS: Record<Section['format'], (repository: Repository, section: Section) => Declaration[]> = {

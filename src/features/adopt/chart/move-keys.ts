@@ -1,0 +1,178 @@
+/**
+ * Moves the secrets that a chart's values pass to Airflow as environment variables. The first step copies them to Vault
+ * and lists them under `env_vars`.
+ *
+ * Invariant: only `--remove-old` takes a key out of the values, and only if the pods get that name from Vault already.
+ */
+import type { Sensitive } from '../../../base/sensitive/index.ts'
+import { isReservedName } from '../../../base/text/reserved-variables.ts'
+import { deliversVariable } from '../../../core/kubernetes/generated-values.ts'
+import { envVarsOf, reachesAllTeams, TO_AIRFLOW } from '../../../hub/env-vars.ts'
+import { envSecretFor } from '../../../hub/env-secret.ts'
+import { edited } from '../../../sources/clean-up/dotenv-edit.ts'
+import { editValues } from '../../../sources/clean-up/values-edit.ts'
+import { isSelected } from '../../../sources/read/candidate.ts'
+import { decodeText, type FoundEntry, readHelm } from '../../../sources/read/index.ts'
+import { listedField, type PlacedMove, placeMoves, storedText } from '../env/model/env-entries.ts'
+import { type EnvPlan, projectChooser } from '../env/move-env.ts'
+import { chartValues } from '../model/chart/chart-files.ts'
+import { otherKeyUser } from '../model/chart/key-users.ts'
+import { type EnvMove, type HeldValue, planEnvMoves, type Reason } from '../model/env-moves.ts'
+import { isStock, variableParts } from '../model/file-secrets.ts'
+import type { Project } from '../project/project.ts'
+import type { Survey, SurveyOptions } from '../survey/survey.ts'
+import type { PackageChoice } from './choose-package.ts'
+
+interface KeyOptions extends Pick<SurveyOptions, 'except' | 'removeOld'> {
+  readonly overwrite?: boolean | undefined
+  readonly packaging: PackageChoice
+  /** The keys that an earlier plan could not remove. */
+  readonly refused: ReadonlyMap<string, Reason>
+}
+
+export function planKeys(project: Project, survey: Survey, options: KeyOptions): EnvPlan {
+  const { hub } = survey.early
+  const { holding } = survey.teams.rules
+  const listed = envVarsOf(hub, { kind: 'airflow' })
+  const written = new Map(
+    [...keysIn(project)].map(([name, { data }]) => [name, data.map(({ value }) => String(value))]),
+  )
+  // The pods' value counts, because the values may have a placeholder that `--set` overrides.
+  const deployed = listed.flatMap(({ name }) =>
+    inPods(survey, name)
+      .slice(0, 1)
+      .map((one) => [name, one] as const),
+  )
+  const environment = new Map([...written, ...deployed])
+  // Such a variable has the path of the secret, which is in a volume.
+  for (const { name } of listed.filter(({ isFile }) => isFile)) environment.delete(name)
+  const whyNeeded = otherNeeds(project, survey, options)
+  const whyNotCopied = copyObstacles(survey, options)
+  const { moves, held } = planEnvMoves({
+    recipients: [{ name: 'the release', to: TO_AIRFLOW, environment, files: [], keyFiles: new Map() }],
+    secrets: survey.secrets,
+    leaving: new Set(),
+    listed: new Set(listed.map(({ name }) => name)),
+    needed: [],
+    // Pods get a listed name only from Vault, so Vault needs its value even if the key stays.
+    reasonToStay: (move) => whyNotCopied(move) ?? (listedField(hub, move) ? undefined : whyNeeded(move.name)),
+  })
+  const { placed, entries } = placeMoves(moves, {
+    hub,
+    vault: survey.stores.vault,
+    entries: [],
+    projectOf: hub.teams === undefined ? projectChooser(survey) : () => holding,
+    holding,
+    areLinked: () => false,
+  })
+  const needed = placed.flatMap(({ name, value }): HeldValue | [] => {
+    const isOther = written.has(name) && written.get(name)?.reveal() !== value.reveal()
+    const reason = isOther ? OTHER_IN_PODS : whyNeeded(name)
+    return reason === undefined ? [] : { name, value: written.get(name) ?? value, ...reason }
+  })
+  const leaving = placed.filter(
+    ({ name }) =>
+      options.removeOld === true &&
+      written.has(name) &&
+      isDelivered(project, survey, name) &&
+      !needed.some((one) => one.name === name),
+  )
+  return {
+    moves: placed,
+    // Every team has the variables today.
+    entries: entries.map((one) => (hub.teams === undefined ? one : { ...one, sharedWith: 'all' })),
+    held: [...held, ...needed],
+    record: new Map(),
+    sources: [],
+    leaving: leaving.map(({ name }) => name),
+    remove: () => removeKeys(project, survey, leaving),
+  }
+}
+
+/** Whether the generated values had the name before this run. */
+export function isDelivered(project: Project, { early }: Survey, name: string): boolean {
+  const { chartValues: file } = early.target
+  return file !== undefined && deliversVariable(decodeText(project.originalFile(file)).text, name)
+}
+
+function keysIn(project: Project): Map<string, FoundEntry> {
+  const files = project.deployment.files.map((path) => project.draftedFile(path))
+  const { found } = readHelm(files, project.valuesLayers())
+  return new Map(found.flatMap((one) => (one.kind === 'name' ? [[one.environmentName ?? one.id, one]] : [])))
+}
+
+function inPods({ live }: Survey, name: string): Sensitive<string>[] {
+  return [...(live?.variables.values() ?? [])].flatMap((one) => one.get(name) ?? [])
+}
+
+const OTHER_IN_PODS: Reason = { why: 'the running pods have another value for it' }
+
+function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => Reason | undefined {
+  const { hub } = survey.early
+  const { holding } = survey.teams.rules
+  const { packaging, overwrite, removeOld } = options
+  const secret = hub.entries.find(({ id }) => id === `${holding}/${envSecretFor(hub, holding, {})}`)
+  const isForAll = hub.teams === undefined || secret === undefined || reachesAllTeams(hub, secret)
+  return (move) => {
+    const { name, value } = move
+    if (packaging.reason !== undefined) return packaging.reason
+    if (value.reveal().includes('$(')) return { why: 'Kubernetes builds it from other variables' }
+    const listed = listedField(hub, move)
+    if (listed !== undefined) {
+      const stored = storedText(survey.stores.vault, listed)?.reveal()
+      const isSame = (stored ?? value.reveal()) === value.reveal() || (overwrite === true && listed.kind === 'secret')
+      const todo = removeOld === true ? 'delete it from the values, or pass --overwrite' : undefined
+      return isSame ? undefined : { why: 'Vault has another value for it', todo }
+    }
+    if (isReservedName(name) || !/^[A-Za-z]\w*$/.test(name))
+      return { why: 'its name affects how programs start, so Plenum does not set it' }
+    if (isStock(variableParts(name, value.reveal(), survey.secrets))) return { why: 'it is a stock password' }
+    if (!isForAll) return { why: `every team gets it, but ${secret.id} is not shared with all` }
+    return inPods(survey, name).some((one) => one.reveal() !== value.reveal()) ? OTHER_IN_PODS : undefined
+  }
+}
+
+/** Returns a function that says why a key must stay in the values, even if Airflow gets it from Vault. */
+function otherNeeds(project: Project, survey: Survey, options: KeyOptions): (name: string) => Reason | undefined {
+  const { files, chart } = project.deployment
+  const [keys, values] = [keysIn(project), chartValues(project.draft, project.deployment)]
+  const code = survey.code.filter(({ path }) => !files.includes(path))
+  const shared = chart?.shared.map((path) => project.at(path)) ?? []
+  const filters = { only: [], except: options.except ?? [] }
+  return (name) => {
+    const place = keys.get(name)?.origin.place
+    if (place === undefined) return undefined
+    const isAccepted = survey.examination.silenced.some(
+      ({ id, code: one }) => id === name && one.endsWith('-in-repository'),
+    )
+    if (isAccepted || !isSelected([name], 'name', filters))
+      return { why: 'you excluded it, with --except or a comment' }
+    if (place.kind !== 'lines') return { why: 'the values define it in a way that adopt cannot remove' }
+    const { parts = [] } = place
+    if (parts.some(({ file }) => shared.includes(file))) return { why: 'other releases use its file' }
+    const why = otherKeyUser(name, parts, values, code)
+    return why === undefined ? options.refused.get(name) : { why }
+  }
+}
+
+/** Returns the keys that cannot be removed, in which case the caller plans again. */
+function removeKeys(project: Project, { early }: Survey, moves: readonly PlacedMove[]): Map<string, Reason> {
+  if (moves.length === 0) return new Map()
+  const { entries, vault } = early.hub
+  const keys = keysIn(project)
+  const targets = moves.flatMap(({ name, at }) => {
+    const place = keys.get(name)?.origin.place
+    const path = `${vault.mount}/${entries.find(({ kind, id }) => kind === at.kind && id === at.id)?.path}`
+    return place?.kind === 'lines' ? { name, path, file: place.file, parts: place.parts ?? [] } : []
+  })
+  const files = project.deployment.files.map((path) => project.draftedFile(path))
+  const results = [...editValues(files, targets, 'remove')]
+  const kept = results.flatMap(([, result]) => result.kept)
+  if (kept.length > 0) return new Map(kept.map(({ name, text }) => [name, { why: text }]))
+  for (const [file, { edits }] of results) {
+    project.draft.write(file.shown, edited(decodeText(file).text, edits))
+    for (const { name, path } of targets.filter((one) => one.file === file.path))
+      project.noteMove(file.shown, name, path)
+  }
+  return new Map()
+}
