@@ -85,23 +85,23 @@ const TABLE = parseTable({
     'airflow base/system core/apply core/audit-log core/backups core/cluster core/env-files core/plan core/records core/runtime hub vault node:crypto node:fs node:os node:path zod',
   'core/docker': 'base/system hub vault node:crypto node:fs node:path zod',
   'core/entries':
-    'airflow base/system core/apply core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
+    'airflow base/system core/apply core/kubernetes core/lease core/reconcile core/replaced core/runtime core/store hub sources/clean-up vault node:crypto node:fs node:path',
   'core/entry-index': 'airflow core/apply core/entries core/runtime core/store hub vault zod',
   'core/env-files': 'airflow hub vault',
   'core/health':
-    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/backups core/cluster core/credentials core/docker core/entries core/env-files core/incidents core/kubernetes core/lease core/plan core/probe core/reconcile core/records core/replaced core/rotation core/runtime core/schedule core/store core/systemd core/verify core/workloads hub vault node:crypto node:fs node:path zod',
   'core/hosts':
     'base/system core/apply core/credentials core/records core/runtime core/systemd hub vault node:crypto node:fs node:path zod',
   'core/incidents':
     'airflow airflow/detect core/access core/admin core/apply core/backups core/credentials core/entries core/records core/replaced core/rotation core/runtime hub vault node:crypto zod',
   'core/kubernetes':
-    'airflow airflow/db base/system core/admin core/apply core/credentials core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib yaml zod',
+    'airflow airflow/db base/system core/admin core/apply core/credentials core/env-files core/runtime hub sources/dags sources/read vault node:crypto node:fs node:path node:zlib fflate yaml zod',
   'core/lease': 'base/system core/records core/runtime hub vault node:crypto node:fs node:os node:timers/promises zod',
   'core/people': 'core/admin core/apply core/backups core/credentials core/records core/runtime hub vault',
   'core/plan': 'airflow hub',
   'core/probe': 'airflow base/system core/runtime core/verify core/workloads hub zod',
   'core/reconcile':
-    'airflow core/probe core/workloads base/system core/admin core/apply core/credentials core/kubernetes core/lease core/plan core/records core/replaced core/runtime core/store core/verify hub vault node:crypto node:path zod',
+    'airflow base/system core/admin core/apply core/audit-log core/credentials core/kubernetes core/lease core/plan core/probe core/records core/replaced core/runtime core/store core/verify core/workloads hub vault node:crypto node:path zod',
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':

@@ -1,52 +1,11 @@
 /** Tests `plenum adopt` on Helm chart values, against a real Vault. guide.test.ts installs the result in a cluster. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { certify } from '../support/certificate.helper.ts'
-import { runPlenum } from '../support/plenum.helper.ts'
+import { address, dag, env, HEAD, hubOf, NEW, repository, useKubernetesAuth } from './repository.helper.ts'
 
-const work = mkdtempSync(join(tmpdir(), 'plenum-chart-'))
-const { PLENUM_TEST_VAULT_ADDR: address = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
-const NEW = ['--vault-address', address, '--airflow-address', 'http://vault.vault.svc:8200']
-const HEAD = 'airflowVersion: "3.3.2"\nexecutor: CeleryExecutor\n'
-const env = (name: string): string =>
-  `env:\n  - name: AIRFLOW_VAR_${name.toUpperCase()}\n    value: made-up-7Hq2xP4m8Zt\n`
-const dag = (id: string): string =>
-  `from airflow.sdk import Variable, dag, task\n@dag\ndef d():\n  @task\n  def t():\n    Variable.get("${id}")\n  t()\nd()\n`
-const hubOf = (name: string, more: string, projects: string): string =>
-  `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\n${more}\nprojects: ${projects}\n`
-
-beforeAll(async () => {
-  const post = (path: string, body: object) =>
-    fetch(`${address}/v1/${path}`, { method: 'POST', headers: { 'x-vault-token': token }, body: JSON.stringify(body) })
-  await post('sys/auth/kubernetes', { type: 'kubernetes' })
-  // No test logs in with this auth method, so nothing connects to `kubernetes_host`.
-  const ca = certify(work, 'cluster').certificate.toString()
-  await post('auth/kubernetes/config', {
-    kubernetes_host: 'https://127.0.0.1:1',
-    kubernetes_ca_cert: ca,
-    disable_local_ca_jwt: true,
-  })
-})
-afterAll(() => rmSync(work, { recursive: true }))
-
-function repository(name: string, files: Record<string, string>) {
-  const cwd = join(work, name)
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(cwd, path)), { recursive: true })
-    writeFileSync(join(cwd, path), text)
-  }
-  const read = (path: string): string => readFileSync(join(cwd, path), 'utf8')
-  async function adopt(...flags: string[]) {
-    const args = ['adopt', '-e', 'prod', '--yes', ...flags]
-    const { status, stdout, stderr } = await runPlenum(args, { cwd, env: { HOME: work, VAULT_TOKEN: token } })
-    expect(stdout + stderr).not.toContain('7Hq2xP')
-    return { status, said: stdout + stderr }
-  }
-  return { cwd, read, adopt }
-}
+useKubernetesAuth()
 
 it('edits the last file, leaves a shared one alone, and can be repeated and undone', async () => {
   const files = {

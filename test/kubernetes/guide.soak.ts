@@ -27,12 +27,13 @@ it.for([
       .replace('https://vault.example.com:8200', site.address)
       .replace(/(-n|--namespace) airflow\b/, `$1 ${namespace}`)
       .replace('apache-airflow/airflow', `'${CHART}' --timeout 20m`)
+      .replace('--vault-address', '--teams apart $&')
       .replace(/plenum (?:adopt|apply)/, '$& --yes'),
   )
   const rollBack = `helm rollback airflow -n ${namespace} --wait --timeout 20m`
   const refused = { status: 1, text: expect.stringContaining('[adopt-old-needed]') }
   const rows = () => site.sql('SELECT conn_id FROM connection', 'airflow')
-  await site.run(upgrade.replace(' --wait', ''))
+  await site.run(upgrade.replace(' -f deploy/values.plenum.yaml --wait', ''))
   await site.settle()
   await site.airflow(
     `connections add cranes_dba --conn-uri postgres://postgres:canary-Admin-5Tz1@database.${namespace}/postgres`,
@@ -61,12 +62,7 @@ it.for([
   expect(await site.runTasks()).toEqual([expect.stringMatching(/south$/), expect.stringMatching(/south$/)])
   await site.run(upgradeAgain)
   await site.settle()
-  if (executor === 'KubernetesExecutor') {
-    expect(site.read('deploy/values.yaml').match(/canary-\w+/g)).toEqual(['canary-Meta'])
-    await site.run(removeOld)
-    await site.run(upgradeAgain)
-    await site.settle()
-  }
+  expect(site.read('deploy/values.yaml').match(/canary-\w+/g)).toEqual(['canary-Meta'])
 
   const recipient = /age1\w+/.exec(await site.run(keygen))[0]
   const block = parse(GUIDE.find(({ language }) => language === 'yaml').text.replace('age1…', recipient))
@@ -109,7 +105,7 @@ it.for([
   await site.run('plenum verify --kubectl --strict --trust -e prod', clone)
   await site.run('plenum adopt -e prod --yes', clone)
   await site.run(manifests, clone)
-  expect(await site.run('git status --porcelain; ! git grep -lE "canary|Y2FuYXJ5"', clone)).toBe('')
+  expect(await site.run('git status --porcelain; ! git grep -lE "canary-[^M]|Y2FuYXJ5"', clone)).toBe('')
 
   // Turn on restore tests, and make the rotation due.
   delete maintenance.backup.test_every

@@ -24,7 +24,9 @@ import { CHART, type Cluster, type Manifest, NO_CLUSTER, startCluster } from './
 import { prepareContainer } from './pod.helper.ts'
 
 const GUIDE = commandsIn(blocksIn(pagePart('operate/kubernetes.md', { to: '## Keep the release up to date' })))
-const [ADOPT, UPGRADE, REMOVE_OLD] = GUIDE
+const [ADOPT, UPGRADE] = [`${GUIDE[0]} --teams apart`, GUIDE[1]]
+/** The simulated pods do not load Plenum's package, so they need the key. */
+const REMOVE_OLD = `${GUIDE[2]} --except TILL_API_KEY`
 const CONFIG = commandsIn(
   blocksIn(pagePart('operate/kubernetes.md', { from: '## Use another chart or plain manifests', to: 'Once' })),
 ).join('\n')
@@ -55,7 +57,8 @@ const read = (path: string): string => readFileSync(join(repository, path), 'utf
  * do not run in this cluster.
  */
 async function upgrade(): Promise<void> {
-  await shell(UPGRADE)
+  const isAdopted = existsSync(join(repository, 'deploy/values.plenum.yaml'))
+  await shell(isAdopted ? UPGRADE : UPGRADE.replace(' -f deploy/values.plenum.yaml', ''))
   const hooks = await cluster.helm(['get', 'hooks', 'airflow', '-n', 'airflow'])
   const secrets = hooks.split(/^---$/m).filter((text) => /^kind: (?:Secret|ConfigMap)/m.test(text))
   if (secrets.length > 0) await cluster.kubectl(['apply', '-n', 'airflow', '-f', '-'], secrets.join('---'))
@@ -184,6 +187,7 @@ beforeAll(async () => {
       { name: 'AIRFLOW_CONN_CRANES_DB', value: 'postgres://cranes:Crane-7Hq2xP@cranes.example/db' },
       { name: 'AIRFLOW_VAR_REGION', value: 'north' },
       { name: 'AIRFLOW_VAR_TIDE', value: 'low' },
+      { name: 'TILL_API_KEY', value: 'Till-7Hq2xP-0815' },
     ],
     extraSecrets: { ships: { stringData: 'uri: postgres://ships:Ship-9Kd4wQ@ships.example/db\n' } },
     secret: [
@@ -254,7 +258,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     const { env, secret, extraSecrets, fernetKey, data } = parse(read('deploy/values.yaml'))
     const said = await shell(ADOPT)
     expect(said).toContain('Adopted.')
-    expect(said).toMatch(/0 of 3 secrets [^]* uri .*a rollback needs it.*\n0 of 2 local/)
+    expect(said).toMatch(/0 of 4 secrets [^]* TILL_API_KEY .*a rollback needs it[^]*\n0 of 2 local/)
     const text = read('deploy/values.yaml')
     expect(text).toMatch(/^# Our Airflow\n/)
     expect(parse(text)).toMatchObject({
@@ -270,7 +274,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
       read('plenum.yaml')
         .match(/\w+(?=: \{ external)/g)
         .sort(),
-    ).toEqual(['TIDE', 'cranes_api', 'cranes_db', 'region', 'ships_db'])
+    ).toEqual(['TIDE', 'airflow_env', 'cranes_api', 'cranes_db', 'region', 'ships_db'])
     expect(text + read('plenum.yaml')).not.toContain(work)
     // The patch version can only have come from the pod.
     expect(parse(read('plenum.yaml')).airflow.provider).toMatch(/^4\.8\.\d+$/)
@@ -296,6 +300,13 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(await state()).toEqual(before)
   }, 600_000)
 
+  it('plans to remove an API key, but keeps it while the pods do not get it from Vault', async ({ skip }) => {
+    skip(missing !== undefined, missing)
+    expect(await shell(`${GUIDE[2]} --dry-run || [ $? = 3 ]`)).toMatch(/^-.*TILL_API_KEY|^4 of 4 secrets/m)
+    expect(await shell(`! ${GUIDE[2]}`)).toMatch(/did not load the module[^]*upgrade the release/)
+    expect(read('deploy/values.yaml')).toContain('Till-7Hq2xP-0815')
+  }, 600_000)
+
   it('plans no removal from a values file that another release uses', async ({ skip }) => {
     skip(missing !== undefined, missing)
     const overlays = ['deploy/values-prod.yaml', 'deploy/values-dev.yaml']
@@ -306,19 +317,17 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(said).not.toContain('--- deploy/values.yaml')
   })
 
-  it('removes the values, the rows, the Fernet key and the database password after the probe', async ({ skip }) => {
+  it('removes the values, the rows and the Fernet key after the probe', async ({ skip }) => {
     skip(missing !== undefined, missing)
     await shell('printf high | plenum set TIDE -e prod --yes')
     expect(await shell(`! ${REMOVE_OLD}`)).toMatch(
-      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\n3 of 3 secrets .*\n1 of 2 local/,
+      /Not adopted:\n +1. Every team's workers receive berth .*\n.*\n\n3 of 4 secrets [^]*\n1 of 2 local/,
     )
     const values = parse(read('deploy/values.yaml'))
-    expect(values).toMatchObject({
-      env: [],
-      enableBuiltInSecretEnvVars: { AIRFLOW__DATABASE__SQL_ALCHEMY_CONN: false },
-    })
+    expect(values.env.map(({ name }) => name)).toEqual(['TILL_API_KEY'])
+    expect(values.enableBuiltInSecretEnvVars).toEqual({ AIRFLOW__CORE__FERNET_KEY: false })
     expect(parse(values.extraSecrets.ships.stringData)).toEqual({ uri: '' })
-    expect([values.fernetKey, values.data.metadataConnection.pass]).toEqual([undefined, undefined])
+    expect([values.fernetKey, values.data.metadataConnection.pass]).toEqual([undefined, expect.any(String)])
     expect(await rows()).toEqual(['berth', 'mark'])
     expect(read('plenum.yaml')).not.toContain('old_values')
     await upgrade()
@@ -393,7 +402,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     const made = JSON.parse((await python(script, { ...env, AIRFLOW_VAR_REGION: 'north' })).replaceAll(at(''), ''))
     expect(made.spec.serviceAccountName).toBe('airflow-worker-cranes')
     const pod = await startOf(await cluster.request('POST', '/api/v1/namespaces/airflow/pods', made))
-    expect(Object.keys(pod.env).join()).not.toMatch(/FERNET_KEY|SQL_ALCHEMY_CONN/)
+    expect(Object.keys(pod.env).join()).not.toMatch(/FERNET_KEY/)
     expect(await lookups(pod.env)).toEqual({
       cranes_db: 'cranes.example',
       ships_db: null,

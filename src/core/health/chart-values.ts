@@ -24,7 +24,9 @@ export function checkChartValues(session: Session): Outcome {
     const message = `${path} is outdated`
     // Another release of Plenum may generate other settings from the same plenum.yaml.
     if (lacking.length === 0) return { findings: [note(message, hint)] }
-    return { findings: [problem(`${message}, so pods do not get ${abridged(lacking, 6)}`, hint)] }
+    return {
+      findings: [problem(`${message}, so pods do not get ${abridged(lacking, 6)}`, hint, { code: 'chart-values' })],
+    }
   }
   if (text.includes(packageZip())) return { findings: [], summary: `${path} is up to date` }
   return { findings: [note(`${path} has the code of another Plenum release`, hint)] }

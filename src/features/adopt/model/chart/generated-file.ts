@@ -63,11 +63,11 @@ export function listGenerated(draft: Draft, tree: RepositoryFiles, last: string)
 }
 
 /** A path after a flag, in a block list, in Kustomize's `valuesFile`, or in a flow list. */
-const MENTION = /(?:((?:-f|--values)[ =]+)|^( *- +)|^([ -]*)valuesFile: +|[[,] *)(["']?)([^\s"',[\]]+)\4/gm
+const MENTION = /(?:((?:-f|--values)[ =]+)|^([ -]*)valuesFile: +|^( *- +)|[[,] *)(["']?)([^\s"',[\]]+)\4/gm
 
 function additionsTo(text: string, name: string): { at: number; text: string }[] {
   return [...text.matchAll(MENTION)].flatMap(
-    ({ 0: whole, 1: flag, 2: item, 3: indent, 4: quote = '', 5: path = '', index }) => {
+    ({ 0: whole, 1: flag, 2: indent, 3: item, 4: quote = '', 5: path = '', index }) => {
       if (posix.basename(path) !== name) return []
       const [generated, end] = [quote + generatedBeside(path) + quote, index + whole.length]
       if ((item ?? indent) === undefined)

@@ -33,7 +33,12 @@ export function otherKeyUser(
   if (naming !== undefined) return `the chart value ${naming.path} names it`
   const bare = (text: string): string => text.replaceAll(/\s+/g, '')
   for (const holder of parts.flatMap((part) => part.holder ?? [])) {
-    const user = rest.find(({ text }) => bare(text) === bare(holder) || text.includes(`: ${holder}`))
+    const user = rest.find(
+      ({ text }) =>
+        bare(text)
+          .replaceAll(/["']/g, '')
+          .includes(`:${bare(holder)}`) || bare(text) === bare(holder),
+    )
     if (user !== undefined) return `the chart value ${user.path} names ${holder}, which holds it`
   }
   const starter = code.find(

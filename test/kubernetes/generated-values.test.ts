@@ -1,0 +1,123 @@
+/** What `plenum adopt` generates for a chart's pods. `npm run soak -- contract` runs the result in real pods. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { address, HEAD, hubOf, NEW, repository, token, useKubernetesAuth } from './repository.helper.ts'
+
+useKubernetesAuth()
+
+const KEY = 'made-up-7Hq2xP4m8Zt'
+const withKey = (value = KEY): string => `${HEAD}env:\n  - { name: TILL_API_KEY, value: ${value} }\n`
+const LISTED =
+  '{ main: { secrets: { airflow_env: { external: true } }, env_vars: { TILL_API_KEY: { secret: airflow_env } } } }'
+const laptopHub = (name: string, projects = LISTED): string =>
+  hubOf(name, 'environments:\n  dev: { vault: embedded }', projects).replace('"4.8"', '"4.8", backend: plenum')
+const filesIn = (text: string) => parse(parse(text).extraSecrets['plenum-files-prod'].stringData)
+const failed = (text: string) => ({ status: 1, said: expect.stringContaining(text) })
+
+it("gives a laptop's hub to the pods, and says when the file is outdated", async () => {
+  const { read, adopt, plenum } = repository('laptop', {
+    'plenum.yaml': laptopHub('laptop'),
+    'deploy/values.yaml': withKey(),
+    'deploy/up.sh': 'helm upgrade airflow apache-airflow/airflow -n airflow -f "deploy/values.yaml" --wait\n',
+  })
+  const first = await adopt(...NEW, '--all')
+  expect(first.status, first.said).toBe(0)
+  expect(first.said).not.toMatch(/compose|plenum up|delete it|.{1000}/i)
+  expect(read('deploy/up.sh')).toContain('-f "deploy/values.yaml" -f "deploy/values.plenum.yaml" --wait')
+  const [own, generated] = [read('deploy/values.yaml'), read('deploy/values.plenum.yaml')]
+  expect(Object.keys(parse(own))).toEqual(['airflowVersion', 'executor', 'env', 'volumes', 'volumeMounts'])
+  expect(own).toContain(KEY)
+  expect(generated).not.toMatch(/7Hq2xP|\{\{/)
+  expect(parse(generated).config.secrets.backend).toBe('airflow.providers.hashicorp.secrets.vault.VaultBackend')
+  expect(filesIn(generated)['plenum.pth']).toContain('plenum_airflow.backend.VaultBackend')
+  expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('Nothing to change') })
+  expect((await plenum(['status'])).said).not.toContain('values.plenum.yaml')
+  expect((await plenum(['doctor'])).said).not.toContain('values.plenum.yaml')
+
+  expect((await plenum(['set', 'CHAT_TOKEN', '--yes'], KEY)).said).toContain('then upgrade the release')
+  expect(await plenum(['status'])).toMatchObject(
+    failed('values.plenum.yaml is outdated, so pods do not get CHAT_TOKEN'),
+  )
+  expect((await adopt()).status).toBe(0)
+  expect(read('deploy/values.yaml')).toBe(own)
+  expect(filesIn(read('deploy/values.plenum.yaml'))['env_vars.json']).toContain('CHAT_TOKEN')
+  expect((await plenum(['status'])).status).toBe(0)
+})
+
+it('stops if the pods would get another value for a listed key, or lose a key file', async () => {
+  const { cwd, read, write, adopt, plenum } = repository('differing', {
+    'plenum.yaml': laptopHub('differing').replace(
+      'dev: { vault: embedded }',
+      `prod: { vault: { address: "${address}" } }`,
+    ),
+    'values.yaml': withKey(),
+  })
+  await plenum(['apply', '--yes'])
+  expect((await plenum(['set', 'TILL_API_KEY', '--yes'], 'of-the-laptop')).status).toBe(0)
+  const stopped = await adopt(...NEW)
+  expect(stopped).toMatchObject(failed('Vault has other values for TILL_API_KEY'))
+  expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([withKey(), false])
+  expect((await adopt(...NEW, '--overwrite')).status).toBe(0)
+  const stored = await fetch(`${address}/v1/secret/data/projects/main/airflow_env`, {
+    headers: { 'x-vault-token': token },
+  })
+  expect((await stored.json()).data.data.TILL_API_KEY).toBe(KEY)
+
+  write('plenum.yaml', read('plenum.yaml').replace('TILL_API_KEY:', 'KEY_FILE: { secret: airflow_env, as: file }, $&'))
+  expect(await adopt()).toMatchObject(failed('plenum set KEY_FILE -e prod'))
+})
+
+it('updates a release that has the provider only when asked to', async () => {
+  const { cwd, read, write, adopt } = repository('earlier', {
+    'plenum.yaml': hubOf('earlier', 'environments:\n  dev: { vault: embedded }', '{ main: {} }'),
+    'values.yaml': withKey(),
+  })
+  await adopt(...NEW)
+  const old = read('values.yaml')
+  expect(parse(old).config.secrets.backend_kwargs).toContain('kubernetes_role')
+  write('plenum.yaml', read('plenum.yaml').replace('"4.8"', '"4.8", backend: plenum'))
+  expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('--update-release') })
+  expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([old, false])
+
+  expect((await adopt('--update-release')).status).toBe(0)
+  expect(parse(read('values.yaml')).config).toBeUndefined()
+  expect(parse(read('values.plenum.yaml')).config.secrets).toEqual(parse(old).config.secrets)
+  expect(read('plenum.yaml')).toContain('TILL_API_KEY')
+})
+
+it("keeps the provider's class for a chart whose Secrets are all hooks", async () => {
+  const { read, adopt } = repository('old-chart', {
+    'values.yaml': withKey(),
+    'up.sh': 'helm upgrade airflow apache-airflow/airflow --version 1.14.0 -f values.yaml\n',
+  })
+  expect(await adopt(...NEW)).toMatchObject({
+    status: 0,
+    said: expect.stringContaining('the chart is older than 1.15'),
+  })
+  expect(read('plenum.yaml')).not.toMatch(/backend|TILL_API_KEY|chart_values/)
+})
+
+it("lets only the API server's own account write", async () => {
+  const { read, write, adopt, plenum } = repository('writing', { 'values.yaml': HEAD })
+  await adopt(...NEW)
+  const hub = read('plenum.yaml').replace('chart_values:', 'airflow_writes: true\n    $&')
+  write('plenum.yaml', hub.replace(/service_accounts: .*/, 'service_accounts: ["airflow-*"]'))
+  expect((await plenum(['plan'])).said).toContain("unless airflow_auth lists the API server's own service account")
+  write('plenum.yaml', hub.replace('service_accounts: [', '$&"airflow-*", '))
+  expect((await plenum(['apply', '--yes'])).status).toBe(0)
+  const role = await fetch(`${address}/v1/auth/kubernetes/role/plenum-writing-airflow-writer`, {
+    headers: { 'x-vault-token': token },
+  })
+  expect((await role.json()).data).toMatchObject({
+    bound_service_account_names: ['airflow-api-server'],
+    bound_service_account_namespaces: ['airflow'],
+  })
+  expect((await adopt()).status).toBe(0)
+  expect(filesIn(read('values.plenum.yaml'))['plugin.json']).toContain(
+    '"kubernetes_role": "plenum-writing-airflow-writer"',
+  )
+  write('values.yaml', `${read('values.yaml')}workers: { serviceAccount: { name: airflow-api-server } }\n`)
+  expect(await adopt()).toMatchObject(failed('a service account that only apiServer uses'))
+})

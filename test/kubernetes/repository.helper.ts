@@ -1,0 +1,57 @@
+/** Repositories with chart values, in which `plenum adopt` runs against a real Vault. */
+// oxlint-disable vitest/no-standalone-expect -- tests call these functions
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { certify } from '../support/certificate.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
+
+export const work = mkdtempSync(join(tmpdir(), 'plenum-chart-'))
+export const { PLENUM_TEST_VAULT_ADDR: address = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
+export const NEW = ['--vault-address', address, '--airflow-address', 'http://vault.vault.svc:8200']
+export const HEAD = 'airflowVersion: "3.3.2"\nexecutor: CeleryExecutor\n'
+export const env = (name: string): string =>
+  `env:\n  - name: AIRFLOW_VAR_${name.toUpperCase()}\n    value: made-up-7Hq2xP4m8Zt\n`
+export const dag = (id: string): string =>
+  `from airflow.sdk import Variable, dag, task\n@dag\ndef d():\n  @task\n  def t():\n    Variable.get("${id}")\n  t()\nd()\n`
+export const hubOf = (name: string, more: string, projects: string): string =>
+  `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\n${more}\nprojects: ${projects}\n`
+
+export function useKubernetesAuth(): void {
+  beforeAll(async () => {
+    const post = (path: string, body: object) =>
+      fetch(`${address}/v1/${path}`, {
+        method: 'POST',
+        headers: { 'x-vault-token': token },
+        body: JSON.stringify(body),
+      })
+    await post('sys/auth/kubernetes', { type: 'kubernetes' })
+    // No test logs in with this auth method, so nothing connects to `kubernetes_host`.
+    const ca = certify(work, 'cluster').certificate.toString()
+    await post('auth/kubernetes/config', {
+      kubernetes_host: 'https://127.0.0.1:1',
+      kubernetes_ca_cert: ca,
+      disable_local_ca_jwt: true,
+    })
+  })
+  afterAll(() => rmSync(work, { recursive: true }))
+}
+
+export function repository(name: string, files: Record<string, string>) {
+  const cwd = join(work, name)
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, path)), { recursive: true })
+    writeFileSync(join(cwd, path), text)
+  }
+  const read = (path: string): string => readFileSync(join(cwd, path), 'utf8')
+  const write = (path: string, text: string): void => writeFileSync(join(cwd, path), text)
+  const adopt = (...flags: string[]) => plenum(['adopt', '--yes', ...flags])
+  async function plenum([command, ...args]: string[], input?: string) {
+    const place = { cwd, env: { HOME: work, VAULT_TOKEN: token }, input }
+    const { status, stdout, stderr } = await runPlenum([command, '-e', 'prod', ...args], place)
+    expect(stdout + stderr).not.toContain('7Hq2xP')
+    return { status, said: stdout + stderr }
+  }
+  return { cwd, read, write, adopt, plenum }
+}
