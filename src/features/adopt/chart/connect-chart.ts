@@ -164,7 +164,12 @@ export async function connectChart(
       unlisted = listGenerated(draft, projectFiles(project.folder, project.env.all()), deployment.files.at(-1) ?? '')
       for (const path of draft.changed().filter((one) => !drafted.includes(one))) others.add(path)
     }
-    changeValues(draft, deployment, chartChanges(pods, releaseOf(project, facts, hub)))
+    const changes = chartChanges(pods, releaseOf(project, facts, hub))
+    changeValues(
+      draft,
+      deployment,
+      generated === undefined ? changes : changes.filter(({ keys }) => keys[0] !== 'extraSecrets'),
+    )
     requireQueues(pods, chartValues(draft, deployment))
   })
   if (refusal !== undefined) return refusal

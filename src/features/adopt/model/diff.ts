@@ -12,6 +12,7 @@ import { type Hunk, linesOf, onOneLine } from '../../../sources/clean-up/text-ed
 import type { Node, ParsePython } from '../../../sources/dags/parser.ts'
 import { formatOf } from './settings.ts'
 import { valueLines } from './value-lines.ts'
+import { GENERATED } from '../../../sources/read/helm/releases/declaration.ts'
 
 export function hunksBetween(before: string, after: string): Hunk[] {
   const hunks: Hunk[] = []
@@ -50,9 +51,11 @@ export function shownDiff(
     ? [hidden(before), hidden(after)]
     : [
         withoutValueLines(path, before, lines.map(nameAlone)),
-        ownText === undefined
-          ? withoutValueLines(path, after, hiddenSettings(path, after, hunks))
-          : ownLinesOnly(path, after, ownText),
+        GENERATED.test(path)
+          ? linesOf(after).map(abridgedLine)
+          : ownText === undefined
+            ? withoutValueLines(path, after, hiddenSettings(path, after, hunks))
+            : ownLinesOnly(path, after, ownText),
       ]
   const part = (all: readonly string[], from: number, text: string): string[] =>
     all.slice(from, from + linesOf(text).length).map((line) => onOneLine(line.trimEnd().replaceAll('\t', '    ')))
@@ -73,8 +76,13 @@ function ownLinesOnly(path: string, text: string, ownText: string): string[] {
   const lines = linesOf(text)
   return withoutValueLines(path, text, lines.map(nameAlone)).map((hidden, index) => {
     const line = lines[index] ?? ''
-    return own.has(line.trim()) || /^\s*AIRFLOW__\w+: false\s*$/.test(line) ? line : hidden
+    return own.has(line.trim()) || /^\s*AIRFLOW__\w+: false\s*$/.test(line) ? abridgedLine(line) : hidden
   })
+}
+
+/** Plenum's package is one very long line. */
+function abridgedLine(line: string): string {
+  return line.replace(/(?<=^ *plenum\.zip: ).*/, '…')
 }
 
 /** Redacts the lines of multi-line values. `shown` has one item for each line of `text`. */

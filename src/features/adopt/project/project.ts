@@ -28,7 +28,6 @@ import { isKeyFile } from '../model/file-secrets.ts'
 import { type MoveRecord, readMoveRecord, namedServices } from '../model/move-record.ts'
 import { composeEnvFiles } from './compose-env.ts'
 import { shellQuote } from '../../../airflow/index.ts'
-import { GENERATED } from '../../../sources/read/helm/releases/declaration.ts'
 
 /** In the data saved for `--undo`, a hunk with this name means that Plenum created the file. */
 export const NEW_FILE = 'the new file'
@@ -293,9 +292,7 @@ export class Project {
           hunks.map((hunk, index) => (index === 0 ? { ...hunk, names: [...hunk.names, ...more] } : hunk)),
         ),
         names,
-        diff: GENERATED.test(path)
-          ? `--- ${path}\n+++ ${path}\n(generated, and without secrets)`
-          : shownDiff(path, from.get(path) ?? original, to.get(path) ?? original, this.#names, parse, own(path)),
+        diff: shownDiff(path, from.get(path) ?? original, to.get(path) ?? original, this.#names, parse, own(path)),
         notes: [],
       }
     })

@@ -83,7 +83,12 @@ export async function requireReleaseUnchanged(
     survey.live === undefined || options.dryRun === true
       ? inPlan(planned, names, digesting)
       : await inPods(survey.live, { key: digesting.key, names }, options)
-  const comparison = compareValues(today, names)
+  // A connected release already reads its entries from this Vault.
+  const ofVariables = {
+    values: today.values.filter(({ kind }) => kind === 'env'),
+    gaps: today.gaps.filter((one) => one.isBlocking || one === WITHOUT_KUBECTL),
+  }
+  const comparison = compareValues(isFirst ? today : ofVariables, names)
   // Adopt has another reason not to connect the pods, and says what to do about it.
   if (connection !== undefined || comparison.changed.length > 0) requireSameValues(comparison, CHOICES, options)
 }

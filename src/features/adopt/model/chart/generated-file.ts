@@ -13,6 +13,7 @@ import { filesOf } from './chart-declared.ts'
 import { changeValues } from './chart-files.ts'
 import { layerTexts } from './chart-layers.ts'
 import { readValues } from './helm-yaml.ts'
+import { HEADING } from '../../../../core/kubernetes/values-layout.ts'
 
 /** Also removes the same keys from the user's values, where earlier releases wrote them. @throws {NotEditable} */
 export function writeGenerated(draft: Draft, deployment: Deployment, path: string, all: readonly ValueChange[]): void {
@@ -24,11 +25,14 @@ export function writeGenerated(draft: Draft, deployment: Deployment, path: strin
   // Git may have changed the line ends.
   if (draft.read(path).replaceAll('\r\n', '\n') !== text) draft.write(path, text)
   for (const { keys } of changes) {
-    const { file = '', text: last = '' } = layerTexts(draft, deployment).at(-1) ?? {}
-    const own = valueAt(readValues(file, last), root)
+    const layer = layerTexts(draft, deployment).at(-1)
+    const own = layer && valueAt(readValues(layer.file, layer.text), root)
     if ((valueAt(own, keys) ?? null) !== null)
       changeValues(draft, deployment, [{ keys: withEmptiedParents(own, keys), value: undefined }])
   }
+  const last = deployment.files.at(-1) ?? ''
+  const [rest = '', below] = draft.read(last).split(HEADING)
+  if (below?.trim() === '') draft.write(last, rest.replace(/ +$/, ''))
 }
 
 function withEmptiedParents(values: Json | undefined, keys: readonly string[]): readonly string[] {
