@@ -21,8 +21,9 @@ environments:
       team_auth: { cranes: { kubernetes: { service_accounts: [airflow-worker-cranes], namespaces: [airflow] } } }
 projects:
   common:
-    secrets: { key: { external: true }, airflow_env: { external: true, shared: true } }
-    env_vars: { FOR_ALL: { secret: airflow_env } }
+    secrets: { key: { external: true } }
+    variables: { token: { external: true, shared: true } }
+    env_vars: { FOR_ALL: { variable: token } }
   cranes:
     secrets: { airflow_env: { external: true } }
     env_vars: { FOR_CRANES: { secret: airflow_env } }

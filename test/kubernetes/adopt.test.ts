@@ -3,7 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { address, dag, env, HEAD, hubOf, NEW, repository, useKubernetesAuth } from './repository.helper.ts'
+import { runPlenum } from '../support/plenum.helper.ts'
+import { address, dag, env, HEAD, hubOf, NEW, repository, token, useKubernetesAuth, work } from './repository.helper.ts'
 
 useKubernetesAuth()
 
@@ -241,15 +242,12 @@ it('fails for a Vault on loopback, and moves no value that differs between compo
   expect(read('values.yaml')).toContain(env('twice'))
 })
 
-it('takes --except for values that only the cluster completes, and says what an outage does', async () => {
+it('takes --except for values that only the cluster completes', async () => {
   const values = `${HEAD}${env('late')}  - { name: AIRFLOW_VAR_URL, value: "$(HOST)/bucket" }
   - { name: AIRFLOW_CONN_DWH, value: "postgres://db.{{ .Release.Namespace }}" }\n`
   const { adopt } = repository('late', { 'values.yaml': values })
   expect(await adopt(...NEW)).toMatchObject({ status: 1, said: expect.stringContaining('--except url --except dwh') })
-  expect(await adopt('--except', 'url', '--except', 'dwh')).toMatchObject({
-    status: 0,
-    said: expect.stringContaining('airflow.backend: wheel'),
-  })
+  expect(await adopt('--except', 'url', '--except', 'dwh')).toMatchObject({ status: 0 })
 })
 
 it('warns in the undo of a newer value whose fields plenum.yaml declares', async () => {

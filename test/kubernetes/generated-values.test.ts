@@ -14,6 +14,7 @@ const LISTED =
 const laptopHub = (name: string, projects = LISTED): string =>
   hubOf(name, 'environments:\n  dev: { vault: embedded }', projects).replace('"4.8"', '"4.8", backend: plenum')
 const filesIn = (text: string) => parse(parse(text).extraSecrets['plenum-files-prod'].stringData)
+const PASSED = { status: 0, said: expect.any(String) }
 const failed = (text: string) => ({ status: 1, said: expect.stringContaining(text) })
 
 it("gives a laptop's hub to the pods, and says when the file is outdated", async () => {
@@ -48,19 +49,19 @@ it("gives a laptop's hub to the pods, and says when the file is outdated", async
 
 it('stops if the pods would get another value for a listed key, or lose a key file', async () => {
   const { cwd, read, write, adopt, plenum } = repository('differing', {
-    'plenum.yaml': laptopHub('differing').replace(
+    'plenum.yaml': laptopHub('differing', LISTED.replace('main', 'till')).replace(
       'dev: { vault: embedded }',
       `prod: { vault: { address: "${address}" } }`,
     ),
     'values.yaml': withKey(),
   })
   await plenum(['apply', '--yes'])
-  expect((await plenum(['set', 'TILL_API_KEY', '--yes'], 'of-the-laptop')).status).toBe(0)
+  expect(await plenum(['set', 'TILL_API_KEY', '--yes'], 'of-the-laptop')).toEqual(PASSED)
   const stopped = await adopt(...NEW)
   expect(stopped).toMatchObject(failed('Vault has other values for TILL_API_KEY'))
   expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([withKey(), false])
   expect((await adopt(...NEW, '--overwrite')).status).toBe(0)
-  const stored = await fetch(`${address}/v1/secret/data/projects/main/airflow_env`, {
+  const stored = await fetch(`${address}/v1/secret/data/projects/till/airflow_env`, {
     headers: { 'x-vault-token': token },
   })
   expect((await stored.json()).data.data.TILL_API_KEY).toBe(KEY)
@@ -71,7 +72,7 @@ it('stops if the pods would get another value for a listed key, or lose a key fi
 
 it('updates a release that has the provider only when asked to', async () => {
   const { cwd, read, write, adopt } = repository('earlier', {
-    'plenum.yaml': hubOf('earlier', 'environments:\n  dev: { vault: embedded }', '{ main: {} }'),
+    'plenum.yaml': hubOf('earlier', 'environments:\n  dev: { vault: embedded }', '{ kiosk: {} }'),
     'values.yaml': withKey(),
   })
   await adopt(...NEW)
@@ -81,7 +82,7 @@ it('updates a release that has the provider only when asked to', async () => {
   expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('--update-release') })
   expect([read('values.yaml'), existsSync(join(cwd, 'values.plenum.yaml'))]).toEqual([old, false])
 
-  expect((await adopt('--update-release')).status).toBe(0)
+  expect(await adopt('--update-release')).toEqual(PASSED)
   expect(parse(read('values.yaml')).config).toBeUndefined()
   expect(parse(read('values.plenum.yaml')).config.secrets).toEqual(parse(old).config.secrets)
   expect(read('plenum.yaml')).toContain('TILL_API_KEY')
@@ -97,6 +98,23 @@ it("keeps the provider's class for a chart whose Secrets are all hooks", async (
     said: expect.stringContaining('the chart is older than 1.15'),
   })
   expect(read('plenum.yaml')).not.toMatch(/backend|TILL_API_KEY|chart_values/)
+})
+
+it("leaves an isolated hub's key with all teams until one team lists it", async () => {
+  const reading = (indent: string) =>
+    `import os\nfrom airflow.sdk import dag, task\n@dag\ndef d():\n  @task\n  def t():\n${indent}os.environ["TILL_API_KEY"]\n  t()\nd()\n`
+  const { read, write, adopt, plenum } = repository('isolated', {
+    'values.yaml': withKey(),
+    'dags/cranes/a.py': reading('    '),
+    'dags/ships/a.py': 'from airflow.sdk import DAG\nDAG("b")\n',
+  })
+  expect((await adopt(...NEW, '--teams', 'apart')).said).toMatch(/TILL_API_KEY .*every team gets it/)
+  expect(await plenum(['add', 'env', 'cranes/TILL_API_KEY', '--yes'], KEY)).toEqual(PASSED)
+  expect((await adopt()).said).toMatch(/TILL_API_KEY .*a rollback needs it/)
+  const { variables, teams } = JSON.parse(filesIn(read('values.plenum.yaml'))['env_vars.json'])
+  expect([variables, Object.values(teams)]).toMatchObject([[], [[{ name: 'TILL_API_KEY' }]]])
+  write('dags/ships/a.py', reading('    '))
+  expect((await adopt()).said).toContain('but only team cranes gets it from Vault')
 })
 
 it("lets only the API server's own account write", async () => {

@@ -91,7 +91,9 @@ it('commits the CA without its key, and gives pods the same settings from any cl
 it('records a CA that is only in the values, as earlier releases left it', async () => {
   const { cwd, read, write, plenum } = repository('earlier', { 'values.yaml': VALUES })
   await plenum(first, WITH_CA)
-  const { config } = parse(read('values.yaml'))
+  const { config } = parse(read('values.plenum.yaml'))
+  rmSync(join(cwd, 'values.plenum.yaml'))
+  write('plenum.yaml', read('plenum.yaml').replace(/.*chart_values.*\n/, ''))
   const maps = { 'plenum-ca': { data: `ca.pem: |\n${CA.replaceAll(/^(?=.)/gm, '  ')}` } }
   write('values.yaml', `${VALUES}config: ${JSON.stringify(config)}\nextraConfigMaps: ${JSON.stringify(maps)}\n`)
   rmSync(join(cwd, 'vault-ca-prod.pem'))
@@ -112,7 +114,7 @@ it("gives pods neither VAULT_SKIP_VERIFY, a personal certificate, nor a CA that 
   expect(read('values.yaml')).toBe(VALUES)
   await plenum(first, extra(tls))
   expect(read('vault-ca-prod.pem')).toBe(CA)
-  expect(read('values.yaml')).toContain('"verify":"/var/run/plenum/ca.pem"')
+  expect(read('values.plenum.yaml')).toContain('"verify":"/var/run/plenum/ca.pem"')
 })
 
 it('calls a guess a guess until flags correct it, and then admits only the right accounts', async () => {

@@ -28,7 +28,7 @@ export interface EntryConsumer {
   readonly why: string
 }
 
-type Entry = Pick<DeclaredEntry, 'kind' | 'id' | 'project'>
+type Entry = Pick<DeclaredEntry, 'id' | 'project'> & { readonly kind: DeclaredEntry['kind'] | 'environment' }
 
 export function readersOf({ kind, id }: Entry, code: Code): EntryConsumer[] {
   if (kind === 'secret') return []

@@ -15,6 +15,7 @@ import {
   vaultNameOf,
 } from '../../hub/index.ts'
 import { type AirflowEndpoint, settingsOptions } from '../credentials/airflow-files.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 import { inPod } from '../credentials/role-folder.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import { sidecarOf, whyNoSidecar } from './agent-sidecar.ts'
@@ -28,9 +29,10 @@ import type { PodReader, PodSetup } from './pod-setup.ts'
 export function teamsWithWorkers({ hub, target }: Pick<OpenHub, 'hub' | 'target'>): string[] {
   if (hub.teams === undefined) return []
   const readers = new Set(
-    hub.entries.flatMap(({ kind, project, sharedWith = [] }) =>
-      kind === 'secret' || sharedWith === 'all' ? [] : [project, ...sharedWith],
-    ),
+    hub.entries.flatMap(({ kind, project, sharedWith = [], envVars = [] }) => {
+      const isRead = kind !== 'secret' || (target.chartValues !== undefined && envVars.some(isForAirflow))
+      return !isRead || sharedWith === 'all' ? [] : [project, ...sharedWith]
+    }),
   )
   const hasLogin = (name: string): boolean => target.kind === 'remote' && target.teamAuth?.has(name) === true
   return hub.projects.flatMap(({ name }) =>

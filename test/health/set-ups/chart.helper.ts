@@ -137,12 +137,19 @@ export const chartInPods = (shape: Shape): SetUp => ({
       ${upgrade}; ${settle}
       ${put('plenum.yaml', stringify(declared))}plenum apply --yes`)
     const adopt = `plenum adopt --yes --allow-dirty --login kubernetes --release airflow --namespace ${namespace} --kubectl --except pager --except smtp_default`
-    async function launch(): Promise<void> {
+    async function declare(keys: string[]): Promise<void> {
       const edited = parseDocument(await run('cat plenum.yaml'))
+      edited.setIn(keys, true)
+      await run(`${put('plenum.yaml', String(edited))}plenum apply --yes`)
+    }
+    async function connect() {
       // The DAG processor belongs to no team, and needs the connection of the second DAG bundle.
-      if (hasTeams) edited.setIn(['projects', 'main', 'connections', 'repo', 'shared'], true)
-      else edited.setIn(['environments', 'prod', 'airflow_writes'], true)
-      await run(`${put('plenum.yaml', String(edited))}plenum apply --yes; ${adopt}; ${upgrade}; ${settle}
+      if (hasTeams) await declare(['projects', 'main', 'connections', 'repo', 'shared'])
+      return shell(adopt)
+    }
+    async function launch(): Promise<void> {
+      if (!hasTeams) await declare(['environments', 'prod', 'airflow_writes'])
+      await run(`${adopt}; ${upgrade}; ${settle}
         ${adopt} --remove-old; ${upgrade}; ${settle}`)
       expect(await run('cat values*.yaml')).not.toContain('canary-')
     }
@@ -152,7 +159,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       isAirflow2,
       hasTaskPods: !isCelery,
       databases: outside.databases,
-      switchOver: { connect: () => shell(adopt), keep: () => shell(`${adopt} --overwrite`) },
+      switchOver: { connect, keep: () => shell(`${adopt} --overwrite`) },
       verifyFlags: '--kubectl',
       launch,
       restart: () =>

@@ -19,16 +19,15 @@ export function recordChosenFiles({ draft, deployment: { files } }: Project): st
 }
 
 /** `unlisted` has the files that deploy the release, and to which adopt could not add the generated values. */
-export function listingSteps({ deployment, draft }: Project, generated: string, unlisted: readonly string[]): Item[] {
-  const { tool = 'helm' } = deployment.chart?.declaredIn ?? {}
+export function listingSteps(project: Project, generated: string, unlisted: readonly string[]): Item[] {
+  const { tool = 'helm' } = project.deployment.chart?.declaredIn ?? {}
+  const isNew = project.originalFile(generated).bytes.length === 0
   const needed = `New pods cannot start without ${generated}`
   if (tool !== 'helm' && unlisted.length > 0)
     return [['left', 'wiring', `${needed}. In ${someOf(unlisted)}, ${LISTINGS[tool].replaceAll('FILE', generated)}`]]
   const where = unlisted.length > 0 ? `in ${someOf(unlisted)}, and wherever else` : 'wherever'
   const text = `${needed}. Give it to Helm last (-f ${shellQuote(generated)}) ${where} you deploy the release`
-  return tool === 'helm' && (unlisted.length > 0 || draft.isChanged(deployment.files.at(-1) ?? ''))
-    ? [['notes', 'wiring', text]]
-    : []
+  return tool === 'helm' && (unlisted.length > 0 || isNew) ? [['notes', 'wiring', text]] : []
 }
 
 const LISTINGS = {

@@ -69,7 +69,7 @@ export function withSharing(project: Project, survey: Survey, entries: readonly 
   })
 }
 
-function codeOf({ facts, code }: Survey, values: Json, teams: readonly string[]): Code {
+export function codeOf({ facts, code }: Survey, values: Json, teams: readonly string[]): Code {
   return {
     teams,
     uses: facts.dags.uses,

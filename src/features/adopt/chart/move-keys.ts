@@ -4,11 +4,10 @@
  *
  * Invariant: only `--remove-old` takes a key out of the values, and only if the pods get that name from Vault already.
  */
-import type { Sensitive } from '../../../base/sensitive/index.ts'
+import type { Json, Sensitive } from '../../../base/sensitive/index.ts'
 import { isReservedName } from '../../../base/text/reserved-variables.ts'
 import { deliversVariable } from '../../../core/kubernetes/generated-values.ts'
 import { envVarsOf, reachesAllTeams, TO_AIRFLOW } from '../../../hub/env-vars.ts'
-import { envSecretFor } from '../../../hub/env-secret.ts'
 import { edited } from '../../../sources/clean-up/dotenv-edit.ts'
 import { editValues } from '../../../sources/clean-up/values-edit.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
@@ -17,11 +16,14 @@ import { listedField, type PlacedMove, placeMoves, storedText } from '../env/mod
 import { type EnvPlan, projectChooser } from '../env/move-env.ts'
 import { chartValues } from '../model/chart/chart-files.ts'
 import { otherKeyUser } from '../model/chart/key-users.ts'
-import { type EnvMove, type HeldValue, planEnvMoves, type Reason } from '../model/env-moves.ts'
+import { AGAIN, type EnvMove, type HeldValue, planEnvMoves, type Reason } from '../model/env-moves.ts'
 import { isStock, variableParts } from '../model/file-secrets.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
 import type { PackageChoice } from './choose-package.ts'
+import { refusedReader } from '../../../core/kubernetes/chart-sharing.ts'
+import { teamsWithWorkers } from '../../../core/kubernetes/hub-pods.ts'
+import { codeOf } from './connect-chart.ts'
 
 interface KeyOptions extends Pick<SurveyOptions, 'except' | 'removeOld'> {
   readonly overwrite?: boolean | undefined
@@ -61,7 +63,7 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
     hub,
     vault: survey.stores.vault,
     entries: [],
-    projectOf: hub.teams === undefined ? projectChooser(survey) : () => holding,
+    projectOf: projectChooser(survey),
     holding,
     areLinked: () => false,
   })
@@ -79,8 +81,7 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
   )
   return {
     moves: placed,
-    // Every team has the variables today.
-    entries: entries.map((one) => (hub.teams === undefined ? one : { ...one, sharedWith: 'all' })),
+    entries,
     held: [...held, ...needed],
     record: new Map(),
     sources: [],
@@ -105,14 +106,16 @@ function inPods({ live }: Survey, name: string): Sensitive<string>[] {
   return [...(live?.variables.values() ?? [])].flatMap((one) => one.get(name) ?? [])
 }
 
+const OF_ALL_TEAMS: Reason = {
+  why: 'every team gets it',
+  todo: `give it to one with \`plenum add env TEAM/NAME\`, ${AGAIN}`,
+}
+
 const OTHER_IN_PODS: Reason = { why: 'the running pods have another value for it' }
 
 function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => Reason | undefined {
   const { hub } = survey.early
-  const { holding } = survey.teams.rules
   const { packaging, overwrite, removeOld } = options
-  const secret = hub.entries.find(({ id }) => id === `${holding}/${envSecretFor(hub, holding, {})}`)
-  const isForAll = hub.teams === undefined || secret === undefined || reachesAllTeams(hub, secret)
   return (move) => {
     const { name, value } = move
     if (packaging.reason !== undefined) return packaging.reason
@@ -127,7 +130,7 @@ function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => 
     if (isReservedName(name) || !/^[A-Za-z]\w*$/.test(name))
       return { why: 'its name affects how programs start, so Plenum does not set it' }
     if (isStock(variableParts(name, value.reveal(), survey.secrets))) return { why: 'it is a stock password' }
-    if (!isForAll) return { why: `every team gets it, but ${secret.id} is not shared with all` }
+    if (hub.teams !== undefined) return OF_ALL_TEAMS
     return inPods(survey, name).some((one) => one.reveal() !== value.reveal()) ? OTHER_IN_PODS : undefined
   }
 }
@@ -150,9 +153,18 @@ function otherNeeds(project: Project, survey: Survey, options: KeyOptions): (nam
     if (place.kind !== 'lines') return { why: 'the values define it in a way that adopt cannot remove' }
     const { parts = [] } = place
     if (parts.some(({ file }) => shared.includes(file))) return { why: 'other releases use its file' }
-    const why = otherKeyUser(name, parts, values, code)
+    const why = otherKeyUser(name, parts, values, code) ?? outsideItsTeam(name, survey, values)
     return why === undefined ? options.refused.get(name) : { why }
   }
+}
+
+function outsideItsTeam(name: string, survey: Survey, values: Json): string | undefined {
+  const { hub } = survey.early
+  const entry = envVarsOf(hub, { kind: 'airflow' }).find((one) => one.name === name)?.entry
+  if (hub.teams === undefined || entry === undefined || reachesAllTeams(hub, entry)) return undefined
+  const code = codeOf(survey, values, teamsWithWorkers(survey.early))
+  const reader = refusedReader({ kind: 'environment', id: name, project: entry.project }, code)
+  return reader && `${reader.why} needs it, but only team ${entry.project} gets it from Vault`
 }
 
 /** Returns the keys that cannot be removed, in which case the caller plans again. */

@@ -48,12 +48,12 @@ export function declare(project: Project, survey: Survey, options: Declaring): D
       const { name, namespace, wrongGuess } = release
       const values = chartValues(project.draft, project.deployment)
       const own = { name, values, airflowVersion: declared.hub.hub.airflow.version }
-      const corrected = withoutGuess(wired, { environment: options.environment, release: own, namespace }, wrongGuess)
-      wired = withAccounts(project, release, corrected, declared.reopen(corrected), options)
       const { file, setsBackend } = options.packaging
       if (setsBackend) wired = setValue(wired, ['airflow', 'backend'], 'plenum')
       if (file !== undefined && file !== declared.hub.target.chartValues)
         wired = withEnvironment(wired, [options.environment, 'chart_values'], file)
+      const corrected = withoutGuess(wired, { environment: options.environment, release: own, namespace }, wrongGuess)
+      wired = withAccounts(project, release, corrected, declared.reopen(corrected), options)
     })
   const text = provider === undefined ? wired : setValue(wired, ['airflow', 'provider'], provider)
   project.draft.write(HUB_FILE, text)

@@ -6,6 +6,7 @@ import { DEFAULT_NAME, type ReleaseOptions, resolveReleaseName } from '../../../
 import { HUB_FILE, type OpenHub } from '../../../core/runtime/open-hub.ts'
 import { projectFiles } from '../../doctor/index.ts'
 import type { Project } from '../project/project.ts'
+import { generatedFileOf } from '../model/chart/chart-layers.ts'
 
 export interface ReleaseFacts {
   readonly name: string
@@ -55,6 +56,6 @@ function ownsLogin({ folder, env, deployment }: Project, hub: OpenHub): boolean 
   if (login?.kind !== 'kubernetes' || login.tokenFile !== `${POD_FILES.folder}/${POD_FILES.token}`) return false
   const files = projectFiles(folder, env.all())
   return files.paths
-    .filter((path) => /\.ya?ml$/.test(path) && !deployment.files.includes(path))
+    .filter((path) => /\.ya?ml$/.test(path) && ![...deployment.files, generatedFileOf(deployment)].includes(path))
     .every((path) => !files.read(path)?.replaceAll('\\', '').includes(`"kubernetes_role":"${name}"`))
 }
