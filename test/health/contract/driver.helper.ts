@@ -44,6 +44,8 @@ export interface Driver {
   readonly verifyFlags?: string
   /** True if each task starts a new Airflow, which reads its environment variables anew, or exits if it cannot. */
   readonly hasTaskPods?: boolean
+  /** True if the entries belong to an isolated team, so that only its tasks get them. */
+  readonly hasTeams?: boolean
   /** For an Airflow that `verify` cannot reach: has it report its lookups now. */
   report?(): Promise<unknown>
 }

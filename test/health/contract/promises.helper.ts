@@ -101,7 +101,7 @@ export const PROMISES = {
       await trial.run(`printf ${trial.values.env} | plenum set FEED_TOKEN --yes
         printf ${trial.values.file} | plenum set BUCKET_KEY_FILE --yes`)
       const names = ['env', 'file']
-      if (trial.driver.hasTaskPods) {
+      if (trial.driver.hasTaskPods && !trial.driver.hasTeams) {
         // The next task has the new values, but the DAG processor does not.
         expect(only((await trial.task()).got, names)).toEqual(only(trial.values, names))
         expect(await trial.verify()).toMatch(/has an old value.*FEED_TOKEN/)

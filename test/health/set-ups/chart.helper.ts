@@ -158,6 +158,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       shell,
       isAirflow2,
       hasTaskPods: !isCelery,
+      hasTeams,
       databases: outside.databases,
       switchOver: { connect, keep: () => shell(`${adopt} --overwrite`) },
       verifyFlags: '--kubectl',
