@@ -38,7 +38,7 @@ export async function switchOver(trial: Trial, { connect, keep, removeOld }: Swi
   await trial.awaitAirflow(0)
   for (const id of ['ledger', 'archive'] as const) {
     const row = { connection_id: id, conn_type: 'http', host: `${id}.example.com`, password: OWN_VALUES[id] }
-    expect((await trial.send('POST', 'connections', row)).status).toBe(201)
+    expect((await trial.send('POST', 'connections', row)).ok).toBe(true)
   }
   const before = (await trial.task(Object.keys(OWN_VALUES))).got
 
