@@ -78,13 +78,14 @@ it("gives a team's pod the team's list", () => {
   expect(inPod('airflow version', [`${name}=${value}`])).toMatch(/cannot read (?=.*FOR_ALL).*FOR_CRANES/)
 })
 
-it('sends no request from a liveness probe', () => {
+it('sends no request from a liveness probe, or from the wait for the database', () => {
   const probes = [
     'airflow jobs check --help',
+    'airflow db check --help',
     'python -m celery --app airflow.providers.celery.executors.celery_executor.app inspect ping --help',
   ]
   const script = probes.map((one) => `timeout 120 ${one} >/dev/null; echo "status $?"`).join('; ')
-  expect(inPod(script, ['AIRFLOW__PLENUM__RETRY_SECONDS=600'])).toMatch(/^status 0\nstatus 0\n/)
+  expect(inPod(script, ['AIRFLOW__PLENUM__RETRY_SECONDS=600'])).toMatch(/^(?:status 0\n){3}/)
 })
 
 it('loads the backend and the page from the zip file, and passes it on to a virtualenv', () => {

@@ -139,3 +139,20 @@ it("lets only the API server's own account write", async () => {
   write('values.yaml', `${read('values.yaml')}workers: { serviceAccount: { name: airflow-api-server } }\n`)
   expect(await adopt()).toMatchObject(failed('a service account that only apiServer uses'))
 })
+
+it("keeps choosing the chart beside the laptop's compose project, and says nothing about the laptop's files", async () => {
+  const { adopt, plenum } = repository('beside', {
+    'plenum.yaml': laptopHub('beside'),
+    'compose.yaml':
+      'services:\n  scheduler:\n    image: apache/airflow:3.3.2\n    command: scheduler\n    env_file: .env\n',
+    '.env': `LAPTOP_API_KEY=${KEY}-of-the-laptop\n`,
+    'deploy/values.yaml': withKey(),
+  })
+  const first = await adopt(...NEW)
+  expect(first.status, first.said).toBe(0)
+  expect(first.said).not.toMatch(/LAPTOP_API_KEY|Remains in/)
+  expect(await adopt()).toMatchObject({ status: 0, said: expect.stringContaining('Nothing to change') })
+  await plenum(['set', 'CHAT_TOKEN', '--yes'], KEY)
+  expect((await plenum(['status'])).said).not.toMatch(/plenum up|containers/)
+  expect((await adopt('--undo')).said).toContain('Upgrade the release now')
+})

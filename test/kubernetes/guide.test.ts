@@ -25,8 +25,7 @@ import { prepareContainer } from './pod.helper.ts'
 
 const GUIDE = commandsIn(blocksIn(pagePart('operate/kubernetes.md', { to: '## Keep the release up to date' })))
 const [ADOPT, UPGRADE] = [`${GUIDE[0]} --teams apart`, GUIDE[1]]
-/** The simulated pods do not load Plenum's package, so they need the key. */
-const REMOVE_OLD = `${GUIDE[2]} --except TILL_API_KEY`
+const REMOVE_OLD = GUIDE[2]
 const CONFIG = commandsIn(
   blocksIn(pagePart('operate/kubernetes.md', { from: '## Use another chart or plain manifests', to: 'Once' })),
 ).join('\n')
@@ -70,7 +69,7 @@ async function startOf(pod: Manifest) {
     PATH: [dirname(PYTHON), process.env['PATH']].join(delimiter),
     HOME: at('/opt/airflow'),
     AIRFLOW_HOME: at('/opt/airflow'),
-    PYTHONPATH: EXECUTORS,
+    PYTHONPATH: [EXECUTORS, '/home/airflow/.local/lib/python3.11/site-packages'].join(delimiter),
     AIRFLOW__CORE__DAGS_FOLDER: join(repository, 'dags'),
     AIRFLOW__CORE__PLUGINS_FOLDER: join(work, 'plugins'),
     REPORTS: work,
@@ -258,7 +257,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     const { env, secret, extraSecrets, fernetKey, data } = parse(read('deploy/values.yaml'))
     const said = await shell(ADOPT)
     expect(said).toContain('Adopted.')
-    expect(said).toMatch(/0 of 4 secrets [^]* TILL_API_KEY .*a rollback needs it[^]*\n0 of 2 local/)
+    expect(said).toMatch(/0 of 4 secrets [^]* TILL_API_KEY .*every team gets it[^]*\n0 of 2 local/)
     const text = read('deploy/values.yaml')
     expect(text).toMatch(/^# Our Airflow\n/)
     expect(parse(text)).toMatchObject({
@@ -274,7 +273,7 @@ describe.sequential('docs/operate/kubernetes.md', () => {
       read('plenum.yaml')
         .match(/\w+(?=: \{ external)/g)
         .sort(),
-    ).toEqual(['TIDE', 'airflow_env', 'cranes_api', 'cranes_db', 'region', 'ships_db'])
+    ).toEqual(['TIDE', 'cranes_api', 'cranes_db', 'region', 'ships_db'])
     expect(text + read('plenum.yaml')).not.toContain(work)
     // The patch version can only have come from the pod.
     expect(parse(read('plenum.yaml')).airflow.provider).toMatch(/^4\.8\.\d+$/)
@@ -298,13 +297,6 @@ describe.sequential('docs/operate/kubernetes.md', () => {
     expect(await shell(`! ${REMOVE_OLD}`)).toContain('airflow-worker-ships-one-a runs with another core.fernet_key')
     await startPods(/ships/)
     expect(await state()).toEqual(before)
-  }, 600_000)
-
-  it('plans to remove an API key, but keeps it while the pods do not get it from Vault', async ({ skip }) => {
-    skip(missing !== undefined, missing)
-    expect(await shell(`${GUIDE[2]} --dry-run || [ $? = 3 ]`)).toMatch(/^-.*TILL_API_KEY|^4 of 4 secrets/m)
-    expect(await shell(`! ${GUIDE[2]}`)).toMatch(/did not load the module[^]*upgrade the release/)
-    expect(read('deploy/values.yaml')).toContain('Till-7Hq2xP-0815')
   }, 600_000)
 
   it('plans no removal from a values file that another release uses', async ({ skip }) => {

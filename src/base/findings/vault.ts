@@ -16,7 +16,7 @@ export const VAULT = {
   },
   'vault-sealed': {
     happened: 'Vault is sealed: it is running, but cannot read its data',
-    hint: 'run `vault operator unseal`, or ask the Vault administrator to do so; a server started by `plenum up` unseals itself on restart',
+    hint: 'run `vault operator unseal`, or ask the Vault administrator to do so; the embedded server unseals itself on restart',
   },
   'vault-uninitialized': {
     happened: 'Vault has not been initialised, so it has no data yet',

@@ -43,7 +43,7 @@ export function restartNotes(
     ...(changed.some(({ to }) => to?.length === 0)
       ? ['what `plenum exec` started keeps the old value until you start it again']
       : []),
-    ...(services.length === 0
+    ...(services.length === 0 || (isInPods && !servesContainers(open))
       ? []
       : [`running containers keep the old value until you run \`docker compose up -d ${services.join(' ')}\`${first}`]),
     ...(unlisted.length === 0

@@ -57,7 +57,7 @@ function ofOtherMachine({ session, readsValues }: CheckContext, envs: readonly L
   if (joined !== undefined && (served?.host === undefined || joined.folder === realPath(hub.folder)))
     return { findings: [problem(summary, 'join again, with --compose and --overwrite')] }
   const findings: Finding[] = []
-  if (deployedLocation(target)?.kubernetes !== undefined) return { summary, findings }
+  if (deployedLocation(target)?.kubernetes !== undefined) return { summary: 'Airflow runs in pods', findings }
   // `status`, which does not set `readsValues`, says this in its heading.
   if (served !== undefined && readsValues === true)
     findings.push(

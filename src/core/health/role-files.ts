@@ -70,6 +70,8 @@ export async function checkRoleFiles(
   const { hub, endpoint, client, signal } = session
   const here = roles
     .filter((role) => isRoleInUse(hub, role) && !hasExternalLogin(role))
+    // Pods get these from the generated values file.
+    .filter((role) => role.login === undefined || session.target.chartValues === undefined)
     .filter((role) => endpoint.kind !== 'remote' || existsSync(airflowCredentialFiles(session, role).folder))
   const paths = here.flatMap(({ name, login }) => (login === undefined ? [roleIdPath(name), lookupPath(name)] : []))
   const may = client === undefined || paths.length === 0 ? () => false : await capabilitiesOn(client, paths, signal)

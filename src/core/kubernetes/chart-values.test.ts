@@ -94,7 +94,8 @@ it.each([
   ],
   [{ config: { kubernetes_executor: { pod_template_file: '/opt/airflow/dags/pod.yaml' } } }, true],
   [{ env: [{ name: 'AIRFLOW__KUBERNETES_EXECUTOR__POD_TEMPLATE_FILE', value: '/pod.yaml' }] }, true],
-  [{ podTemplate: 'volumes: {{ toYaml .Values.volumes }}' }, false],
+  [{ podTemplate: 'volumes: {{ toYaml .Values.volumes }}' }, true],
+  [{ podTemplate: 'volumes: {{ toYaml .Values.volumes }}\nvolumeMounts: {{ toYaml .Values.volumeMounts }}' }, false],
 ])('detects whether %j replaces the pod template', (values, isOwn) => {
   expect(hasOwnPodTemplate({ executor: 'KubernetesExecutor', ...values })).toBe(isOwn)
 })

@@ -64,7 +64,7 @@ export function hasOwnPodTemplate(values: Json): boolean {
   const text = textAt(values, ['podTemplate'])
   return (
     executorOf(values).includes('Kubernetes') &&
-    (isOwnFile || (text !== undefined && !text.includes('.Values.volumes')))
+    (isOwnFile || (text !== undefined && !(text.includes('.Values.volumes') && text.includes('.Values.volumeMounts'))))
   )
 }
 

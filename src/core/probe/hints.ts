@@ -5,8 +5,20 @@ const ADOPT = 'run `plenum adopt --allow-dirty`, then upgrade the release with t
 const UPDATE = `${ADOPT}. If adopt offers --update-release, pass that too`
 const REMOVE_OLD = 'run `plenum adopt --remove-old`'
 
-/** Each pair has the usual advice, and the advice for pods. */
-const ADVICE = {
+type Topic =
+  | 'recreate'
+  | 'renew'
+  | 'commandFiles'
+  | 'noPackage'
+  | 'unloaded'
+  | 'unlisted'
+  | 'removeRows'
+  | 'removeVariables'
+  | 'deliverWriter'
+  | 'writerLogin'
+  | 'backend'
+
+const ADVICE: Readonly<Record<Topic, readonly [usual: string, forPods: string]>> = {
   recreate: [
     'A container gets new settings only when it is recreated (`docker compose up -d`, `helm upgrade`)',
     'A pod gets new settings only when the release is upgraded',
@@ -45,9 +57,9 @@ const ADVICE = {
     "update Airflow's settings (under Compose, with `plenum adopt --allow-dirty`; see docs/reference/secrets-backend.md), or set `airflow.backend: provider`",
     `${UPDATE}. Or set \`airflow.backend: provider\``,
   ],
-} as const
+}
 
-export function usualHint(name: keyof typeof ADVICE): string {
+export function usualHint(name: Topic): string {
   return ADVICE[name][0]
 }
 

@@ -44,7 +44,10 @@ export function variablesUsedIn(files: readonly TextFile[], kind: keyof typeof N
  * Checks whether a pod still needs any of the Secret or ConfigMap keys in `parts`. Returns a message that names the
  * first file with such a pod, or undefined if there is none.
  */
-export function keyUser(parts: readonly Part[], files: readonly CodeFile[]): string | undefined {
+export function keyUser(
+  parts: readonly Pick<Part, 'holder' | 'name'>[],
+  files: readonly CodeFile[],
+): string | undefined {
   for (const { holder, name: key } of parts) {
     const user = holder === undefined ? undefined : files.find((file) => needsKey(file, holder, key))
     if (user !== undefined) return `${user.path} needs the key ${key} of the Secret or ConfigMap ${holder}`

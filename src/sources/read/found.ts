@@ -155,6 +155,8 @@ export interface Reading {
    * `AIRFLOW__…` names.
    */
   readonly environment?: ReadonlyMap<string, Sensitive<string>>
+  /** For chart values only: the list items of each variable whose Secret the files do not have. */
+  readonly references?: ReadonlyMap<string, readonly Part[]>
   /** For Helm values only: the secrets backend kwargs of each Airflow component, such as the scheduler and workers. */
   readonly backendArguments?: readonly BackendArguments[]
   readonly found: readonly FoundEntry[]

@@ -275,6 +275,6 @@ env:
   )
   expect(readFileSync(at('values.yaml'), 'utf8')).toBe(values)
   await run(`${adopt} ${flag}`)
-  expect(readFileSync(at('values.yaml'), 'utf8')).toContain('VaultBackend')
+  expect(readFileSync(at('values.plenum.yaml'), 'utf8')).toContain('VaultBackend')
   expect(await stored('airflow/variables/use_mocks')).toEqual({ value: kept })
 })

@@ -47,6 +47,24 @@ export const SHAPES: Record<string, Shape> = {
 const SIMPLE_AUTH = 'airflow.api_fastapi.auth.managers.simple.simple_auth_manager.SimpleAuthManager'
 const IGNORED = 'the row is saved, and ignored'
 
+/** Secrets that only the cluster has. An operator would update the one with an owner. */
+const BY_HAND = `k create secret generic by-hand --from-literal key=Hand-7Hq2xP --from-literal uri=http://u:Uri-7Hq2xP@hand.example
+  k create secret generic whole --from-literal WHOLE_API_KEY=Whole-7Hq2xP
+  k create secret generic owned --from-literal key=Owned-7Hq2xP
+  uid=$(k get secret whole -o 'jsonpath={.metadata.uid}')
+  k patch secret owned -p '{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Secret","name":"whole","uid":"'$uid'"}]}}'`
+const FROM_SECRETS = {
+  secret: [
+    { envName: 'HAND_API_KEY', secretName: 'by-hand', secretKey: 'key' },
+    { envName: 'AIRFLOW_CONN_HAND', secretName: 'by-hand', secretKey: 'uri' },
+    { envName: 'OWNED_API_KEY', secretName: 'owned', secretKey: 'key' },
+  ],
+  extraEnvFrom: '- secretRef: { name: whole }\n',
+}
+const SHOW_THEM = `import os, airflow.settings
+from airflow.models import Connection
+print(*(os.environ[f"{one}_API_KEY"] for one in ("HAND", "WHOLE", "OWNED")), Connection.get_connection_from_secrets("hand").password)`
+
 export const chartInPods = (shape: Shape): SetUp => ({
   name: 'Helm chart',
   notKept: {
@@ -109,6 +127,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       env: Object.entries(variables).map(([name, value]) => ({ name, value })),
       extraSecrets: undefined,
       secret: undefined,
+      ...(!hasTeams && FROM_SECRETS),
       volumes: FOLDERS.map((name) => ({ name: `own-${name}`, hostPath: { path: join(hub.cwd, name) } })),
       volumeMounts: FOLDERS.map((name) => ({ name: `own-${name}`, mountPath: `/opt/airflow/own-${name}` })),
       config: {
@@ -134,6 +153,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
     await run(`${putCode('.')}${put('values.yaml', stringify(values))}
       ${hasTeams ? 'mkdir dags/main; mv dags/contract.py dags/main' : ''}
       echo logs >.gitignore; git init -q; git add .; git -c user.name=test -c user.email=test@example.com commit -qm start
+      ${BY_HAND}
       ${upgrade}; ${settle}
       ${put('plenum.yaml', stringify(declared))}plenum apply --yes`)
     const adopt = `plenum adopt --yes --allow-dirty --login kubernetes --release airflow --namespace ${namespace} --kubectl --except pager --except smtp_default`
@@ -149,9 +169,21 @@ export const chartInPods = (shape: Shape): SetUp => ({
     }
     async function launch(): Promise<void> {
       if (!hasTeams) await declare(['environments', 'prod', 'airflow_writes'])
-      await run(`${adopt}; ${upgrade}; ${settle}
-        ${adopt} --remove-old; ${upgrade}; ${settle}`)
+      await run(`${adopt}; ${upgrade}; ${settle}`)
+      const said = await run(`${adopt} --remove-old 2>&1`)
+      await run(`${upgrade}; ${settle}`)
       expect(await run('cat values*.yaml')).not.toContain('canary-')
+      if (!hasTeams) await emptySecrets(said)
+    }
+    /** Follows adopt's advice. The contract's restarts then show that no pod needs the keys. */
+    async function emptySecrets(said: string): Promise<void> {
+      await run(said.match(/kubectl -n \S+ patch secret .*/g).join('\n'))
+      const { items } = JSON.parse(await run('k get secret by-hand whole owned -o json'))
+      expect(items.map(({ data }) => Object.keys(data ?? {}))).toEqual([[], [], ['key']])
+      const inScheduler = 'k exec deployment/airflow-scheduler -c scheduler -- env -u WHOLE_API_KEY'
+      expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(
+        'Hand-7Hq2xP Whole-7Hq2xP Owned-7Hq2xP Uri-7Hq2xP',
+      )
     }
     return {
       outside,

@@ -31,9 +31,10 @@ def list_beside(module: str, name: str) -> Path:
 
 
 def is_health_check() -> bool:
-    """Whether this process is a liveness probe of the chart or of Compose, which must pass while Vault is down."""
+    """Whether this process must pass while Vault is down: a liveness probe, or the image's wait for the database."""
     words = sys.argv[1:]
-    return words[:2] == ["jobs", "check"] or ("celery" in sys.argv[0] and {"inspect", "ping"} <= set(words))
+    is_ping = "celery" in sys.argv[0] and {"inspect", "ping"} <= set(words)
+    return is_ping or words[:2] in (["jobs", "check"], ["db", "check"])
 
 
 def read_kwargs(path: str) -> dict[str, Any] | None:

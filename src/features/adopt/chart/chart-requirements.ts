@@ -127,8 +127,8 @@ export function requireWirable(
     )
   if (hasOwnPodTemplate(values))
     throw new NotWirable(
-      'task pods use a custom pod template, so they would not get the token for logging in to Vault. Generate chart values with the command below and add them to the release. Then copy the volume and settings from those values into the pod template',
-      ['plenum airflow config helm', `${RERUN_ADOPT} --wired`],
+      "task pods use a custom pod template, so they would get neither the token for Vault nor Plenum's package. Make `podTemplate` include `.Values.volumes` and `.Values.volumeMounts`, as docs/reference/kubernetes.md#your-own-pod-template shows",
+      [RERUN_ADOPT],
     )
   const [refused] = unadmittedAccounts(pods, release, facts.namespace)
   if (refused !== undefined)

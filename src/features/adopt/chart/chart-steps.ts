@@ -9,6 +9,7 @@ import { isSelected } from '../../../sources/read/candidate.ts'
 import type { ReleaseFacts } from '../survey/chart-names.ts'
 import { teamSteps, type WiredTeams } from './chart-team-steps.ts'
 import { RERUN_ADOPT, inEnvironment, type Item, someOf } from '../model/step.ts'
+import { envVarDefining } from '../../../hub/env-vars.ts'
 
 interface Wired extends WiredTeams {
   readonly facts: ReleaseFacts
@@ -64,7 +65,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding, in
   const unknown = [
     ...[values, deployed]
       .flatMap((one) => variablesInValues(one, except))
-      .flatMap((one) => (declared.has(caselessKey(one)) ? [] : one.id)),
+      .flatMap((one) => (declared.has(caselessKey(one)) || envVarDefining(open.hub, one.kind, one.id) ? [] : one.id)),
     ...(hasOthers ? ['anything set through extraEnvFrom'] : []),
   ]
   if (unknown.length > 0)
@@ -72,7 +73,7 @@ function* variables({ hub: open, release: { values }, facts, except, holding, in
       'notes',
       'value',
       `Not in Vault: ${someOf(unknown)}. Ordinary settings can stay. If any is a secret in a Kubernetes Secret, import it`,
-      `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --yes`, open)}`,
+      `kubectl -n ${facts.namespace} get deployment,statefulset,secret -o yaml | ${inEnvironment(`plenum import helm - --holding ${holding} --except 'name:*' --yes`, open)}`,
       RERUN_ADOPT,
     ]
 }

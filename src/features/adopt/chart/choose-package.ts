@@ -29,7 +29,7 @@ export const NO_PACKAGE: PackageChoice = {
   file: undefined,
   setsBackend: false,
   offersUpdate: false,
-  reason: { why: 'adopt does not edit the Vault settings of this release' },
+  reason: { why: "the pods do not get Plenum's package" },
   steps: [],
 }
 

@@ -1,5 +1,5 @@
 /**
- * Moves the secrets that a chart's values pass to Airflow as environment variables. The first step copies them to Vault
+ * Moves the secrets that a chart's values and Secrets pass to Airflow as environment variables. The first step copies them to Vault
  * and lists them under `env_vars`.
  *
  * Invariant: only `--remove-old` takes a key out of the values, and only if the pods get that name from Vault already.
@@ -11,7 +11,7 @@ import { envVarsOf, reachesAllTeams, TO_AIRFLOW } from '../../../hub/env-vars.ts
 import { edited } from '../../../sources/clean-up/dotenv-edit.ts'
 import { editValues } from '../../../sources/clean-up/values-edit.ts'
 import { isSelected } from '../../../sources/read/candidate.ts'
-import { decodeText, type FoundEntry, readHelm } from '../../../sources/read/index.ts'
+import { decodeText, readHelm } from '../../../sources/read/index.ts'
 import { listedField, type PlacedMove, placeMoves, storedText } from '../env/model/env-entries.ts'
 import { type EnvPlan, projectChooser } from '../env/move-env.ts'
 import { chartValues } from '../model/chart/chart-files.ts'
@@ -23,6 +23,13 @@ import type { Survey, SurveyOptions } from '../survey/survey.ts'
 import type { PackageChoice } from './choose-package.ts'
 import { refusedReader } from '../../../core/kubernetes/chart-sharing.ts'
 import { teamsWithWorkers } from '../../../core/kubernetes/hub-pods.ts'
+import { caseInsensitiveEntries, type Named } from '../../../hub/spellings.ts'
+import { caselessKey, readingCode } from '../../../sources/clean-up/index.ts'
+import { objectOfName } from '../../../sources/dags/index.ts'
+import type { Part } from '../../../sources/read/found.ts'
+import { textOf } from '../model/compose.ts'
+import { hasWord } from '../model/other-readers.ts'
+import type { SecretVariable } from '../survey/secret-variables.ts'
 import { codeOf } from './connect-chart.ts'
 
 interface KeyOptions extends Pick<SurveyOptions, 'except' | 'removeOld'> {
@@ -36,8 +43,9 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
   const { hub } = survey.early
   const { holding } = survey.teams.rules
   const listed = envVarsOf(hub, { kind: 'airflow' })
+  const keys = keysIn(project, survey)
   const written = new Map(
-    [...keysIn(project)].map(([name, { data }]) => [name, data.map(({ value }) => String(value))]),
+    [...keys].flatMap(([name, { value }]) => (objectOfName(name) ? [] : [[name, value] as const])),
   )
   // The pods' value counts, because the values may have a placeholder that `--set` overrides.
   const deployed = listed.flatMap(({ name }) =>
@@ -72,13 +80,15 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
     const reason = isOther ? OTHER_IN_PODS : whyNeeded(name)
     return reason === undefined ? [] : { name, value: written.get(name) ?? value, ...reason }
   })
-  const leaving = placed.filter(
-    ({ name }) =>
-      options.removeOld === true &&
-      written.has(name) &&
-      isDelivered(project, survey, name) &&
-      !needed.some((one) => one.name === name),
-  )
+  const served = [
+    ...placed.flatMap(({ name, at }) =>
+      written.has(name) && isDelivered(project, survey, name) && !needed.some((one) => one.name === name)
+        ? { name, at }
+        : [],
+    ),
+    ...replacedByEntries(survey).filter(({ name }) => whyNeeded(name) === undefined),
+  ]
+  const leaving = options.removeOld === true ? served : []
   return {
     moves: placed,
     entries,
@@ -90,16 +100,44 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
   }
 }
 
+type Served = Pick<PlacedMove, 'name'> & { readonly at: Named }
+
+/** Returns the Secrets' connections and variables for which Vault answers every spelling, and that no code names. */
+function replacedByEntries({ live, early, stores, code }: Survey): Served[] {
+  if (stores.podsHaveBackend !== true) return []
+  return (live?.fromSecrets ?? []).flatMap(({ name }) => {
+    const object = objectOfName(name)
+    const at = object && caseInsensitiveEntries(early.hub).find((one) => caselessKey(one) === caselessKey(object))
+    const isNamed = readingCode(code).some(({ text }) => hasWord(text, name))
+    return at !== undefined && stores.vault.has(`${at.kind}:${at.id}`) && !isNamed ? { name, at } : []
+  })
+}
+
 /** Whether the generated values had the name before this run. */
 export function isDelivered(project: Project, { early }: Survey, name: string): boolean {
   const { chartValues: file } = early.target
   return file !== undefined && deliversVariable(decodeText(project.originalFile(file)).text, name)
 }
 
-function keysIn(project: Project): Map<string, FoundEntry> {
+interface Key {
+  readonly value: Sensitive<string>
+  /** The items that define it in the values. Undefined if adopt cannot remove them. */
+  readonly parts: readonly Part[] | undefined
+  /** Set if only the cluster has the value. */
+  readonly inSecret?: SecretVariable
+}
+
+function keysIn(project: Project, { live }: Survey): Map<string, Key> {
   const files = project.deployment.files.map((path) => project.draftedFile(path))
-  const { found } = readHelm(files, project.valuesLayers())
-  return new Map(found.flatMap((one) => (one.kind === 'name' ? [[one.environmentName ?? one.id, one]] : [])))
+  const { found, references } = readHelm(files, project.valuesLayers())
+  const keys = new Map<string, Key>()
+  for (const one of live?.fromSecrets ?? [])
+    keys.set(one.name, { value: one.value, parts: references?.get(one.name) ?? [], inSecret: one })
+  for (const { kind, id, data, origin } of found) {
+    const parts = origin.place.kind === 'lines' ? (origin.place.parts ?? []) : undefined
+    if (kind === 'name') keys.set(id, { value: data.map(({ value }) => textOf(value)), parts })
+  }
+  return keys
 }
 
 function inPods({ live }: Survey, name: string): Sensitive<string>[] {
@@ -138,22 +176,22 @@ function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => 
 /** Returns a function that says why a key must stay in the values, even if Airflow gets it from Vault. */
 function otherNeeds(project: Project, survey: Survey, options: KeyOptions): (name: string) => Reason | undefined {
   const { files, chart } = project.deployment
-  const [keys, values] = [keysIn(project), chartValues(project.draft, project.deployment)]
+  const [keys, values] = [keysIn(project, survey), chartValues(project.draft, project.deployment)]
   const code = survey.code.filter(({ path }) => !files.includes(path))
   const shared = chart?.shared.map((path) => project.at(path)) ?? []
   const filters = { only: [], except: options.except ?? [] }
   return (name) => {
-    const place = keys.get(name)?.origin.place
-    if (place === undefined) return undefined
+    if (!keys.has(name)) return undefined
+    const { parts, inSecret } = keys.get(name) ?? {}
     const isAccepted = survey.examination.silenced.some(
       ({ id, code: one }) => id === name && one.endsWith('-in-repository'),
     )
     if (isAccepted || !isSelected([name], 'name', filters))
       return { why: 'you excluded it, with --except or a comment' }
-    if (place.kind !== 'lines') return { why: 'the values define it in a way that adopt cannot remove' }
-    const { parts = [] } = place
+    if (parts === undefined) return { why: 'the values define it in a way that adopt cannot remove' }
     if (parts.some(({ file }) => shared.includes(file))) return { why: 'other releases use its file' }
-    const why = otherKeyUser(name, parts, values, code) ?? outsideItsTeam(name, survey, values)
+    const held = inSecret === undefined ? parts : [{ holder: inSecret.secret, name: inSecret.key }]
+    const why = otherKeyUser(name, held, values, code) ?? outsideItsTeam(name, survey, values)
     return why === undefined ? options.refused.get(name) : { why }
   }
 }
@@ -168,14 +206,14 @@ function outsideItsTeam(name: string, survey: Survey, values: Json): string | un
 }
 
 /** Returns the keys that cannot be removed, in which case the caller plans again. */
-function removeKeys(project: Project, { early }: Survey, moves: readonly PlacedMove[]): Map<string, Reason> {
+function removeKeys(project: Project, survey: Survey, moves: readonly Served[]): Map<string, Reason> {
   if (moves.length === 0) return new Map()
-  const { entries, vault } = early.hub
-  const keys = keysIn(project)
+  const { entries, vault } = survey.early.hub
+  const keys = keysIn(project, survey)
   const targets = moves.flatMap(({ name, at }) => {
-    const place = keys.get(name)?.origin.place
+    const parts = keys.get(name)?.parts ?? []
     const path = `${vault.mount}/${entries.find(({ kind, id }) => kind === at.kind && id === at.id)?.path}`
-    return place?.kind === 'lines' ? { name, path, file: place.file, parts: place.parts ?? [] } : []
+    return parts[0] === undefined ? [] : { name, path, file: parts[0].file, parts }
   })
   const files = project.deployment.files.map((path) => project.draftedFile(path))
   const results = [...editValues(files, targets, 'remove')]

@@ -163,9 +163,12 @@ async function undo(
     return dryRun === true ? 3 : 1
   }
   for (const { where, text } of undone.left) screen.sayAlways(visible(`x ${where}: ${text}`))
+  const next = undone.needsUpgrade
+    ? 'Upgrade the release now, with the values that it had before'
+    : 'If Airflow runs in containers, recreate them now\nbefore teammates pull this, they need `plenum export dotenv` and `plenum down`'
   screen.say(
     undone.left.length === 0
-      ? 'restored the files; the values remain in Vault. If Airflow runs in containers, recreate them now\nbefore teammates pull this, they need `plenum export dotenv` and `plenum down`'
+      ? `restored the files; the values remain in Vault. ${next}`
       : 'revert your edits at the locations above, then run `plenum adopt --undo` again',
   )
   return undone.left.length === 0 ? 0 : 1

@@ -19,6 +19,7 @@ import { envSourceOf } from '../../../core/runtime/process-env.ts'
 import { type EnvSource, keepsOwnLogin } from '../../../hub/index.ts'
 import { namedServices } from '../model/move-record.ts'
 import type { ProjectOptions } from './project.ts'
+import { generatedBeside } from '../../../sources/read/helm/releases/declaration.ts'
 
 type LocateOptions = ProjectOptions & Omit<ChartOptions, 'signal'> & { readonly file?: readonly string[] | undefined }
 
@@ -61,11 +62,14 @@ export function locateAirflow(folder: string, options: LocateOptions): readonly 
   }
   const wired = (one: Deployment): Candidate => ({
     ...one,
-    isWired: one.files.some((file) => leadsToHub(files.read(file) ?? '', undefined)),
+    isWired: one.files.some((file) =>
+      [file, generatedBeside(file)].some((path) => leadsToHub(files.read(path) ?? '', undefined)),
+    ),
   })
   const charts = chartsIn(files, (paths) => environmentsByName(paths, environment), names).map(wired)
   const keepsLogin = target !== undefined && keepsOwnLogin(target)
-  const prefersChart = keepsLogin && target.airflowLocation !== undefined ? recorded !== undefined : flags.length > 0
+  const isInPods = (recorded ?? target?.chartValues) !== undefined || options.updateRelease === true
+  const prefersChart = isInPods || (flags.length > 0 && !(keepsLogin && target.airflowLocation !== undefined))
   if (flag !== undefined || (prefersChart && charts.length > 0)) return ofChart(chooseDeployment(charts))
   const rest = [...astroProjects(files), ...composeProjects(folder, files, search), ...pipProjects(files)].map(wired)
   // A repository may use compose for one environment and the chart for another.

@@ -3,8 +3,13 @@ import { envVarsOf } from '../../../hub/env-vars.ts'
 import { storedText } from '../env/model/env-entries.ts'
 import { inEnvironment, type Item, someOf } from '../model/step.ts'
 import type { Planned } from '../plan/plan.ts'
+import { shellQuote } from '../../../airflow/index.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
+import { caselessKey } from '../../../sources/clean-up/index.ts'
 
-export function* keyItems({ packaging, hub, survey, env }: Planned): Generator<Item> {
+export function* keyItems(planned: Planned): Generator<Item> {
+  const { packaging, hub, survey, env, opened } = planned
+  yield* secretVariableItems(planned)
   if (packaging.file === undefined) return
   const lacking = envVarsOf(hub.hub, { kind: 'airflow' }).flatMap(({ name, entry, field }) =>
     entry.kind === 'secret' &&
@@ -21,13 +26,43 @@ export function* keyItems({ packaging, hub, survey, env }: Planned): Generator<I
       `Pods get ${someOf(lacking)} only from this Vault, which has no value. Set each before you upgrade the release`,
       ...lacking.map((name) => inEnvironment(`plenum set ${name}`, hub)),
     ]
-  const added = env.moves.flatMap(({ name, isListed }) => (isListed ? [] : name))
+  const known = new Set(survey.early.hub.entries.map(caselessKey))
+  const added = [
+    ...env.moves.flatMap(({ name, isListed }) => (isListed ? [] : name)),
+    ...opened.selection.entries.flatMap((one) => (one.kind === 'secret' || known.has(caselessKey(one)) ? [] : one.id)),
+  ]
   const others = [...hub.hub.environments.keys()].filter((name) => name !== hub.environment)
   if (added.length > 0 && others.length > 0)
     yield [
       'notes',
       'value',
-      `env_vars now lists ${someOf(added)}, so Airflow gets these only from Vault in ${someOf(others)} too. Give each a value there`,
+      `plenum.yaml now lists ${someOf(added)}, so Airflow needs these from Vault in ${someOf(others)} too. Give each a value there`,
       ...others.map((environment) => inEnvironment('plenum set NAME', { environment })),
     ]
+}
+
+/** Adopt copies from the cluster's Secrets, but does not edit them. */
+function* secretVariableItems({ survey: { live, release }, env, opened }: Planned): Generator<Item> {
+  const imported = new Set(
+    opened.selection.entries.flatMap(({ origins }) => origins.map(({ place }) => 'name' in place && place.name)),
+  )
+  for (const [secret, all] of groupBy(live?.fromSecrets ?? [], (one) => one.secret)) {
+    const leaving = all.filter(({ name }) => env.leaving?.includes(name))
+    const copied = all.flatMap(({ name }) =>
+      imported.has(name) || env.moves.some((one) => one.name === name) ? name : [],
+    )
+    const held = env.held.filter((one) => all.some(({ name }) => name === one.name))
+    const patch = JSON.stringify({ data: Object.fromEntries(leaving.map(({ key }) => [key, null])) })
+    if (leaving.length > 0)
+      yield [
+        'notes',
+        'value',
+        `After the upgrade, delete the old keys from the Secret ${secret}, and from whatever creates it. Earlier revisions may not start without them`,
+        `kubectl -n ${release?.namespace} patch secret ${secret} -p ${shellQuote(patch)}`,
+      ]
+    else if (copied.length > 0)
+      yield ['notes', 'value', `Airflow gets ${someOf(copied)} from Vault instead of the Secret ${secret}`]
+    for (const [why, some] of groupBy(held, (one) => one.why))
+      yield ['notes', 'value', `The Secret ${secret} must keep ${someOf(some.map(({ name }) => name))}: ${why}`]
+  }
 }

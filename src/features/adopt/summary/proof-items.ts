@@ -10,23 +10,24 @@ const UNWIRED = [`${RERUN_ADOPT} --skip wiring`, 'plenum up']
 
 export function* verificationItems(
   proof: AdoptionVerification | undefined,
-  { hub: { environment }, survey, isFirst }: Planned,
+  { hub: { environment }, survey, isFirst, refusal }: Planned,
 ): Generator<Item> {
   if (proof === undefined) return
   // For a chart, the next steps already end with `plenum verify --kubectl`, so it is not suggested again.
   const isChart = survey.release !== undefined
   const { isVerified, lacksValuesOnly, untriedRoles, dags, lostDags } = proof
-  if (untriedRoles !== undefined && !keepsOwnLogin(survey.early.target))
+  if (untriedRoles !== undefined && refusal === undefined && !keepsOwnLogin(survey.early.target))
     yield [
       'notes',
       'proof',
       `The entries are in Vault, but Airflow's login was not tested, because this machine has no token for ${someOf(untriedRoles)}. Test the login once Airflow's service accounts exist`,
       ...(isChart ? [] : [inEnvironment('plenum verify --kubectl', { environment })]),
     ]
+  const retry = isChart ? inEnvironment('plenum verify --kubectl', { environment }) : 'plenum up'
   if (!isVerified && !lacksValuesOnly)
     yield isFirst
       ? ['left', 'proof', `${REVERTED} Airflow's role could not read some entries. To see which ones, run`, ...UNWIRED]
-      : ['left', 'proof', "Airflow's role cannot read some entries. To see which ones, run", 'plenum up']
+      : ['left', 'proof', "Airflow's role cannot read some entries. To see which ones, run", retry]
   if (lostDags.length > 0 && isFirst)
     yield [
       'left',

@@ -44,13 +44,14 @@ export function proposalOf(planned: Planned, { edits, changes, secrets, permissi
 
 /**
  * Omits secrets in Airflow's own settings, which `plenum doctor` reports. Plain variables are not imported by name, so
- * their collisions do not matter either.
+ * their collisions do not matter either. With kubectl, the Secrets that the values refer to were read.
  */
 export function findingsOf({ survey, opened, hub }: Planned): Finding[] {
   const names = survey.readings.flatMap(({ found }) => found.flatMap(({ kind, id }) => (kind === 'name' ? id : [])))
   return opened.selection.findings.filter(
-    ({ code, id = '' }) =>
+    ({ code, severity, id = '' }) =>
       code !== 'import-setting-secret' &&
+      !(code === 'import-helm-reference' && survey.live !== undefined && severity === 'warning') &&
       !(code === 'import-collision' && names.includes(id)) &&
       !hub.hub.airflow.options.has(optionOf(id.replace(/_SECRET$/, '')) ?? ''),
   )

@@ -60,8 +60,13 @@ function count(
   const isLocal = ({ name, parts }: FileSecret): boolean => local(name, parts.reveal())
   const isInPrivateFile = ({ parts }: FileSecret): boolean =>
     env.moves.some((one) => containersOf(one).length > 0 && holds(one.name, one.value.reveal(), parts.reveal()))
-  const texts = { before, after, all: all(), envFiles: envFilesOf(project, survey.secrets) }
-  return countSecrets(survey.secrets, { ...texts, isCommitted, isLocal, isInPrivateFile }, reasonOf)
+  // A release never gets the env files and compose files that stand beside its values.
+  const secrets = survey.secrets.filter(
+    ({ file }) => survey.release === undefined || (formatOf(file) !== 'env' && !/^services:/m.test(before(file))),
+  )
+  const envFiles = survey.release === undefined ? envFilesOf(project, secrets) : []
+  const texts = { before, after, all: all(), envFiles }
+  return countSecrets(secrets, { ...texts, isCommitted, isLocal, isInPrivateFile }, reasonOf)
 }
 
 /** Returns the env files that the deployment uses, and any other that has a secret. */

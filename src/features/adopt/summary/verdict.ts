@@ -178,7 +178,10 @@ function* wiring(
       'skipped',
       "Airflow's settings were not checked, because you passed --wired. To check that Airflow can read from Vault, run",
       ...(hub.target.kind === 'embedded' ? [inEnvironment('plenum up --detach', hub)] : []),
-      inEnvironment(keepsOwnLogin(hub.target) ? 'plenum verify' : 'plenum verify --airflow PYTHON', hub),
+      inEnvironment(
+        `plenum verify${survey.release ? ' --kubectl' : keepsOwnLogin(hub.target) ? '' : ' --airflow PYTHON'}`,
+        hub,
+      ),
     ]
 }
 

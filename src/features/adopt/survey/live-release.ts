@@ -15,6 +15,7 @@ import { type CodeFile, type Launch, readDagCode, type Use } from '../../../sour
 import type { ReleaseFacts } from './chart-names.ts'
 import type { ChartOptions } from '../project/chart-release.ts'
 import { PROVIDER } from '../model/provider.ts'
+import { readSecretVariables, type SecretVariable } from './secret-variables.ts'
 
 type Variables = ReadonlyMap<string, Sensitive<string>>
 
@@ -27,6 +28,8 @@ export interface LiveRelease {
   readonly python: { readonly path: readonly string[]; readonly hasWheel: boolean }
   /** The variables in each workload's template. */
   readonly variables: ReadonlyMap<string, Variables>
+  /** The variables whose values only the cluster's Secrets have. */
+  readonly fromSecrets: readonly SecretVariable[]
   /** The deployed files that the repository lacks, and what they do. */
   readonly code: readonly CodeFile[]
   readonly uses: readonly Use[]
@@ -39,7 +42,7 @@ type ClusterOptions = Pick<ChartOptions, 'kubeContext' | 'signal'>
 export async function readLiveRelease(
   hub: OpenHub,
   { name, namespace }: ReleaseFacts,
-  known: readonly CodeFile[],
+  { code: known, written }: { readonly code: readonly CodeFile[]; readonly written: readonly string[] },
   options: ClusterOptions,
 ): Promise<LiveRelease | undefined> {
   const kubectl = await kubectlOf(hub, options)
@@ -55,11 +58,14 @@ export async function readLiveRelease(
   const isNew = ({ file }: { readonly file: string }): boolean => paths.has(file)
   const variables = new Map<string, Variables>()
   for (const workload of workloads) variables.set(workload.name, await variablesOf(workload))
+  // With isolated teams, Vault would not give them to every pod that has them now.
+  const inSecrets = hub.hub.teams === undefined ? await readSecretVariables(kubectl, release, variables) : []
   return {
     kubectl,
     scheduler,
     ...(await pythonIn(scheduler, options.signal)),
     variables,
+    fromSecrets: inSecrets.filter((one) => !written.includes(one.name)),
     code,
     uses: dags.uses.filter(isNew),
     launches: dags.launches.filter(isNew),

@@ -58,6 +58,7 @@ import { withInPlace } from '../in-place/model/choice.ts'
 import { readEntryOrNothing, requireOwnVault } from '../store/own-vault.ts'
 import { homesIn, hasStore, newStoreName } from '../../../core/runtime/store-location.ts'
 import { runPath } from '../../../core/runtime/run-folder.ts'
+import { readingOfSecrets } from './secret-variables.ts'
 
 export type AdoptStep = 'secrets' | 'database' | 'wiring' | 'code' | 'proof'
 
@@ -217,9 +218,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const release = isChart ? releaseNames(project, early, options) : undefined
   if (options.removeOld === true && release?.isGuess === true)
     throw stillNeeded("the release's name or namespace is a guess", 'pass both --release and --namespace')
+  const inRepository = { code: own, written: sources.readings.flatMap((one) => [...(one.environment?.keys() ?? [])]) }
   const live =
     release && usesKubectl(options)
-      ? await withStep(observer, 'read the release', () => readLiveRelease(early, release, own, options))
+      ? await withStep(observer, 'read the release', () => readLiveRelease(early, release, inRepository, options))
       : undefined
   const inCluster =
     release && live && !skip.includes('database') ? await readReleaseDatabase(project, release, live, options) : local
@@ -230,8 +232,10 @@ export async function surveyProject(path: string, deployment: Deployment, option
   const launches = [...inFiles.dags.launches, ...(live?.launches ?? [])]
   const facts = { ...inFiles, dags: { ...inFiles.dags, uses, launches } }
   const unsaved = database.state === 'read' ? [await withoutSavedRows(hub.current, database.reading, options)] : []
-  const readings = [...unsaved, ...sources.readings]
-  const found = [...rows, ...sources.readings].flatMap((one) => one.found)
+  // The second step imports nothing from them, because Vault's values have been in use since the first.
+  const inSecrets = live === undefined || options.removeOld === true ? [] : [readingOfSecrets(live.fromSecrets)]
+  const readings = [...unsaved, ...sources.readings, ...inSecrets]
+  const found = [...rows, ...sources.readings, ...inSecrets].flatMap((one) => one.found)
   const processes = processesOf(project, NO_STORES)
   const asked = requestedSpellings(found.flatMap(lookupOf), { code: readingCode(code), uses, processes })
   const oldStore = movesFrom && (await readOldStore(early, { from: movesFrom, observer, signal }))

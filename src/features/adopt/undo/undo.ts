@@ -63,6 +63,8 @@ export interface UndoneAdoption {
    * user can retry.
    */
   readonly left: readonly SkippedChange[]
+  /** Set once a chart's values are restored. */
+  readonly needsUpgrade?: true
 }
 
 const LABEL = 'adopt '
@@ -207,7 +209,12 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       restored = project
       forgetStarter(hub, 'up')
       await compare()
-      return { isApproved: true, files, left: [] }
+      return {
+        isApproved: true,
+        files,
+        left: [],
+        ...(project.deployment.kind === 'helm' && { needsUpgrade: true as const }),
+      }
     },
   })
   if (restored !== undefined) await releaseUnused(hub, restored)

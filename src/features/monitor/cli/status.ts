@@ -20,7 +20,8 @@ export async function status(options: Flags<typeof STATUS_OPTIONS>, screen: Scre
   const problems = sections.flatMap(({ findings }) => findings).filter(({ state }) => state === 'problem').length
   screen.print(`${screen.paint.bold(`${hub.name} (${environment})`)}: ${verdict}`)
   const compose = open.served && { environment: open.served.environment }
-  if (compose !== undefined && (options.verbose || problems === 0 || compose.environment !== environment))
+  const isInPods = open.target.airflowLocation?.kubernetes !== undefined
+  if (compose !== undefined && !isInPods && (options.verbose || problems === 0 || compose.environment !== environment))
     screen.print(`this folder's containers read ${compose.environment}`)
   const lines = options.verbose ? ['', ...statusLines(sections, screen)] : briefLines(brief, screen)
   for (const line of lines) screen.print(line)

@@ -12,7 +12,7 @@
 import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { decodeLossy, isUtf16 } from '../../../base/text/index.ts'
 import { environmentEntry } from '../environment-object.ts'
-import type { BackendArguments, Finding, FoundEntry, Reading, DetectedVersion, ValueLocation } from '../found.ts'
+import type { BackendArguments, Finding, FoundEntry, Part, Reading, DetectedVersion, ValueLocation } from '../found.ts'
 import { notAValueFinding, stringsIn } from '../not-a-value.ts'
 import { type TextFile, UTF16_INSTRUCTION } from '../text-files.ts'
 import { formatYamlLocation, readYamlFile, type YamlFile, type YamlLocation } from '../yaml-file.ts'
@@ -30,6 +30,7 @@ import { ownSettings } from './own-settings.ts'
 import type { ValuesSource } from './releases/declaration.ts'
 import { inlineInPlace } from './releases/inline-values.ts'
 import { plural } from '../../../base/text/plural.ts'
+import { groupBy } from '../../../base/collections/groups.ts'
 
 /** `layers` selects one release's values in `files`, by absolute path. By default, each file is one layer. */
 export function readHelm(files: readonly TextFile[], layers?: readonly ValuesSource[]): Reading {
@@ -50,6 +51,7 @@ export function readHelm(files: readonly TextFile[], layers?: readonly ValuesSou
   const versions: DetectedVersion[] = []
   const environment = new Map<string, Sensitive<string>>()
   const kwargs: BackendArguments[] = []
+  const references = new Map<string, Part[]>()
   const reached = new Set<ChartVariable>()
   let settings = 0
   const add = (decision: Decision): void => {
@@ -74,6 +76,9 @@ export function readHelm(files: readonly TextFile[], layers?: readonly ValuesSou
       environment.set(decision.given.name, decision.value)
       add(decision)
     }
+    for (const [name, items] of groupBy(given.set, (one) => one.name))
+      if (!environment.has(name) && items.every(({ value }) => value.kind === 'reference'))
+        references.set(name, items.map(partOf))
   }
   const rest = manifestEntries(manifests, reached, findings)
   rest.decisions.forEach(add)
@@ -84,6 +89,7 @@ export function readHelm(files: readonly TextFile[], layers?: readonly ValuesSou
     facts: [...(settings === 0 ? [] : [`${plural(settings, 'Airflow setting')} skipped`]), ...rest.facts],
     versions,
     environment,
+    references,
     backendArguments: kwargs,
     found: hasArgoPath(files) ? withoutShortPlaceholders(found, findings) : found,
     findings,
@@ -132,11 +138,13 @@ function placeOf({ given: { name, placed }, parts, obstacle }: Decision): ValueL
   if (obstacle !== undefined) return { kind: 'file', file, name, instruction: obstacle }
   if (parts.some((part) => isUtf16(part.placed.file)))
     return { kind: 'file', file, name, instruction: UTF16_INSTRUCTION }
-  const linesOf = ({ file: { path }, span: { line, lastLine } }: YamlLocation) => ({ file: path, line, lastLine })
-  return {
-    kind: 'lines',
-    ...linesOf(placed),
-    name,
-    parts: parts.map((part) => ({ ...linesOf(part.placed), name: part.name, holder: part.holder?.name })),
-  }
+  return { kind: 'lines', ...linesOf(placed), name, parts: parts.map(partOf) }
+}
+
+function linesOf({ file: { path }, span: { line, lastLine } }: YamlLocation): Pick<Part, 'file' | 'line' | 'lastLine'> {
+  return { file: path, line, lastLine }
+}
+
+function partOf({ placed, name, holder }: ChartVariable): Part {
+  return { ...linesOf(placed), name, holder: holder?.name }
 }

@@ -28,6 +28,8 @@ from plenum_airflow.secret_parts import texts_to_mask
 DELIVERED = "PLENUM_HAS_ENV_VARS"
 LIST = list_beside(__file__, "env_vars.json").read_bytes()
 SKIPPED = os.environ.get("PLENUM_SKIP_ENV_VARS", "").replace(",", " ").split()
+# A health check may need these to reach Airflow's database.
+OF_DATABASE_CLIENTS = ("PGPASSWORD", "PGPASSFILE", "PGSSLKEY", "MYSQL_PWD")
 
 
 def open_backend() -> Any:
@@ -42,7 +44,11 @@ def listed_variables() -> list[dict[str, Any]]:
     return list(listed.get("teams", {}).get(folder, listed["variables"]))
 
 
-WANTED = [] if "*" in SKIPPED or is_health_check() else [v for v in listed_variables() if v["name"] not in SKIPPED]
+def is_wanted(name: str) -> bool:
+    return name not in SKIPPED and (name in OF_DATABASE_CLIENTS or not is_health_check())
+
+
+WANTED = [] if "*" in SKIPPED else [one for one in listed_variables() if is_wanted(one["name"])]
 
 # The probe reads these. `denied` is keyed by path.
 values: dict[str, str] = {}

@@ -14,14 +14,22 @@ const DEFINITIONS = [
   ...[[], ['celery'], ['kubernetes']].map((level) => ['workers', ...level, 'env']),
 ]
 
+const OF_DATABASE_CLIENTS = ['PGPASSWORD', 'PGPASSFILE', 'PGSSLKEY', 'MYSQL_PWD']
+
 /** `parts` are the variable's definitions, and the keys of Secrets that they refer to. */
 export function otherKeyUser(
   name: string,
-  parts: readonly Part[],
+  parts: readonly Pick<Part, 'holder' | 'name'>[],
   values: Json,
   code: readonly CodeFile[],
 ): string | undefined {
   if (JSON.stringify(values).includes(SKIP_VARIABLE)) return `some pods set ${SKIP_VARIABLE}`
+  if (OF_DATABASE_CLIENTS.includes(name)) return "the liveness probes may need it to reach Airflow's database"
+  // Airflow expands `$NAME` in its options before it reads Vault.
+  const expanding = textsIn(values, []).find(({ text }) =>
+    [...text.matchAll(/\$\{?(\w+)/g)].some(([, word]) => word === name),
+  )
+  if (expanding !== undefined) return `the chart value ${expanding.path} names it`
   const rest = textsIn(
     DEFINITIONS.reduce(
       (all, keys) => (valueAt(all, keys) === undefined ? all : withValue(all, keys, undefined)),
