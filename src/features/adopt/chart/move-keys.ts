@@ -1,6 +1,6 @@
 /**
- * Moves the secrets that a chart's values and Secrets pass to Airflow as environment variables. The first step copies them to Vault
- * and lists them under `env_vars`.
+ * Moves the secrets that a chart's values and Secrets pass to Airflow as environment variables. The first step copies
+ * them to Vault and lists them under `env_vars`.
  *
  * Invariant: only `--remove-old` takes a key out of the values, and only if the pods get that name from Vault already.
  */
@@ -190,6 +190,7 @@ function otherNeeds(project: Project, survey: Survey, options: KeyOptions): (nam
       return { why: 'you excluded it, with --except or a comment' }
     if (parts === undefined) return { why: 'the values define it in a way that adopt cannot remove' }
     if (parts.some(({ file }) => shared.includes(file))) return { why: 'other releases use its file' }
+    if (inSecret?.otherUser !== undefined) return { why: `${inSecret.otherUser} uses the same key of the Secret` }
     const held = inSecret === undefined ? parts : [{ holder: inSecret.secret, name: inSecret.key }]
     const why = otherKeyUser(name, held, values, code) ?? outsideItsTeam(name, survey, values)
     return why === undefined ? options.refused.get(name) : { why }

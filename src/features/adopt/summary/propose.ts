@@ -48,10 +48,13 @@ export function proposalOf(planned: Planned, { edits, changes, secrets, permissi
  */
 export function findingsOf({ survey, opened, hub }: Planned): Finding[] {
   const names = survey.readings.flatMap(({ found }) => found.flatMap(({ kind, id }) => (kind === 'name' ? id : [])))
+  const isRead = (name: string): boolean =>
+    survey.live !== undefined &&
+    (name === '' ? hub.hub.teams === undefined : survey.live.fromSecrets.some((one) => one.name === name))
   return opened.selection.findings.filter(
     ({ code, severity, id = '' }) =>
       code !== 'import-setting-secret' &&
-      !(code === 'import-helm-reference' && survey.live !== undefined && severity === 'warning') &&
+      !(code === 'import-helm-reference' && severity === 'warning' && isRead(id)) &&
       !(code === 'import-collision' && names.includes(id)) &&
       !hub.hub.airflow.options.has(optionOf(id.replace(/_SECRET$/, '')) ?? ''),
   )

@@ -60,7 +60,7 @@ function count(
   const isLocal = ({ name, parts }: FileSecret): boolean => local(name, parts.reveal())
   const isInPrivateFile = ({ parts }: FileSecret): boolean =>
     env.moves.some((one) => containersOf(one).length > 0 && holds(one.name, one.value.reveal(), parts.reveal()))
-  // A release never gets the env files and compose files that stand beside its values.
+  // The env files and compose files beside a chart's values are for laptops.
   const secrets = survey.secrets.filter(
     ({ file }) => survey.release === undefined || (formatOf(file) !== 'env' && !/^services:/m.test(before(file))),
   )

@@ -5,12 +5,13 @@ import type { FoundRelease } from '../../../core/kubernetes/find-release.ts'
 import type { Kubectl } from '../../../core/kubernetes/kubectl.ts'
 import { environmentEntry } from '../../../sources/read/environment-object.ts'
 import type { Reading } from '../../../sources/read/index.ts'
+import { readWorkloads } from '../../../core/kubernetes/workloads.ts'
+import { otherSecretUser, type SecretKey } from '../model/chart/secret-users.ts'
 
-export interface SecretVariable {
-  readonly name: string
-  readonly secret: string
-  readonly key: string
+export interface SecretVariable extends SecretKey {
   readonly value: Sensitive<string>
+  /** A workload that needs the key even if Airflow gets the variable from Vault. */
+  readonly otherUser: string | undefined
 }
 
 /** The chart sets these itself. */
@@ -36,14 +37,17 @@ export async function readSecretVariables(
   const flags = [`--namespace=${release.namespace}`, '--output=jsonpath={.metadata.ownerReferences}']
   for (const secret of new Set(common.map((one) => one.secret)))
     if ((await kubectl.run(['get', `secret/${secret}`, ...flags])).reveal().trim() !== '') owned.add(secret)
-  return common.filter(({ secret }) => !owned.has(secret))
+  const all = (await readWorkloads(kubectl, release.namespace)).reveal()
+  return common.flatMap((one) =>
+    owned.has(one.secret) ? [] : { ...one, otherUser: otherSecretUser(one, all, release.name) },
+  )
 }
 
 async function keysOf(
   { main: { container } }: AirflowWorkload,
   { readData }: FoundRelease,
-): Promise<Map<string, Pick<SecretVariable, 'secret' | 'key'>>> {
-  const keys = new Map<string, Pick<SecretVariable, 'secret' | 'key'>>()
+): Promise<Map<string, Omit<SecretKey, 'name'>>> {
+  const keys = new Map<string, Omit<SecretKey, 'name'>>()
   for (const { prefix = '', secretRef } of container.envFrom ?? [])
     if (secretRef !== undefined)
       for (const key of Object.keys((await readData('secret', secretRef.name)).reveal() ?? {}))
