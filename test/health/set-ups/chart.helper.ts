@@ -48,7 +48,7 @@ const SIMPLE_AUTH = 'airflow.api_fastapi.auth.managers.simple.simple_auth_manage
 const IGNORED = 'the row is saved, and ignored'
 
 /** Secrets that only the cluster has. An operator would update the one with an owner. */
-const BY_HAND = `k create secret generic by-hand --from-literal key=Hand-7Hq2xP --from-literal uri=http://u:Uri-7Hq2xP@hand.example
+const BY_HAND = `k create secret generic by-hand --from-literal key=Hand-7Hq2xP --from-literal uri=http://u:Uri-7Hq2xP@hand.example --save-config
   k create secret generic whole --from-literal WHOLE_API_KEY=Whole-7Hq2xP
   k create secret generic owned --from-literal key=Owned-7Hq2xP
   uid=$(k get secret whole -o 'jsonpath={.metadata.uid}')
@@ -180,6 +180,7 @@ export const chartInPods = (shape: Shape): SetUp => ({
       await run(said.match(/kubectl -n \S+ patch secret .*/g).join('\n'))
       const { items } = JSON.parse(await run('k get secret by-hand whole owned -o json'))
       expect(items.map(({ data }) => Object.keys(data ?? {}))).toEqual([[], [], ['key']])
+      expect(JSON.stringify(items)).not.toContain(btoa('Hand-7Hq2xP'))
       const inScheduler = 'k exec deployment/airflow-scheduler -c scheduler -- env -u WHOLE_API_KEY'
       expect(await run(`${inScheduler} python -c '${SHOW_THEM}'`)).toContain(
         'Hand-7Hq2xP Whole-7Hq2xP Owned-7Hq2xP Uri-7Hq2xP',

@@ -23,6 +23,8 @@ const URL = /\b([a-z][\w+]*):\/\/[^\s/:@{$]*:(?!pass(?:word)?@)[^\s/@{}$<%]+@[\w
 const FLAG = /(?:^|\s)--([a-z-]*password)[ =]["']?([^\s"'{}$<\\]+)/g
 /** A name such as `db_password` usually refers to a secret that is stored elsewhere. */
 const IDENTIFIER = /^[A-Za-z_./-]+$|^[A-Z\d]+(?:_[A-Z\d]+)+$/
+/** Charts name a key of a Kubernetes Secret like this. */
+const SECRET_KEY_NAME = /[a-z]Secret(?:Key|Name)=[a-z]+\d?(?:-[a-z]+\d?)+$/
 
 /** The caller decides whether each value is a secret. Only flags are searched in `settings`, which are parsed elsewhere. */
 export function assignmentsIn(code: readonly CodeFile[], settings: readonly CodeFile[]): Assignment[] {
@@ -40,7 +42,10 @@ export function assignmentsIn(code: readonly CodeFile[], settings: readonly Code
       const listed = /passwords?\.json$/.test(file) ? line.matchAll(/"(\w+)": *"([^"]+)"/g) : []
       return [
         ...named.flatMap(([, name = '', value = '']) =>
-          IDENTIFIER.test(value) && (!/passw(?:or)?d$/i.test(name) || /passw/i.test(value)) ? [] : { name, value },
+          SECRET_KEY_NAME.test(`${name}=${value}`) ||
+          (IDENTIFIER.test(value) && (!/passw(?:or)?d$/i.test(name) || /passw/i.test(value)))
+            ? []
+            : { name, value },
         ),
         ...[...listed].map(([, user, value = '']) => ({ name: `${user}_password`, value })),
         ...[...line.matchAll(FLAG)].map(([, flag, value = '']) => ({ name: `--${flag}`, value })),

@@ -41,8 +41,11 @@ export function* keyItems(planned: Planned): Generator<Item> {
     ]
 }
 
+/** `kubectl apply` keeps a copy of every value here. */
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration'
+
 /** Adopt copies from the cluster's Secrets, but does not edit them. */
-function* secretVariableItems({ survey: { live, release }, env, opened }: Planned): Generator<Item> {
+function* secretVariableItems({ survey: { live, release, code }, project, env, opened }: Planned): Generator<Item> {
   const imported = new Set(
     opened.selection.entries.flatMap(({ origins }) => origins.map(({ place }) => 'name' in place && place.name)),
   )
@@ -52,12 +55,17 @@ function* secretVariableItems({ survey: { live, release }, env, opened }: Planne
       imported.has(name) || env.moves.some((one) => one.name === name) ? name : [],
     )
     const held = env.held.filter((one) => all.some(({ name }) => name === one.name))
-    const patch = JSON.stringify({ data: Object.fromEntries(leaving.map(({ key }) => [key, null])) })
+    const data = Object.fromEntries(leaving.map(({ key }) => [key, null]))
+    const patch = JSON.stringify({ data, metadata: { annotations: { [LAST_APPLIED]: null } } })
+    const naming = code.flatMap(({ path, text }) =>
+      text.includes(secret) && !project.deployment.files.includes(path) ? path : [],
+    )
+    const see = naming.length === 0 ? '' : ` (see ${someOf(naming)})`
     if (leaving.length > 0)
       yield [
         'notes',
         'value',
-        `After the upgrade, delete the old keys from the Secret ${secret}, and from whatever creates it. Earlier revisions may not start without them`,
+        `After the upgrade, delete the old keys from the Secret ${secret}, and from whatever creates it${see}. Earlier revisions may not start without them`,
         `kubectl -n ${release?.namespace} patch secret ${secret} -p ${shellQuote(patch)}`,
       ]
     else if (copied.length > 0)

@@ -20,7 +20,7 @@ export function* verificationItems(
     yield [
       'notes',
       'proof',
-      `The entries are in Vault, but Airflow's login was not tested, because this machine has no token for ${someOf(untriedRoles)}. Test the login once Airflow's service accounts exist`,
+      `The entries are in Vault, but Airflow's login was not tested, because this machine has no token for ${someOf(untriedRoles)}. ${isChart ? '`plenum verify --kubectl` tests it' : "Test the login once Airflow's service accounts exist"}`,
       ...(isChart ? [] : [inEnvironment('plenum verify --kubectl', { environment })]),
     ]
   const retry = isChart ? inEnvironment('plenum verify --kubectl', { environment }) : 'plenum up'

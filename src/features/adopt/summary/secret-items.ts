@@ -101,7 +101,7 @@ export function* secretItems(planned: Planned, secrets: SecretCount, { skip = []
     yield [
       'notes',
       'value',
-      `After you change a variable in Vault, restart Airflow${services && ` and recreate ${services}`}`,
+      `After you change an environment variable in Vault, restart Airflow${services && ` and recreate ${services}`}`,
     ]
   const repeated = env.moves.flatMap(({ name, value, at }) =>
     env.moves.flatMap((one) =>

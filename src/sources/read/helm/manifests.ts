@@ -8,6 +8,7 @@ import type { Finding } from '../found.ts'
 import { type ChartVariables, type Key, VariableCollector } from './container-variables.ts'
 import { MANIFEST } from './decide.ts'
 import { allBelow, type LocatedNode, textBelow } from './merge.ts'
+import { PACKAGE_SECRET } from '../../../airflow/pod-layout.ts'
 
 /** A Secret or ConfigMap. */
 export interface KeyHolder {
@@ -32,6 +33,7 @@ export function readManifests(objects: readonly LocatedNode[], findings: Finding
   const holders = objects.flatMap((object): KeyHolder[] => {
     const [kind, name] = [textBelow(object, 'kind'), textBelow(object, 'metadata', 'name')]
     if (object.node.kind !== 'map' || (kind !== 'Secret' && kind !== 'ConfigMap')) return []
+    if (name.startsWith(PACKAGE_SECRET)) return []
     const keys = reader.keys(object.node, { kind: kind === 'Secret' ? 'secret' : 'config map', name }, name)
     return [{ object, keys }]
   })

@@ -26,7 +26,7 @@ it.each([
   ['dags.gitSync.env', { dags: { gitSync: { env: [{ name: 'TILL_API_KEY', value: 'made-up' }] } } }],
   ['scheduler.args', { scheduler: { args: ['bash', '-c', 'login $TILL_API_KEY; exec airflow scheduler'] } }],
   ['config.smtp.smtp_password', { config: { smtp: { smtp_password: '$TILL_API_KEY' } } }],
-  ['value env names', { env: [{ name: 'AIRFLOW__SMTP__SMTP_PASSWORD', value: 'a$TILL_API_KEY' }] }],
+  ['env.value', { env: [{ name: 'AIRFLOW__SMTP__SMTP_PASSWORD', value: 'a$TILL_API_KEY' }] }],
   ['PLENUM_SKIP_ENV_VARS', { env: [{ name: 'PLENUM_SKIP_ENV_VARS', value: '*' }] }],
 ])('keeps a key for %s', (place, values) => {
   expect(userOf(values)).toContain(place)

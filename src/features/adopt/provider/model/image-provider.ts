@@ -118,7 +118,7 @@ export function provideImage(draft: Draft, image: Image, options: ProviderOption
     else if (base === '' && isLacking !== true) requireProvider(draft, requirements, version)
     else
       refuse(
-        `cannot confirm that ${name === '' ? '' : `the virtualenv ${name} in `}the image of service ${service} includes ${PROVIDER}. Install it there, then specify its version`,
+        `cannot confirm that ${name === '' ? '' : `the virtualenv ${name} in `}the image of ${service.includes(' ') ? service : `service ${service}`} includes ${PROVIDER}. Install it there, then specify its version`,
         ...(name === '' ? [check] : []),
         `${RERUN_ADOPT} --provider VERSION`,
       )
