@@ -152,7 +152,12 @@ export async function changeFields(
       action: listing?.action ?? (restored === undefined ? 'change' : 'restore'),
       ...(variable && {
         envVar: variable.name,
-        afterwards: restartNotes(session, entry.declared, [variable.field], !before.has(variable.field)),
+        afterwards: restartNotes(
+          session,
+          entry.declared,
+          [variable.field],
+          listing?.action === 'remove' ? 'removed' : before.has(variable.field) ? 'changed' : 'added',
+        ),
       }),
       entry,
       edits,

@@ -15,15 +15,19 @@ export function restartNotes(
   open: OpenHub,
   declared: DeclaredEntry | undefined,
   fields: readonly string[],
-  isNew = false,
+  change: 'added' | 'changed' | 'removed' = 'changed',
 ): string[] {
   const isValue = declared?.kind === 'secret' && fields.includes('value')
   const options = [...open.hub.airflow.options].flatMap(([option, id]) => (isValue && id === declared.id ? option : []))
   const changed = declared?.envVars?.filter(({ field }) => fields.includes(field)) ?? []
   const variables = changed.filter(isForAirflow).map(({ name }) => name)
   const isInPods = open.target.airflowLocation?.kubernetes !== undefined
-  const needsUpgrade = isInPods && variables.length > 0 && (isNew || open.target.chartValues === undefined)
-  const names = needsUpgrade ? options : [...variables, ...options]
+  const hasList = open.target.chartValues !== undefined
+  const needsUpgrade =
+    isInPods && variables.length > 0 && (change === 'removed' ? hasList : change === 'added' || !hasList)
+  const names = isInPods && (needsUpgrade || !hasList) ? options : [...variables, ...options]
+  const purpose =
+    change === 'removed' ? `to take ${variables.join(', ')} from the pods` : `to give the pods ${variables.join(', ')}`
   const restart = isInPods ? "restart Airflow's pods" : 'restart Airflow, and any `plenum run` or `exec`'
   const services = [...new Set(changed.flatMap(containersOf))]
   const first = servesContainers(open)
@@ -34,11 +38,11 @@ export function restartNotes(
     declared?.kind === 'secret' && declared.envVars?.every((one) => one.field !== field) === true
   const unlisted = fields.filter(isUnlisted)
   return [
-    ...(needsUpgrade ? [`to give the pods ${variables.join(', ')}, ${updateHint(open)}`] : []),
+    ...(needsUpgrade ? [`${purpose}, ${updateHint(open)}`] : []),
     ...(names.length === 0
       ? []
       : [
-          `${isNew ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: ${restart}`,
+          `${change === 'added' ? 'running programs do not have' : 'running programs keep the old'} ${names.join(', ')}: ${restart}`,
         ]),
     ...(changed.some(({ to }) => to?.length === 0)
       ? ['what `plenum exec` started keeps the old value until you start it again']

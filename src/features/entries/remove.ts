@@ -126,7 +126,10 @@ export function undelete(
       edits,
       fields: [],
       notes,
-      ...(variable && { envVar: variable.name, afterwards: restartNotes(session, declared, [variable.field], true) }),
+      ...(variable && {
+        envVar: variable.name,
+        afterwards: restartNotes(session, declared, [variable.field], 'added'),
+      }),
       undo: `plenum remove ${variable?.name ?? nameOf(session, entry)}`,
       save: writeSteps(session, entry, { kind: 'undelete' }).save,
       finish: () => [

@@ -127,9 +127,10 @@ it.for(['helm', 'mwaa'])('refuses %s settings for an Airflow that is meant to sa
   })
 })
 
-it('does not promise pods an environment variable', async () => {
+it('does not promise an environment variable to pods that lack the package', async () => {
   const hub = newHub('backend: plenum', '', 'airflow_location: { kubernetes: { release: a } }')
   await hub.up()
-  const { out, errors } = await hub.plenum(['remove', 'TOKEN', '--yes'])
-  expect(out + errors).toContain('pods do not get TOKEN')
+  const said = async (...args: string[]) => Object.values(await hub.plenum([...args, '--yes'])).join('\n')
+  expect(await said('remove', 'TOKEN')).not.toContain('pods')
+  expect(await said('restore', 'TOKEN', '1')).toMatch(/to give the pods TOKEN, run .*--update-release/)
 })
