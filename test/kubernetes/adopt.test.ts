@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { runPlenum } from '../support/plenum.helper.ts'
-import { address, dag, env, HEAD, hubOf, NEW, repository, token, useKubernetesAuth, work } from './repository.helper.ts'
+import { dag, env, HEAD, hubOf, useRepositories } from './repository.helper.ts'
 
-useKubernetesAuth()
+const { address, NEW, repository, token, work } = useRepositories()
 
 it('edits the last file, leaves a shared one alone, and can be repeated and undone', async () => {
   const files = {

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { address, HEAD, hubOf, NEW, repository, token, useKubernetesAuth } from './repository.helper.ts'
+import { HEAD, hubOf, useRepositories } from './repository.helper.ts'
 
-useKubernetesAuth()
+const { address, NEW, repository, token } = useRepositories()
 
 const KEY = 'made-up-7Hq2xP4m8Zt'
 const withKey = (value = KEY): string => `${HEAD}env:\n  - { name: TILL_API_KEY, value: ${value} }\n`

@@ -7,9 +7,6 @@ import { afterAll, beforeAll, expect } from 'vitest'
 import { certify } from '../support/certificate.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 
-export const work = mkdtempSync(join(tmpdir(), 'plenum-chart-'))
-export const { PLENUM_TEST_VAULT_ADDR: address = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
-export const NEW = ['--vault-address', address, '--airflow-address', 'http://vault.vault.svc:8200']
 export const HEAD = 'airflowVersion: "3.3.2"\nexecutor: CeleryExecutor\n'
 export const env = (name: string): string =>
   `env:\n  - name: AIRFLOW_VAR_${name.toUpperCase()}\n    value: made-up-7Hq2xP4m8Zt\n`
@@ -18,7 +15,11 @@ export const dag = (id: string): string =>
 export const hubOf = (name: string, more: string, projects: string): string =>
   `version: 1\nhub: ${name}\nairflow: { version: "3.3", provider: "4.8" }\n${more}\nprojects: ${projects}\n`
 
-export function useKubernetesAuth(): void {
+/** Call it in each test file, because files share this module but not their Vault. */
+export function useRepositories() {
+  const work = mkdtempSync(join(tmpdir(), 'plenum-chart-'))
+  const { PLENUM_TEST_VAULT_ADDR: address = '', PLENUM_TEST_VAULT_TOKEN: token = '' } = process.env
+  const NEW = ['--vault-address', address, '--airflow-address', 'http://vault.vault.svc:8200']
   beforeAll(async () => {
     const post = (path: string, body: object) =>
       fetch(`${address}/v1/${path}`, {
@@ -36,22 +37,23 @@ export function useKubernetesAuth(): void {
     })
   })
   afterAll(() => rmSync(work, { recursive: true }))
-}
 
-export function repository(name: string, files: Record<string, string>) {
-  const cwd = join(work, name)
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(cwd, path)), { recursive: true })
-    writeFileSync(join(cwd, path), text)
+  function repository(name: string, files: Record<string, string>) {
+    const cwd = join(work, name)
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(cwd, path)), { recursive: true })
+      writeFileSync(join(cwd, path), text)
+    }
+    const read = (path: string): string => readFileSync(join(cwd, path), 'utf8')
+    const write = (path: string, text: string): void => writeFileSync(join(cwd, path), text)
+    const adopt = (...flags: string[]) => plenum(['adopt', '--yes', ...flags])
+    async function plenum([command, ...args]: string[], input?: string) {
+      const place = { cwd, env: { HOME: work, VAULT_TOKEN: token }, input }
+      const { status, stdout, stderr } = await runPlenum([command, '-e', 'prod', ...args], place)
+      expect(stdout + stderr).not.toContain('7Hq2xP')
+      return { status, said: stdout + stderr }
+    }
+    return { cwd, read, write, adopt, plenum }
   }
-  const read = (path: string): string => readFileSync(join(cwd, path), 'utf8')
-  const write = (path: string, text: string): void => writeFileSync(join(cwd, path), text)
-  const adopt = (...flags: string[]) => plenum(['adopt', '--yes', ...flags])
-  async function plenum([command, ...args]: string[], input?: string) {
-    const place = { cwd, env: { HOME: work, VAULT_TOKEN: token }, input }
-    const { status, stdout, stderr } = await runPlenum([command, '-e', 'prod', ...args], place)
-    expect(stdout + stderr).not.toContain('7Hq2xP')
-    return { status, said: stdout + stderr }
-  }
-  return { cwd, read, write, adopt, plenum }
+  return { work, address, token, NEW, repository }
 }
