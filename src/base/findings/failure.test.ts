@@ -21,7 +21,7 @@ describe('a failure', () => {
     const [problem] = describeFailure(
       new VaultError('vault-sealed', 'GET sys/mounts: 503 Vault is sealed', call),
     ).problems
-    expect(problem?.hint).toContain('plenum up')
+    expect(problem?.hint).toContain('vault operator unseal')
   })
 
   it('with its own hint keeps that hint', () => {
