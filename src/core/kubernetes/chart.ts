@@ -36,6 +36,11 @@ export const BUILT_IN_OPTIONS: readonly string[] = [
 /** The minimum chart version for each feature that Plenum uses. */
 export const CHART_VERSIONS = { volumes: '1.9.0', package: '1.15.0', workerSets: '1.19.0' } as const
 
+/** An unknown version counts as new enough. */
+export function isOlderChart(version: string | undefined, needed: string): boolean {
+  return version !== undefined && version.localeCompare(needed, 'en', { numeric: true }) < 0
+}
+
 /** The chart value that turns each of the chart's built-in environment variables on or off. */
 export const BUILT_IN_VARIABLES_KEY = 'enableBuiltInSecretEnvVars'
 

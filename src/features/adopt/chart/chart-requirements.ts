@@ -12,6 +12,7 @@ import {
   CHART_VERSIONS,
   executorOf,
   hasOwnPodTemplate,
+  isOlderChart,
   type Release,
   textAt,
   workerSets,
@@ -112,7 +113,7 @@ export function requireWirable(
       [RERUN_ADOPT],
     )
   // plenum.yaml may have its version from a compose file. The chart's default became Airflow 3 in version 1.17.
-  const usual = (chart.version?.localeCompare('1.17', 'en', { numeric: true }) ?? 0) < 0 ? 2 : 3
+  const usual = isOlderChart(chart.version, '1.17') ? 2 : 3
   const isByTool = (chart.declaredIn?.tool ?? 'helm') !== 'helm'
   if (deployed === undefined && isByTool && usual !== Number.parseInt(release.airflowVersion))
     throw new NotWirable(
@@ -120,7 +121,7 @@ export function requireWirable(
       [RERUN_ADOPT],
     )
   const needed = pods.teams.length === 0 ? CHART_VERSIONS.volumes : CHART_VERSIONS.workerSets
-  if (chart.version !== undefined && chart.version.localeCompare(needed, 'en', { numeric: true }) < 0)
+  if (isOlderChart(chart.version, needed))
     throw new NotWirable(
       `the repository uses chart version ${chart.version}, but these settings require ${needed}. Upgrade the chart first`,
       [RERUN_ADOPT],

@@ -4,7 +4,7 @@
  * Invariant: a release that an earlier version connected gets it only if the user asks for the update.
  */
 import { getsEnvVars } from '../../../airflow/env-vars.ts'
-import { CHART_VERSIONS } from '../../../core/kubernetes/chart.ts'
+import { CHART_VERSIONS, isOlderChart } from '../../../core/kubernetes/chart.ts'
 import { sitePackages } from '../../../core/kubernetes/pod-package.ts'
 import { envVarsOf } from '../../../hub/env-vars.ts'
 import { generatedFileOf } from '../model/chart/chart-layers.ts'
@@ -67,8 +67,7 @@ export function choosePackage(
 function obstacle({ deployment: { chart } }: Project, { early, live }: Survey): string | undefined {
   const { version } = early.hub.airflow
   if (!getsEnvVars(version)) return 'Airflow is older than 2.6.2'
-  if ((chart?.version?.localeCompare(CHART_VERSIONS.package, 'en', { numeric: true }) ?? 0) < 0)
-    return `the chart is older than ${CHART_VERSIONS.package}`
+  if (isOlderChart(chart?.version, CHART_VERSIONS.package)) return `the chart is older than ${CHART_VERSIONS.package}`
   if (live !== undefined && !sitePackages(version).some((folder) => live.python.path.includes(folder)))
     return 'their Python does not have its packages where the official image has them'
   return undefined

@@ -56,7 +56,7 @@ export function planKeys(project: Project, survey: Survey, options: KeyOptions):
   const environment = new Map([...written, ...deployed])
   // Such a variable has the path of the secret, which is in a volume.
   for (const { name } of listed.filter(({ isFile }) => isFile)) environment.delete(name)
-  const whyNeeded = otherNeeds(project, survey, options)
+  const whyNeeded = otherNeeds(project, survey, keys, options)
   const whyNotCopied = copyObstacles(survey, options)
   const { moves, held } = planEnvMoves({
     recipients: [{ name: 'the release', to: TO_AIRFLOW, environment, files: [], keyFiles: new Map() }],
@@ -104,11 +104,12 @@ type Served = Pick<PlacedMove, 'name'> & { readonly at: Named }
 
 /** Returns the Secrets' connections and variables for which Vault answers every spelling, and that no code names. */
 function replacedByEntries({ live, early, stores, code }: Survey): Served[] {
-  if (stores.podsHaveBackend !== true) return []
-  return (live?.fromSecrets ?? []).flatMap(({ name }) => {
+  if (live === undefined || stores.podsHaveBackend !== true) return []
+  const [marked, reading] = [caseInsensitiveEntries(early.hub), readingCode(code)]
+  return live.fromSecrets.flatMap(({ name }) => {
     const object = objectOfName(name)
-    const at = object && caseInsensitiveEntries(early.hub).find((one) => caselessKey(one) === caselessKey(object))
-    const isNamed = readingCode(code).some(({ text }) => hasWord(text, name))
+    const at = object && marked.find((one) => caselessKey(one) === caselessKey(object))
+    const isNamed = reading.some(({ text }) => hasWord(text, name))
     return at !== undefined && stores.vault.has(`${at.kind}:${at.id}`) && !isNamed ? { name, at } : []
   })
 }
@@ -174,15 +175,21 @@ function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => 
 }
 
 /** Returns a function that says why a key must stay in the values, even if Airflow gets it from Vault. */
-function otherNeeds(project: Project, survey: Survey, options: KeyOptions): (name: string) => Reason | undefined {
+function otherNeeds(
+  project: Project,
+  survey: Survey,
+  keys: ReadonlyMap<string, Key>,
+  options: KeyOptions,
+): (name: string) => Reason | undefined {
   const { files, chart } = project.deployment
-  const [keys, values] = [keysIn(project, survey), chartValues(project.draft, project.deployment)]
+  const values = chartValues(project.draft, project.deployment)
   const code = survey.code.filter(({ path }) => !files.includes(path))
   const shared = chart?.shared.map((path) => project.at(path)) ?? []
   const filters = { only: [], except: options.except ?? [] }
   return (name) => {
-    if (!keys.has(name)) return undefined
-    const { parts, inSecret } = keys.get(name) ?? {}
+    const key = keys.get(name)
+    if (key === undefined) return undefined
+    const { parts, inSecret } = key
     const isAccepted = survey.examination.silenced.some(
       ({ id, code: one }) => id === name && one.endsWith('-in-repository'),
     )
