@@ -42,7 +42,7 @@ const NEEDS = [
   [/^(?:web-)?vault /, [vault]],
   [/^openbao /, [openBao]],
   [/ test\/airflow\/|\/(?:airflow-auth|kubernetes\/guide)\.test/, [airflow]],
-  [/ test\/airflow\/contract-3\.3\./, [previousAirflow]],
+  [/ test\/airflow\/\w+-3\.3\./, [previousAirflow]],
   [/^airflow /, [openBao, pythonTools]],
   [/^python /, [airflow, pythonTools]],
   [/^connections /, [namespace, airflow, drivers]],

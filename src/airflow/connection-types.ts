@@ -305,6 +305,13 @@ export function isSecretField(connType: string, [first = '', ...below]: readonly
   )
 }
 
+/** Returns the keys of `extra` that some type has as a setting, and none as a secret. */
+export function plainExtraKeys(): string[] {
+  const fields = CONNECTION_TYPES.flatMap((type) => formOf(type).extra)
+  const secret = new Set(fields.flatMap(({ name, isSecret }) => (isSecret ? name : [])))
+  return [...new Set(fields.flatMap(({ name }) => (secret.has(name) ? [] : name)))].sort()
+}
+
 /**
  * Removes `extra__<type>__` from a key of `extra`, or from its dotted name. The connection forms added this prefix before
  * Airflow 2.3, and many hooks still accept it.

@@ -79,5 +79,5 @@ export function externalHint(hub: Pick<Hub, 'environments'>, environment: string
  * The note for an entry that exists only in Vault because it was created in the web UI. A hosted web UI cannot edit
  * plenum.yaml.
  */
-export const NOT_DECLARED = 'created in the web UI and not yet declared in plenum.yaml'
+export const NOT_DECLARED = 'created in a UI and not yet declared in plenum.yaml'
 export const DECLARE_HINT = 'run `plenum declare` to add undeclared entries to plenum.yaml (no values are changed)'

@@ -171,6 +171,7 @@ export type VaultTarget =
       readonly kind: 'embedded'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly airflowWrites?: boolean | undefined
+      readonly airflowWritesVariables?: boolean | undefined
       readonly chartValues?: string | undefined
       readonly keepsOldValues?: boolean | undefined
       readonly agent?: AgentRule | undefined
@@ -185,6 +186,7 @@ export type VaultTarget =
       readonly kind: 'service'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly airflowWrites?: boolean | undefined
+      readonly airflowWritesVariables?: boolean | undefined
       readonly chartValues?: string | undefined
       readonly keepsOldValues?: boolean | undefined
       readonly agent?: AgentRule | undefined
@@ -196,6 +198,7 @@ export type VaultTarget =
       readonly kind: 'remote'
       readonly airflowLocation?: AirflowLocation | undefined
       readonly airflowWrites?: boolean | undefined
+      readonly airflowWritesVariables?: boolean | undefined
       readonly agent?: AgentRule | undefined
       readonly maintenance?: MaintenanceSettings | undefined
       readonly containers?: boolean | undefined

@@ -89,7 +89,8 @@ export function normalise(written: WrittenHub, document: HubDocument, file: stri
           ...(maintenance && { maintenance }),
           ...(airflow.airflow_location && { airflowLocation: airflow.airflow_location }),
           ...(airflow.chart_values && { chartValues: airflow.chart_values }),
-          ...(airflow.airflow_writes !== undefined && { airflowWrites: airflow.airflow_writes }),
+          ...(airflow.airflow_writes !== undefined && { airflowWrites: airflow.airflow_writes !== false }),
+          ...(airflow.airflow_writes === 'all' && { airflowWritesVariables: true }),
         },
       ] as const,
   )

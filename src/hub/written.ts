@@ -117,7 +117,7 @@ export interface WrittenEnvironment {
   readonly vault: 'embedded' | 'service' | WrittenVaultTarget
   readonly listen?: string | undefined
   readonly containers?: boolean | undefined
-  readonly airflow_writes?: boolean | undefined
+  readonly airflow_writes?: boolean | 'all' | undefined
   readonly chart_values?: string | undefined
   readonly old_values?: 'kept' | undefined
   readonly airflow_location?: AirflowLocation | undefined

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '../..')
 export const AIRFLOW_LINES = ['3.4', '2.11'] as const
 export type AirflowLine = (typeof AIRFLOW_LINES)[number]
 
-/** Airflow 3.3 is installed only for contract-3.3.test.ts. */
+/** Airflow 3.3 is installed only for the tests that have it in their name. */
 export const pythonOf = (line: AirflowLine | '3.3'): string => join(root, '.cache', `airflow-${line}`, 'bin', 'python')
 
 /**

@@ -72,11 +72,12 @@ interface ApiServerOptions {
 }
 
 export async function startApiServer(
-  line: AirflowLine,
+  line: AirflowLine | '3.3',
   home: string,
-  { env = {}, apps = 'all', logIn = PROGRAMS[line].logIn }: ApiServerOptions = {},
+  options: ApiServerOptions = {},
 ): Promise<ApiServer> {
-  const program = PROGRAMS[line]
+  const program = PROGRAMS[line === '3.3' ? '3.4' : line]
+  const { env = {}, apps = 'all', logIn = program.logIn } = options
   const [port, python] = [await freePort(), pythonOf(line)]
   program.prepare(home)
   const child = startChild(python, ['-m', 'airflow', ...program.arguments(port, apps)], {

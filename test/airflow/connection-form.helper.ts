@@ -11,7 +11,7 @@ export interface ConnectionForm {
 }
 
 export const connectionForm = (line: AirflowLine, page: Page, address: string): ConnectionForm =>
-  (line === '3.4' ? reactForm : flaskForm)(page, address)
+  (line === '2.11' ? flaskForm : reactForm)(page, address)
 
 async function fill(page: Page, fields: Fields): Promise<void> {
   for (const [name, value] of Object.entries(fields)) await page.locator(`input[name=${name}]`).fill(value)

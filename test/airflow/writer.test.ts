@@ -1,113 +1,36 @@
-/** Connections that are saved in a real Airflow reach Vault, or the save is refused. */
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
-import { delimiter, dirname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findChromium, NO_CHROMIUM, startChromium } from '../../scripts/chromium.mjs'
-import { AIRFLOW_LINES, environmentOf, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'
-import { startApiServer } from './api-server.helper.ts'
-import { startChild } from './child.helper.ts'
+/** Without the view of Vault, connections that are saved in a real Airflow reach Vault, or the save is refused. */
+import { readFileSync, renameSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { findChromium, NO_CHROMIUM } from '../../scripts/chromium.mjs'
+import { AIRFLOW_LINES } from './airflow.helper.ts'
 import { connectionForm } from './connection-form.helper.ts'
-import { type DatabaseServer, STARTERS } from './database.helper.ts'
-import { type SealableHub, startSealableHub } from './sealable.helper.ts'
+import { outcome, SAVED, startWritingAirflow, type WritingAirflow } from './writing-airflow.helper.ts'
 
 const [FIRST, SECOND, THIRD] = ['canary-first-71c0', 'canary-second-93be', 'canary-third-5a2d']
 
 describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
-  let hub: SealableHub
-  let database: DatabaseServer
-  let server: Awaited<ReturnType<typeof startApiServer>>
-  let home: string
-  let mounted: string
-  let env: Record<string, string>
+  let running: WritingAirflow
+  let hub, database, server, home, mounted, set, stored, send, post, patch, remove, sync
 
-  const hubText = (_, address: string) => `version: 1
-hub: quay
-airflow: { version: "${line}", provider: "${line === '3.4' ? '4.8' : '4.7.1'}", backend: plenum, compose: true, page: true }
-environments:
-  dev: { vault: { address: "${address}" }, containers: true, airflow_writes: true }
-projects:
-  shop:
-    owner: shop@example.com
-    connections:
-      owned: { conn_type: http, host: declared }
-`
-  const airflow = async (...commands: (readonly string[])[]) => {
-    const { status, out, errors } = await run(pythonOf(line), inTurn(...commands), { cwd: home, env })
-    expect(status, out + errors).toBe(0)
-  }
-  const set = (id: string, field: string, value: string) => {
-    writeFileSync(join(hub.folder, 'value'), value)
-    return hub.plenum('set', id, field, '--from-file', join(hub.folder, 'value'), '--yes')
-  }
-  const stored = async (id: string) => {
-    const { current_version: version, versions } = (await hub.api(`secret/metadata/airflow/connections/${id}`)).data
-    return versions[version].deletion_time
-      ? 'deleted'
-      : (await hub.api(`secret/data/airflow/connections/${id}`)).data.data
-  }
+  const airflow = (...commands: (readonly string[])[]) => running.airflow(commands)
   const ids = async () => (await hub.api('secret/metadata/airflow/connections?list=true')).data.keys
-  const outcome = async (response: Response) => `${response.status} ${response.ok ? '' : await response.text()}`
-  const post = async (id: string, fields = {}) =>
-    outcome(await server.send('POST', 'connections', { connection_id: id, conn_type: 'http', ...fields }))
-  const patch = async (id: string, fields = {}) =>
-    outcome(await server.send('PATCH', `connections/${id}`, { connection_id: id, conn_type: 'http', ...fields }))
-  const remove = async (id: string) => outcome(await server.send('DELETE', `connections/${id}`))
   const hasRow = async (id: string) => (await server.send('GET', `connections/${id}`)).ok
   const addRow = (id: string, host: string) =>
     airflow(['connections', 'add', id, '--conn-type', 'http', '--conn-host', host])
-  const sync = (id: string) => hub.attempt(['sync', '--once', '--airflow-home', home, '--only', id, '--trust'])
-  const SAVED = expect.stringMatching(/^20\d/)
 
   beforeAll(async () => {
-    ;[hub, database] = await Promise.all([startSealableHub(line, hubText), STARTERS.postgres()])
-    home = join(hub.folder, 'airflow')
-    await database.makeHome(home, 'writer')
-    cpSync(join(import.meta.dirname, 'saved_dag.py'), join(home, 'dags/saved.py'))
-    // These links stand for the two mounts.
-    mounted = join(hub.folder, 'plenum')
-    symlinkSync(join(hub.roleFolder, 'container'), mounted)
-    const outside = join(hub.folder, 'home/.local/share/plenum/folders')
-    symlinkSync(join(outside, readdirSync(outside)[0], 'airflow-writer/dev/container'), `${mounted}-writer`)
-    const { _AIRFLOW_PROCESS_CONTEXT: _, ...base } = environmentOf(home)
-    env = {
-      ...base,
-      PATH: [dirname(pythonOf(line)), process.env['PATH']].join(delimiter),
-      PYTHONPATH: mounted,
-      AIRFLOW__SECRETS__BACKEND: 'plenum_airflow.backend.VaultBackend',
-      AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: `cat ${mounted}/backend_kwargs.json`,
-      AIRFLOW__API_AUTH__JWT_SECRET: 'a-signing-key-for-this-test-only-'.repeat(2),
-      AIRFLOW__CORE__EXECUTOR: 'LocalExecutor',
-      AIRFLOW__CORE__PARALLELISM: '1',
-    }
-    await airflow(MIGRATE, ['dags', 'reserialize'])
-    server = await startApiServer(line, home, { env })
-    env['AIRFLOW__CORE__EXECUTION_API_SERVER_URL'] = `${server.address}/execution/`
+    // Airflow's teams keep the view off.
+    running = await startWritingAirflow(line, true, { AIRFLOW__CORE__MULTI_TEAM: 'True' })
+    ;({ hub, database, server, home, mounted, set, stored, send, post, patch, remove, sync } = running)
   })
 
-  afterAll(async () => {
-    await server?.stop()
-    await database?.stop()
-    await hub?.close()
-  })
+  afterAll(() => running?.close())
 
   it('gives the next task what was saved in the UI', { timeout: 900_000 }, async ({ skip }) => {
     skip(findChromium() === undefined, NO_CHROMIUM)
-    const scheduler = startChild(pythonOf(line), ['-m', 'airflow', 'scheduler', '--skip-serve-logs'], {
-      cwd: home,
-      env,
-    })
-    onTestFinished(async () => void (await scheduler.stop()))
-    const browser = await startChromium()
-    onTestFinished(() => browser.close())
-    const page = await browser.newPage()
-    page.setDefaultTimeout(120_000)
+    const { page, task } = await running.openPage()
     const form = connectionForm(line, page, server.address)
-    const task = async (id: string) => {
-      await server.request('POST', 'dags/saved/dagRuns', { dag_run_id: id, logical_date: new Date().toISOString() })
-      const file = join(home, 'got', id)
-      await vi.waitFor(() => expect(existsSync(file), scheduler.said()).toBe(true), { timeout: 180_000, interval: 250 })
-      return vi.waitFor(() => JSON.parse(readFileSync(file, 'utf8')))
-    }
 
     expect(await form.create('ferry', { host: 'north', password: FIRST })).toBe('')
     expect(await stored('ferry')).toMatchObject({ conn_type: 'http', host: 'north', password: FIRST })
@@ -143,7 +66,15 @@ projects:
     await hub.plenum('sync', 'undelete', '--yes')
     expect(await task('undeleted')).toEqual(['south', THIRD])
 
+    // A task may still write a row that Vault hides.
+    expect(await task('writes', { variable: 'mode', set: 'row' })).toBe('declared')
+
     if (line !== '2.11') return
+    await page.goto(`${server.address}/variable/list/`)
+    await page.getByRole('row', { name: 'mode' }).locator('a[href*="/edit/"]').click()
+    await page.locator('textarea[name=val]').fill('typed')
+    await page.getByText('Save', { exact: true }).click()
+    await page.getByText(/Not saved. Tasks get mode from Vault/).waitFor()
     // The form does not show this key's value.
     await post('snow', { conn_type: 'snowflake', extra: JSON.stringify({ private_key_content: FIRST }) })
     expect(await form.edit('snow', { login: 'clerk' })).toBe('')
@@ -239,6 +170,21 @@ projects:
     expect([await remove('punt'), await post('punt', { host: 'fourth' })]).toEqual([SAVED, SAVED])
     expect(await stored('punt')).toMatchObject({ host: 'fourth' })
     expect([await remove('punt'), await stored('punt')]).toEqual([SAVED, 'deleted'])
+  })
+
+  it('refuses a variable that Vault would hide, and lets its row be deleted', async () => {
+    const variable = (key: string) => ({ key, value: FIRST })
+    const hidden = expect.stringMatching(/^409 [^]*Not saved. Tasks get berth from Vault.*plenum set berth/)
+    expect(await send('POST', 'variables', variable('berth'))).toEqual(SAVED)
+    await hub.api('secret/data/airflow/variables/berth', { data: { value: 'vault' } })
+    expect(await send('PATCH', 'variables/berth', { key: 'berth', value: SECOND })).toEqual(hidden)
+    expect(await send('DELETE', 'variables/berth')).toEqual(SAVED)
+    expect(await send('POST', 'variables', variable('berth'))).toEqual(hidden)
+    if (line !== '2.11') {
+      const entities = ['free', 'berth'].map(variable)
+      expect(await send('PATCH', 'variables', { actions: [{ action: 'create', entities }] })).toEqual(hidden)
+    }
+    for (const key of ['free', 'berth']) expect(await send('GET', `variables/${key}`)).toMatch(/^404 /)
   })
 
   it('refuses a revoked entry, and its password afterwards', async () => {

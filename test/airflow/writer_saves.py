@@ -21,7 +21,8 @@ for order in json.load(sys.stdin):
     Vault.write = write_second
     save = Save(plugin_settings()["writer"], "ada")
     try:
-        save.write([Change(*one) for one in order["changes"]])
+        save.plan_rows([Change(*one) for one in order["changes"]])
+        save.write()
         save.finish()
         outcomes.append("saved")
     except Refusal as refusal:

@@ -294,7 +294,7 @@ describe('in a company’s web UI', () => {
     const after = await statuses()
     expect(after.map(({ status }) => status)).toEqual(before.map(({ status }) => status))
     for (const { text: said } of after)
-      expect(said).toMatch(/created in the web UI and not yet declared in plenum.yaml[^]*plenum declare/)
+      expect(said).toMatch(/created in a UI and not yet declared in plenum.yaml[^]*plenum declare/)
     expect(after[2]?.text).toContain('(verified)')
     // The apply has published an index that lists the entry, so the change list is no longer needed.
     await hub.target.request('DELETE', `${hub.name}/metadata/plenum/${hub.name}/catalog/trading/changes`)

@@ -71,6 +71,10 @@ export const APPLY = {
     happened: 'Airflow does not get one of its configuration options from Vault',
     fix: 'map the option to its secret under `airflow.options` in `plenum.yaml`',
   },
+  'airflow-pages': {
+    happened: "Airflow's Connections and Variables pages do not list Vault's entries, although this version could",
+    fix: 'run `plenum apply` with the `operator` role, then `plenum up`, and restart the API server',
+  },
   'airflow-writer': {
     happened:
       "connections that are saved in Airflow's UI cannot reach Vault, or a container that runs DAG code has the login that writes them",

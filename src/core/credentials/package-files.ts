@@ -7,7 +7,7 @@ import { PYTHON_PACKAGE, pythonFilesIn, pythonSource } from '../../base/system/p
 import type { ClientFile } from './client-file.ts'
 
 /** The copy hides an installed wheel, so it needs the plugin too. The probe is sent each time that it runs. */
-const FOLDERS = ['.', 'page', 'page/static', 'writer']
+const FOLDERS = ['.', 'page', 'page/static', 'view', 'writer']
 
 export function packageFiles(folder: string, options: Pick<SettingsOptions, 'caseInsensitive'>): ClientFile[] {
   const partOf = join(folder, PYTHON_PACKAGE)

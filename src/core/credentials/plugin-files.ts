@@ -1,9 +1,10 @@
 /** Computes the files of Plenum's plugin for Airflow. Pure. */
 import { join } from 'node:path'
+import { plainExtraKeys } from '../../airflow/connection-types.ts'
 import { pageSettings, type SettingsOptions } from '../../airflow/settings.ts'
 import { type Json, sensitive } from '../../base/sensitive/index.ts'
 import { roleName } from '../../hub/access/access.ts'
-import { marksOf, newIdsOf } from '../../hub/index.ts'
+import { marksOf, newIdsOf, vaultNameOf } from '../../hub/index.ts'
 import { commandLineFor, type OpenHub } from '../runtime/open-hub.ts'
 import type { ClientFile } from './client-file.ts'
 import { entryPointFiles } from './package-files.ts'
@@ -28,6 +29,11 @@ export function writerSettings({
     command: commandLineFor('{}', { environment }),
     // A new ID belongs to the first project whose prefix it has.
     projects: first && !second ? [rule('', first)] : [...byPrefix, rule('', { name: 'unassigned' })],
+    view: {
+      editsVariables: target.airflowWritesVariables === true,
+      changeLists: Object.fromEntries(hub.projects.map(({ name }) => [name, vaultNameOf(hub, name)])),
+      plainKeys: plainExtraKeys().join(' '),
+    },
   }
 }
 

@@ -7,7 +7,7 @@
  * that an import or sync created. Mounts and auth methods are never deleted, because other applications may use them.
  */
 import { isImportedOrSynced, restoreHint, parseRoleLocation } from '../../hub/index.ts'
-import { SOURCE, UI_SOURCE } from '../../hub/formats/marks.ts'
+import { isUiSource } from '../../hub/formats/marks.ts'
 import { addressOf, idOf, isEntry, isSettings } from './address.ts'
 import { type EntryChanges, planEntryVerdicts } from './entries.ts'
 import { heldDeletions } from './held-back.ts'
@@ -39,7 +39,7 @@ export function makePlan(declared: readonly Desired[], stored: readonly Actual[]
   const plans = [plan, ...separate.map((ofTeam) => planEntries([], ofTeam, { ...options, usedByOthers }))]
   const unmanaged = [...new Set(plans.flatMap((one) => one.unmanaged))].filter((one) => !addresses.has(one))
   const ofUi = new Set(
-    stored.filter(isEntry).flatMap((one) => (one.managed && one.metadata[SOURCE] === UI_SOURCE ? one.address : [])),
+    stored.filter(isEntry).flatMap((one) => (one.managed && isUiSource(one.metadata) ? one.address : [])),
   )
   const fromUi = unmanaged.filter((one) => ofUi.has(one))
   return {

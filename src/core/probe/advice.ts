@@ -3,7 +3,7 @@ import { maskingWarning } from '../../airflow/masking.ts'
 import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
-import type { CheckResult } from '../../hub/formats/check-result.ts'
+import { type CheckResult, PAGES_CHECK } from '../../hub/formats/check-result.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { differingFields } from '../verify/digest.ts'
 import { type Answered, subjectOf } from './answer.ts'
@@ -37,16 +37,22 @@ const DELETE_IN_AIRFLOW = "delete these rows in Airflow's UI, unless `plenum syn
 /** A row has no date, so nothing shows which side is newer. */
 const HIDDEN_ROW: Advice = {
   message: "Airflow's database has rows that differ from Vault, and tasks get Vault's values",
-  hint: 'if the row is right, enter its values with `plenum edit ID` (`plenum sync` copies only rows that changed in Airflow). If Vault is right, save its values in Airflow or, unless you use sync, remove only the row: `airflow connections delete ID` or `airflow variables delete ID`',
+  hint: 'if the row is right, enter its values with `plenum edit ID` (`plenum sync` copies only rows that changed in Airflow). If Vault is right and you do not use sync, remove only the row: `airflow connections delete ID` or `airflow variables delete ID`',
 }
 
 export function adviceChecks(deployment: Deployment, answers: readonly WorkloadAnswer[]): CheckResult[] {
   // The workloads share one database, but only the API server compares the undeclared rows.
   const hidden = new Set(answers.flatMap(({ hiddenRows = [] }) => hiddenRows))
-  return mergeObservations(answers.flatMap((answer) => adviceFor(deployment, answer, hidden)))
+  const showsVault = answers.some(({ writer }) => writer?.pages === 'vault')
+  return mergeObservations(answers.flatMap((answer) => adviceFor(deployment, answer, hidden, showsVault)))
 }
 
-function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: ReadonlySet<string>): Observation[] {
+function adviceFor(
+  { hub, target }: Deployment,
+  answer: WorkloadAnswer,
+  hidden: ReadonlySet<string>,
+  showsVault: boolean,
+): Observation[] {
   const { workload, airflow, provider = 'none', databaseError, lookups, results } = answer
   const found: Observation[] = []
   const warn = (code: string, advice: Pick<Observation, 'message' | 'hint' | 'subject'>): void =>
@@ -67,7 +73,7 @@ function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: 
       continue
     }
     const { message, hint } = FALLBACKS[fallback]
-    const fix = fallback === 'database' && target.airflowWrites === true ? DELETE_IN_AIRFLOW : hint
+    const fix = fallback === 'database' && target.airflowWrites === true && !showsVault ? DELETE_IN_AIRFLOW : hint
     warn('airflow-fallback', { message: `${message}, which tasks get ${when}`, hint: fix, subject })
   }
   for (const subject of new Set(answer.teamRows))
@@ -83,6 +89,7 @@ function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: 
     })
   const unsaved = writerProblem(target, answer)
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
+  if (answer.writer?.pages !== undefined) found.push({ code: PAGES_CHECK, workload, ...PAGES[answer.writer.pages] })
   const unguarded = guardWarning(hub, answer)
   if (unguarded !== undefined) warn('airflow-backend', unguarded)
   const masking = maskingWarning(airflow)
@@ -94,6 +101,30 @@ function adviceFor({ hub, target }: Deployment, answer: WorkloadAnswer, hidden: 
     })
   return found
 }
+
+const ONLY_ROWS = "Airflow's Connections and Variables pages list only its database"
+const SAVES = 'A saved connection reaches Vault, and a save that Vault would hide is refused'
+
+const PAGES = {
+  vault: { state: 'ok', message: "Airflow's Connections and Variables pages show and edit Vault", hint: null },
+  version: { state: 'ok', message: `${ONLY_ROWS} before Airflow 3.3. ${SAVES}`, hint: null },
+  'multi-team': { state: 'ok', message: `${ONLY_ROWS} with core.multi_team. ${SAVES}`, hint: null },
+  internals: {
+    state: 'warning',
+    message: `${ONLY_ROWS}, because Plenum does not know this version's routes. ${SAVES}`,
+    hint: "upgrade Plenum. The API server's log has the error",
+  },
+  files: {
+    state: 'warning',
+    message: `${ONLY_ROWS}, because its files are from an earlier Plenum release`,
+    hint: usualHint('deliverWriter'),
+  },
+  policy: {
+    state: 'warning',
+    message: `${ONLY_ROWS}, because role airflow-writer may not list entries. ${SAVES}`,
+    hint: 'run `plenum apply` with the `operator` role',
+  },
+} as const
 
 const UNSAVED = 'connections that are saved in Airflow cannot reach Vault'
 

@@ -19,6 +19,7 @@ export type Source = (typeof SOURCES)[number]
 const DELIVERIES = ['skipped', 'unloaded', 'unlisted', 'old', 'unseen'] as const
 
 const WRITER_STATES = ['on', 'off', 'no-login', 'exposed', 'failed'] as const
+const PAGES = ['vault', 'version', 'multi-team', 'internals', 'files', 'policy'] as const
 
 const CAUSES = [
   'dns',
@@ -118,7 +119,12 @@ export interface Answered {
   readonly hiddenRows?: readonly string[] | undefined
   /** Whether connections that are saved here reach Vault. `exposed`: DAG code can read the writing login. */
   readonly writer?:
-    | { readonly state: (typeof WRITER_STATES)[number]; readonly failure?: ProbeFailure | undefined }
+    | {
+        readonly state: (typeof WRITER_STATES)[number]
+        readonly failure?: ProbeFailure | undefined
+        /** `vault` if Airflow's pages show Vault's entries, and otherwise what prevents that. */
+        readonly pages?: (typeof PAGES)[number] | undefined
+      }
     | undefined
   /** Reported only in a trial. */
   readonly pythonPath?: string | undefined
@@ -161,7 +167,9 @@ const AIRFLOW = z.object({
   lostOptions: texts,
   teamRows: texts.optional(),
   hiddenRows: texts.optional(),
-  writer: z.object({ state: z.enum(WRITER_STATES), failure: FAILURE.optional() }).optional(),
+  writer: z
+    .object({ state: z.enum(WRITER_STATES), failure: FAILURE.optional(), pages: z.enum(PAGES).optional() })
+    .optional(),
   pythonPath: text,
   secretOptions: texts.optional(),
   backend: z.object({

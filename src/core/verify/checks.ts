@@ -73,7 +73,7 @@ export function checksOf(hub: Hub, access: HubAccess, only?: string): ReadonlyMa
     else if (isReader(purpose)) checks.set(role, [...readerChecks(hub, role), ...isolationChecks(hub, role)])
     else if (purpose.kind === 'project') checks.set(role, projectChecks(hub, role, purpose.project))
     else if (purpose.kind === 'page') checks.set(role, pageChecks(hub, role))
-    else if (purpose.kind === 'writer') checks.set(role, writerChecks(hub, role))
+    else if (purpose.kind === 'writer') checks.set(role, writerChecks(hub, role, purpose.hasVariables === true))
     else if (purpose.kind === 'team-ci' && only === undefined)
       checks.set(role, pipelineChecks(hub, role, purpose.project))
   }
@@ -186,12 +186,15 @@ function pageChecks(hub: Hub, role: HubRole): Check[] {
   ]
 }
 
-function writerChecks(hub: Hub, role: HubRole): Check[] {
+function writerChecks(hub: Hub, role: HubRole, hasVariables: boolean): Check[] {
   const { mount, connections, variables } = hub.vault
   const check = checkOf(role)
-  const others = [variables, ...hub.projects.map(({ name }) => projectFolder(hub, name))]
+  const own = hasVariables ? [connections, variables] : [connections]
+  const others = [...(hasVariables ? [] : [variables]), ...hub.projects.map(({ name }) => projectFolder(hub, name))]
   return [
-    ...['data', 'metadata'].map((api) => check('miss', 'GET', `${mount}/${api}/${connections}/${NONEXISTENT_ENTRY}`)),
+    ...own.flatMap((folder) =>
+      ['data', 'metadata'].map((api) => check('miss', 'GET', `${mount}/${api}/${folder}/${NONEXISTENT_ENTRY}`)),
+    ),
     ...others.map((folder) => check('refused', 'GET', `${mount}/data/${folder}/${NONEXISTENT_ENTRY}`)),
   ]
 }

@@ -3,7 +3,7 @@
  *
  *   plenum-<hub>-airflow             Airflow itself: all connections and variables
  *   plenum-<hub>-airflow-page        the web UI in Airflow (with `airflow.page`): ids and metadata, no values
- *   plenum-<hub>-airflow-writer      Airflow's API server (with `airflow_writes`): writes connections
+ *   plenum-<hub>-airflow-writer      Airflow's API server (with `airflow_writes`): writes connections, or variables too
  *   plenum-<hub>-project-<project>   a project's services: the project's service secrets
  *   plenum-<hub>-ci                  a pipeline that runs plan and apply
  *   plenum-<hub>-sync                `plenum sync`: connections and variables, and its own key
@@ -193,7 +193,9 @@ export function purposesOf(hub: Hub, target?: VaultTarget): RolePurpose[] {
     ...(teams === 'apart' ? [] : [{ kind: 'airflow' } as const]),
     ...(teams === undefined ? [] : [{ kind: 'shared' } as const, ...each('team')]),
     ...(hasPage(hub, target) ? [{ kind: 'page' } as const] : []),
-    ...(target?.airflowWrites === true ? [{ kind: 'writer' } as const] : []),
+    ...(target?.airflowWrites === true
+      ? [{ kind: 'writer', ...(target.airflowWritesVariables && { hasVariables: true }) } as const]
+      : []),
     ...each('project'),
     ...(teams === 'apart' ? each('team-ci') : []),
     { kind: 'ci' },
@@ -311,7 +313,7 @@ function contentOf(
     case 'page':
       return ['the Airflow plugin: reads ids and metadata, but no values', pageRules(hub)]
     case 'writer':
-      return ["Airflow's API server: the connections that people save", writerRules(hub)]
+      return ["Airflow's API server: the connections that people save", writerRules(hub, purpose.hasVariables === true)]
     case 'team': {
       const rules = airflowRules(hub, [vaultNameOf(hub, purpose.project), SHARED])
       return [`tasks of project ${purpose.project}: its own and the shared objects`, rules]

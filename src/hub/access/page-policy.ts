@@ -20,9 +20,8 @@ export function hasPage({ airflow }: Hub, target: VaultTarget | undefined): bool
   return airflow.page ?? (isLocal && airflow.compose === true && wantsPlenumBackend(airflow))
 }
 
-export function pageRules({ name: hub, vault, projects }: Hub): PolicyRule[] {
-  const { mount, connections, variables } = vault
-  const names = [WHOLE_HUB, ...projects.map(({ name, vaultName = name }) => vaultName)]
+export function pageRules(hub: Hub): PolicyRule[] {
+  const { mount, connections, variables } = hub.vault
   return [
     ...entryRules(
       mount,
@@ -32,6 +31,13 @@ export function pageRules({ name: hub, vault, projects }: Hub): PolicyRule[] {
         { api: 'detailed-metadata', capabilities: ['list'], why: 'list entries with their metadata in one request' },
       ],
     ),
+    ...indexReadingRules(hub),
+  ]
+}
+
+export function indexReadingRules({ name: hub, vault: { mount }, projects }: Hub): PolicyRule[] {
+  const names = [WHOLE_HUB, ...projects.map(({ name, vaultName = name }) => vaultName)]
+  return [
     {
       path: { exact: `${mount}/metadata/${catalogFolder(hub)}` },
       capabilities: ['list'],

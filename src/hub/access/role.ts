@@ -6,7 +6,7 @@ export type RolePurpose =
   | { readonly kind: 'airflow' }
   | { readonly kind: 'shared' }
   | { readonly kind: 'page' }
-  | { readonly kind: 'writer' }
+  | { readonly kind: 'writer'; readonly hasVariables?: boolean | undefined }
   | OfProject<'project'>
   | OfProject<'team'>
   | OfProject<'team-ci'>

@@ -12,8 +12,8 @@ export const OWNER = 'owner'
 /** The metadata key for the last version that Plenum wrote. Any newer version was written outside Plenum. */
 export const WRITTEN_VERSION = 'plenum-version'
 /**
- * The metadata key for the origin of a value that did not come from plenum.yaml. The origin is `import`, `sync` or
- * `ui`. An entry with this key is either declared `external` or not declared at all. Plenum keeps the entry in both
+ * The metadata key for the origin of a value that did not come from plenum.yaml. The origin is `import`, `sync`,
+ * `command`, `ui` or `airflow`. An entry with this key is either declared `external` or not declared at all. Plenum keeps the entry in both
  * cases, because Vault may have the only copy of the value.
  */
 export const SOURCE = 'source'
@@ -135,9 +135,15 @@ export const UI_SOURCE = 'ui'
 /** The origin of a value that `plenum add` or `plenum set` stored for an `external` entry. */
 export const COMMAND_SOURCE = 'command'
 
-/** Whether the entry was created in this hub's web UI. */
+/** The origin of a connection that was created on Airflow's page, and has no row. */
+export const AIRFLOW_SOURCE = 'airflow'
+
+export const isUiSource = (metadata: CustomMetadata): boolean =>
+  metadata[SOURCE] === UI_SOURCE || metadata[SOURCE] === AIRFLOW_SOURCE
+
+/** Whether the entry was created in this hub's web UI, or in Airflow's. */
 export function isFromUi(metadata: CustomMetadata, hub: string): boolean {
-  return metadata[SOURCE] === UI_SOURCE && isMarkedFor(metadata, hub)
+  return isUiSource(metadata) && isMarkedFor(metadata, hub)
 }
 
 /** Returns the last version that Plenum wrote, or undefined if `plenum-version` is missing or not a number. */

@@ -329,10 +329,13 @@ const environment = z
       description:
         'Where Airflow runs, so that `plenum verify`, `why` and `test` can ask it. Set one of python, compose, kubernetes and command.',
     }),
-    airflow_writes: z.boolean().optional().meta({
-      description:
-        "Whether a connection that is saved in Airflow's UI or REST API is written to this Vault. Only for a compose project or a Helm chart. `plenum adopt` sets it for a local Vault.",
-    }),
+    airflow_writes: z
+      .union([z.boolean(), z.literal('all')], { error: 'expected true, false or all' })
+      .optional()
+      .meta({
+        description:
+          "Whether Airflow's UI and REST API change this Vault: `true` for connections, `all` for variables too. Only for a compose project or a Helm chart. `plenum adopt` sets `all` for a local Vault.",
+      }),
     chart_values: nonEmpty.optional().meta({
       description:
         "Written by `plenum adopt`: the file with the generated chart values that give Airflow's pods Plenum's backend and env_vars.",

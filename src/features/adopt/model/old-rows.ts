@@ -43,7 +43,7 @@ export function planDeletion(old: readonly OldRow[], now: readonly RawRow[], rea
 
 export function editingRows(savesConnections: boolean): string {
   return savesConnections
-    ? "A connection needs its row to be edited in Airflow's UI. Deleting these rows there, or editing a variable, does not change Vault"
+    ? "Only before Airflow 3.3 does a connection need its row to be edited in Airflow's UI"
     : "Editing them in Airflow's UI has no effect"
 }
 

@@ -29,15 +29,24 @@ import { textOf } from '../model/compose.ts'
 import { NO_STORES, type Process, processesOf } from '../project/processes.ts'
 import { notedMoves, type Project } from '../project/project.ts'
 import { dropReplaced } from './drop-replaced.ts'
-import { changeOf, isFromRow, isImported, readVersions, rowStateOf, type VaultAccess } from './entry-history.ts'
+import {
+  changeOf,
+  isFromPage,
+  isFromRow,
+  isImported,
+  readVersions,
+  rowStateOf,
+  type VaultAccess,
+} from './entry-history.ts'
 import { fieldTexts, outdatedVariables, type Versions } from './model/outdated.ts'
 import { type EntryFacts, type Outcome, reportedOutcome, treatmentOf } from './model/treatment.ts'
 import { passListed, passVariable, replaceSource } from './pass-variable.ts'
 import { tellWarnings, titleWithChanges, type Warnings } from './warnings.ts'
+import { type KeptRows, missingRows } from './restore-rows.ts'
 
 interface Undo extends OperationOptions, VaultAccess {
   readonly records: readonly UndoRecord[]
-  readonly readRows: () => Promise<Store | undefined>
+  readonly readRows: () => Promise<KeptRows>
 }
 
 export interface CurrentValues {
@@ -48,6 +57,8 @@ export interface CurrentValues {
   /** Whether the user must copy a value from Vault after the undo. */
   readonly needsVault: boolean
   readonly entries: readonly (readonly [Entry, Versions])[]
+  /** The connections from Airflow's page that get a row. */
+  readonly created: readonly Entry[]
 }
 
 /** What is the same for every entry. It describes the restored files before any current value is drafted. */
@@ -62,8 +73,8 @@ interface Context {
   readonly since: number
   /** The variables that left the files, each with its entry's path, including the mount. */
   readonly moves: readonly { readonly name: string; readonly path: string }[]
-  /** The addresses of the rows that the adoption deleted. */
-  readonly deletedRows: ReadonlySet<string>
+  /** The rows that the undo writes, by address. */
+  readonly missingRows: ReadonlyMap<string, unknown>
   /** The rows that the database has now, if they were read. */
   readonly rows: Store | undefined
 }
@@ -75,7 +86,9 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
   const restored = new Map(draft.changed().map((path) => [path, draft.read(path)]))
   const isUpdated = (path: string): boolean => draft.read(path) !== restored.get(path)
   const inventory = await readInventory({ hub: hub.hub, client, signal })
-  const context = contextOf(project, undo, inventory.some(isFromRow) ? await undo.readRows() : undefined)
+  const kept = inventory.some((one) => isFromRow(one) || isFromPage(one)) ? await undo.readRows() : undefined
+  const created = kept?.takesRows ? inventory.filter(isFromPage) : []
+  const context = contextOf(project, undo, kept?.rows, created)
   const recipients = findRecipients(project, context.code)
   const entries = await mapBounded(
     inventory,
@@ -97,10 +110,16 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
     hasNewer: warnings.has('kept') || warnings.has('replaced') || warnings.has('row'),
     needsVault: warnings.has('emptied') && warnings.has('replaced'),
     entries,
+    created,
   }
 }
 
-function contextOf(project: Project, { hub, records }: Undo, rows: Store | undefined): Context {
+function contextOf(
+  project: Project,
+  { hub, records }: Undo,
+  rows: Store | undefined,
+  created: readonly Entry[],
+): Context {
   const hunks = records.flatMap(({ files }) => files.flatMap((file) => file.hunks))
   const processes = processesOf(project, NO_STORES).filter(({ runsDags }) => runsDags)
   return {
@@ -113,7 +132,7 @@ function contextOf(project: Project, { hub, records }: Undo, rows: Store | undef
     since: Math.min(...records.map(({ createdAt }) => createdAt)),
     // Earlier releases left a comment in place of each line.
     moves: hunks.flatMap(({ after, names }) => [...movedIn(after), ...notedMoves(names)]),
-    deletedRows: new Set(records.flatMap((one) => one.rows.map(({ id, change }) => `${change.table}:${id}`))),
+    missingRows: missingRows(records, created),
     rows,
   }
 }
@@ -124,7 +143,7 @@ function movedNamesOf(entry: Entry, { moves, hub }: Context): string[] {
 }
 
 function factsOf(entry: Entry, versions: Versions, context: Context): EntryFacts {
-  const { hub, processes, mayWrite, since, deletedRows, rows } = context
+  const { hub, processes, mayWrite, since, rows } = context
   const address = `${entry.kind}:${entry.id}`
   return {
     kind: entry.kind,
@@ -136,7 +155,7 @@ function factsOf(entry: Entry, versions: Versions, context: Context): EntryFacts
     wasInFile: movedNamesOf(entry, context).length > 0,
     isInEnvironment: processes.some(({ environment }) => environment.has(airflowName(entry))),
     // A new row with the same ID is not overwritten.
-    getsRowBack: deletedRows.has(address) && rows?.has(address) !== true,
+    getsRowBack: context.missingRows.has(address) && rows?.has(address) !== true,
     row: rowStateOf(entry, versions, rows),
   }
 }

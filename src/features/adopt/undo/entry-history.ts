@@ -4,7 +4,7 @@ import type { Sensitive } from '../../../base/sensitive/index.ts'
 import { type Entry, isLive, versionOf } from '../../../core/entries/entry.ts'
 import type { OpenHub } from '../../../core/runtime/open-hub.ts'
 import { readChangeRecord } from '../../../hub/formats/change-records.ts'
-import { followsRow, SYNC_VERSION } from '../../../hub/formats/marks.ts'
+import { AIRFLOW_SOURCE, followsRow, SYNC_VERSION } from '../../../hub/formats/marks.ts'
 import { RENAMED_FROM, SOURCE } from '../../../hub/index.ts'
 import { isSameData, type Store } from '../../../sources/clean-up/index.ts'
 import { readSecret, type VaultClient } from '../../../vault/index.ts'
@@ -35,6 +35,11 @@ export async function readVersions(
 /** Whether the entry was saved in Airflow, or synced from its database. */
 export function isFromRow({ stored }: Entry): boolean {
   return isLive(stored) && followsRow(stored?.customMetadata)
+}
+
+/** Whether the entry was created on Airflow's page, which keeps no row. */
+export function isFromPage({ kind, stored }: Entry): boolean {
+  return kind === 'connection' && isLive(stored) && stored?.customMetadata[SOURCE] === AIRFLOW_SOURCE
 }
 
 /** `rows` is undefined if the database was not read. The marks alone never prove that an entry equals its row. */

@@ -1,6 +1,7 @@
 /**
- * Brings back the rows that `plenum adopt` deleted, with Vault's current values. The rows are matched by conn_id or
- * key, so the database may have been reset. Running it twice has the same effect as running it once.
+ * Brings back the rows that `plenum adopt` deleted, with Vault's current values, and gives a row to each connection that
+ * was created on Airflow's page. The rows are matched by conn_id or key, so the database may have been reset. Running it
+ * twice has the same effect as running it once.
  */
 import { randomBytes } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -14,21 +15,23 @@ import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'
 import { createRowReader } from '../../../sources/read/index.ts'
 import { readSecret, type VaultClient } from '../../../vault/index.ts'
 import { databaseOfPod, databaseOfStack, type DatabaseSource, openForWriting, openInStack } from '../../import/index.ts'
-import { readProjectDatabase, stackOf } from '../survey/database.ts'
+import { isComposeServer, readProjectDatabase, stackOf } from '../survey/database.ts'
 import { recordedScheduler } from '../survey/live-release.ts'
 import { locateAirflow } from '../project/locate.ts'
 import { restoredRow, type RowCipher } from './model/restored-row.ts'
 import { Project } from '../project/project.ts'
+import type { Entry } from '../../../core/entries/entry.ts'
 
-/** Returns the deleted rows by `kind:id`. `records` are ordered newest first. */
-export function deletedRows(records: readonly UndoRecord[]): Map<string, RawRow> {
-  const rows = records.toReversed().flatMap((record) => record.rows)
-  return new Map(
-    rows.map(({ id, change: { table, rowId, before = {} } }) => [
-      `${table}:${id}`,
-      { table, rowId, key: id, columns: before },
-    ]),
-  )
+type NewRow = Pick<Entry, 'kind' | 'id' | 'path'>
+
+/** Returns the rows to write, by `kind:id`. `records` are ordered newest first. */
+export function missingRows(records: readonly UndoRecord[], created: readonly NewRow[]): Map<string, RawRow> {
+  const deleted = records.toReversed().flatMap((record) => record.rows)
+  const rows: RawRow[] = [
+    ...created.map(({ id }) => ({ table: 'connection' as const, rowId: 0, key: id, columns: { conn_id: id } })),
+    ...deleted.map(({ id, change: { table, rowId, before = {} } }) => ({ table, rowId, key: id, columns: before })),
+  ]
+  return new Map(rows.map((row) => [`${row.table}:${row.key}`, row]))
 }
 
 interface RestoreOptions extends OperationOptions, EnvironmentOptions {
@@ -44,10 +47,14 @@ const WARNINGS = {
 }
 
 /** @throws {ImportError | AirflowDatabaseError | VaultError} */
-export async function restoreRows(records: readonly UndoRecord[], options: RestoreOptions): Promise<void> {
+export async function restoreRows(
+  records: readonly UndoRecord[],
+  created: readonly NewRow[],
+  options: RestoreOptions,
+): Promise<void> {
   const { client, observer, signal } = options
   const { entries, vault } = options.hub.hub
-  const paths = new Map(entries.map(({ kind, id, path }) => [`${kind}:${id}`, path]))
+  const paths = new Map([...entries, ...created].map(({ kind, id, path }) => [`${kind}:${id}`, path]))
   const source: DatabaseSource =
     locationOf(options.hub)?.kubernetes === undefined
       ? await databaseOfStack(await stackOf(projectOf(options), signal), options)
@@ -59,7 +66,7 @@ export async function restoreRows(records: readonly UndoRecord[], options: Resto
   try {
     const now = new Map((await readAllRows(database, signal)).map((row) => [`${row.table}:${row.key}`, row]))
     const changes: RowChange[] = []
-    for (const [subject, deleted] of deletedRows(records)) {
+    for (const [subject, deleted] of missingRows(records, created)) {
       const path = paths.get(subject)
       const secret = path === undefined ? undefined : await readSecret(client, vault.mount, path, { signal })
       const current = secret?.kind === 'found' ? secret.data : undefined
@@ -73,17 +80,25 @@ export async function restoreRows(records: readonly UndoRecord[], options: Resto
   }
 }
 
-/** Returns the rows that Airflow can read after the undo, or undefined if they are unknown. */
-export async function readKeptRows(
-  records: readonly UndoRecord[],
-  options: RestoreOptions,
-): Promise<Store | undefined> {
-  const access = { ...options, mayRun: () => Promise.resolve(false) }
-  const database = await readProjectDatabase(projectOf(options), access, { skips: false, isInstalled: true })
-  if (database.state === 'unread')
-    warn(options.observer, `Airflow's database was not compared with Vault: ${database.why}`)
-  if (database.state !== 'read' || hasGeneratedKey(database.source, records)) return undefined
-  return storeOf(database.reading.found)
+export interface KeptRows {
+  /** The rows that Airflow can read after the undo, or undefined if they are unknown. */
+  readonly rows: Store | undefined
+  /** Whether `restoreRows` can reach the database. */
+  readonly takesRows: boolean
+}
+
+export async function readKeptRows(records: readonly UndoRecord[], options: RestoreOptions): Promise<KeptRows> {
+  const [access, project] = [{ ...options, mayRun: () => Promise.resolve(false) }, projectOf(options)]
+  const database = await readProjectDatabase(project, access, { skips: false, isInstalled: true })
+  const isUnread = database.state === 'unread'
+  if (isUnread) warn(options.observer, `Airflow's database was not compared with Vault: ${database.why}`)
+  const isKnown = database.state === 'read' && !hasGeneratedKey(database.source, records)
+  // A dry run starts no container, so it expects the usual database.
+  const isExpected = locationOf(options.hub)?.kubernetes !== undefined || (isUnread && options.dryRun === true)
+  return {
+    rows: isKnown ? storeOf(database.reading.found) : undefined,
+    takesRows: isExpected || isComposeServer(database, project),
+  }
 }
 
 function projectOf(options: RestoreOptions): Project {

@@ -40,7 +40,7 @@ import { contentOf } from '../project/journal.ts'
 import { isUnreadable, requireAccess } from '../project/permissions.ts'
 import { hasOldEnvironment } from '../upgrade/old-environment.ts'
 import { modeOfDeleted, NEW_FILE, Project } from '../project/project.ts'
-import { deletedRows, readKeptRows, restoreRows } from './restore-rows.ts'
+import { missingRows, readKeptRows, restoreRows } from './restore-rows.ts'
 import { relocator, restoredProject } from './restored-project.ts'
 import { requireOwnVault } from '../store/own-vault.ts'
 import { conflictsInValues, switchedOptions } from './undo-chart.ts'
@@ -152,9 +152,9 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       const conflicts = conflictsInValues(contents, (file) =>
         existsSync(here(file)) ? ports.files.read(file).toString('latin1') : '',
       )
-      const rows = [...deletedRows(contents).values()].map(({ key }) => key)
+      const rows = [...missingRows(contents, current.created).values()].map(({ key }) => key)
       const undoRows = async (): Promise<void> => {
-        if (rows.length > 0) await restoreRows(contents, { ...options, hub, client })
+        if (rows.length > 0) await restoreRows(contents, current.created, { ...options, hub, client })
         for (const { id } of records.filter((one) => one.rows > 0)) await removeRecord(hub, client, id, options)
       }
       if (conflicts.length > 0) {

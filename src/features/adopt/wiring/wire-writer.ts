@@ -55,7 +55,7 @@ export function wireWriter(project: Project, survey: Survey, open: OpenHub): (te
     )
     if (heir !== undefined) throw new NotEditable(`the service ${heir} would inherit the API server's login`)
   })
-  const declaring = (value: true | undefined) => (text: string) =>
+  const declaring = (value: 'all' | undefined) => (text: string) =>
     withEnvironment(text, [environment, 'airflow_writes'], value)
   if (refusal !== undefined) {
     const text = `does not write the connections that you save in its UI to Vault, because ${refusal.message}. \`plenum sync --compose .\` copies them`
@@ -65,7 +65,7 @@ export function wireWriter(project: Project, survey: Survey, open: OpenHub): (te
   }
   if (target.kind === 'remote' || target.airflowWrites !== undefined) return unchanged
   draft.remarks.push({ where: 'Airflow', text: `writes the connections that you save in its UI to ${environment}` })
-  return declaring(true)
+  return declaring('all')
 }
 
 /** Reads the service's command, or else the image's, and the project's scripts that either one names. */

@@ -5,10 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from concurrent.futures import Executor
 from dataclasses import dataclass, field
+from typing import Any, Callable
 
 from plenum_airflow.page.records import Indexed, Record, items, number, parse_record, record, text
-from plenum_airflow.page.settings import Settings
-from plenum_airflow.page.vault import DeniedError, Vault
+from plenum_airflow.page.settings import Layout
+from plenum_airflow.page.vault import DeniedError
+
+# Takes a path below /v1, and `listing`.
+Get = Callable[..., Any]
 
 MAX_PARTS = 50
 MAX_CHANGES = 100
@@ -26,14 +30,14 @@ class Indexes:
     """Whether a change list has overflowed and dropped changes that are not yet in its index."""
 
 
-def read_indexes(vault: Vault, settings: Settings, pool: Executor) -> Indexes:
+def read_indexes(get: Get, settings: Layout, pool: Executor) -> Indexes:
     folder = f"plenum/{settings.hub}/catalog"
-    keys = (vault.get(f"{settings.mount}/metadata/{folder}", listing=True) or {}).get("keys", [])
+    keys = (get(f"{settings.mount}/metadata/{folder}", listing=True) or {}).get("keys", [])
     names = sorted({key.rstrip("/") for key in keys} - {"_applied"})
 
     def read(path: str) -> Record:
         try:
-            response = vault.get(f"{settings.mount}/data/{folder}/{path}") or {}
+            response = get(f"{settings.mount}/data/{folder}/{path}") or {}
         except DeniedError:
             # The policy covers only declared projects. Entries without an index row are looked up individually.
             return {}
@@ -48,7 +52,7 @@ def read_indexes(vault: Vault, settings: Settings, pool: Executor) -> Indexes:
     return merge_indexes(settings, pool.map(read_project, names))
 
 
-def merge_indexes(settings: Settings, projects: Iterable[tuple[str, list[Record], Record]]) -> Indexes:
+def merge_indexes(settings: Layout, projects: Iterable[tuple[str, list[Record], Record]]) -> Indexes:
     merged = Indexes()
     dated = []
     for name, parts, changes in projects:
@@ -69,7 +73,7 @@ def merge_indexes(settings: Settings, projects: Iterable[tuple[str, list[Record]
     return merged
 
 
-def _owns(settings: Settings, name: str, path: str) -> bool:
+def _owns(settings: Layout, name: str, path: str) -> bool:
     """
     Checks that an index may describe a path. With `teams: apart`, each team writes its own index, which must not hide
     or relabel another team's entries.

@@ -29,7 +29,7 @@ class Listing:
 def read_listing(vault: Vault, settings: Settings, in_database: Mapping[Kind, Container[str]]) -> Listing:
     now = int(time.time() * 1000)
     with ThreadPoolExecutor(PARALLEL_REQUESTS, thread_name_prefix="plenum") as pool:
-        indexes = read_indexes(vault, settings, pool)
+        indexes = read_indexes(vault.get, settings, pool)
         found = {
             place: metadata
             for kind in KINDS

@@ -9,11 +9,10 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Literal
+from typing import Any, Literal, Mapping
 
-from plenum_airflow.timestamps import unix_ms
+from plenum_airflow.timestamps import is_live, unix_ms
 
 Record = Mapping[str, Any]
 
@@ -77,12 +76,10 @@ def from_metadata(hub: str, metadata: Record, row: Indexed | None, now_ms: float
     indexed = of_this_version(row.newest) if row else {}
     change = stored(f"plenum-change-{version % 10}")
     own = marks if (marks.get("managed-by"), marks.get("hub")) == ("plenum", hub) else {}
-    # With `delete_version_after`, a live version has a deletion time in the future.
-    is_deleted = bool(newest.get("deletion_time")) and unix_ms(newest["deletion_time"]) <= now_ms
     is_by_plenum = bool(change) or own.get("plenum-version") == str(version)
     return Details(
         checked=True,
-        live=not is_deleted and not newest.get("destroyed"),
+        live=is_live(metadata, now_ms),
         at=at,
         by=_author(hub, text(indexed.get("by")) or text(record(newest.get("created_by")).get("actor")), change),
         type=_type(stored("plenum-change-connection") or record(indexed.get("connection"))),

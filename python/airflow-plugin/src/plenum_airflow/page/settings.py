@@ -27,12 +27,16 @@ class PageError(Exception):
 
 
 @dataclass(frozen=True)
-class Settings:
+class Layout:
     hub: str
-    environment: str
     teams: str
     mount: str
     folders: Mapping[Kind, str]
+
+
+@dataclass(frozen=True)
+class Settings(Layout):
+    environment: str
     renamed: Mapping[str, str]
     """Maps a project's name in Vault to its project name, where the two differ."""
     vault: Mapping[str, Any] = field(repr=False)

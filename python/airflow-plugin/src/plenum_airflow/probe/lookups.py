@@ -264,7 +264,7 @@ def perform_lookups(order: dict[str, Any]) -> dict[str, Any] | None:
             asksApiServer=asks_api,
         )
     writer = None if handed or "trial" in order else writer_state(component, watch)
-    if writer in ({"state": "on"}, {"state": "off"}) and "extension" not in order:
+    if writer and writer["state"] in ("on", "off") and "extension" not in order:
         # A connection that was saved in Airflow need not be declared.
         for kind, name in sorted(rows.difference(map(tuple, lookups))):
             if kind == "connection" and (found := look_up([custom], kind, name)[1]) is not None:

@@ -35,6 +35,19 @@ def writer_state(component: str, watch: VaultWatch) -> dict[str, Any] | None:
     try:
         # The first reads of a save, by the workload's own copy of the writer.
         import_module("plenum_airflow.writer.save").open_vault(plugin_settings()["writer"]).revoked_values()
+        pages = _pages()
     except Exception as error:
         return {"state": "failed", "failure": failure_of(error)}
-    return {"state": "on"}
+    return {"state": "on", "pages": pages}
+
+
+def _pages() -> str:
+    """Returns `vault` if Airflow's pages show Vault's entries, and otherwise what prevents that."""
+    settings = plugin_settings()["writer"]
+    if "view" not in settings:
+        return "files"
+    router = import_module("plenum_airflow.view.install").load_router()
+    if isinstance(router, str):
+        return router
+    call = import_module("plenum_airflow.view.call")
+    return "vault" if call.open_view(settings, call.CONNECTIONS) else "policy"

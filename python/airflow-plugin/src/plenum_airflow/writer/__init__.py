@@ -1,1 +1,1 @@
-"""Writes the connections that users save in Airflow to Vault. See docs/guides/airflow-ui.md."""
+"""Writes what users save in Airflow to Vault, or refuses the save. See docs/guides/airflow-ui.md."""

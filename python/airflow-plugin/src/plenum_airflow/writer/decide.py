@@ -9,7 +9,8 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, field
-from typing import Mapping
+from shlex import quote
+from typing import Any, Mapping
 
 from ..fingerprint import digest
 from .fields import Data, changed_fields, edited, tree_of
@@ -41,10 +42,26 @@ class Entry:
     data: Data | None = field(repr=False)
     """None if the entry is absent, deleted or revoked."""
     is_revoked: bool = False
+    versions: Mapping[str, Any] = field(default_factory=dict)
 
 
 def is_valid_id(text: str) -> bool:
     return re.fullmatch(r"[A-Za-z0-9_.-]{1,200}", text) is not None and text not in (".", "..")
+
+
+def require_valid_id(text: str) -> None:
+    if not is_valid_id(text):
+        raise Refusal('A connection ID in Vault has up to 200 letters, digits, "_", "." and "-".', 400)
+
+
+def require_no_team(row: Mapping[str, Any]) -> None:
+    if row.get("team_name") or row.get("team_id"):
+        raise Refusal("Every team's tasks could read this connection in Vault. Remove its team, or use team isolation.")
+
+
+def is_path(key: str) -> bool:
+    """Whether Vault can have a variable with this key. A request for any other key could leave the folder."""
+    return key.isprintable() and all(part not in ("", ".", "..") for part in key.split("/"))
 
 
 def row_digest(key: str, conn_id: str, data: Data) -> str:
@@ -65,7 +82,7 @@ def data_after(change: Change, entry: Entry, hub: str, key: str) -> Data | None:
     name, before, after = change.id, change.before, change.after
     if after is None and not (is_of_hub(entry, hub) and entry.marks.get("source") == "sync"):
         return entry.data
-    _require_writable(name, entry, hub)
+    require_writable("connection", name, entry, hub)
     if after is None:
         if entry.data is None or is_recorded(change, entry, key) or not changed_fields(before, entry.data):
             return None
@@ -105,7 +122,7 @@ def data_after(change: Change, entry: Entry, hub: str, key: str) -> Data | None:
     return edited(stored, tree_of(before) or {one: before[one] for one in before if one != "extra"}, new)
 
 
-def _require_writable(name: str, entry: Entry, hub: str) -> None:
+def require_writable(kind: str, name: str, entry: Entry, hub: str) -> None:
     marks = entry.marks
     if entry.is_revoked:
         raise Refusal(f"{name} is revoked. Run `plenum revoke` to see what is left to do.")
@@ -114,7 +131,7 @@ def _require_writable(name: str, entry: Entry, hub: str) -> None:
     if _is_unfinished(entry):
         raise Refusal(f"A Plenum command has not finished with {name}. Run `plenum plan` to see which.")
     if "plenum-version" in marks and "source" not in marks:
-        command = f"plenum edit {name}" if entry.data is not None else f"plenum add connection {name}"
+        command = f"plenum edit {quote(name)}" if entry.data is not None else f"plenum add {kind} {quote(name)}"
         raise Refusal(f"{name} was written from plenum.yaml. Change it there, or run `{command}`.")
 
 

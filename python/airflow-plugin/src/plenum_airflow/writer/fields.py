@@ -80,6 +80,11 @@ def leaves(value: Any) -> list[Any]:
     return [value]
 
 
+def is_distinctive(name: str, value: Any) -> bool:
+    """Whether it is no coincidence if this value is found elsewhere. Hosts, logins and short variables do repeat."""
+    return name == "password" or name.startswith("extra.") or (name == "value" and len(str(value)) >= 8)
+
+
 def is_equal(one: Data | None, other: Data | None) -> bool:
     return _is_same(*(data and (tree_of(data) or data) for data in (one, other)))
 

@@ -7,10 +7,7 @@ Airflow has no listener for connections, so this uses SQLAlchemy's events. Outsi
 from __future__ import annotations
 
 import json
-import re
-from contextvars import ContextVar
-from dataclasses import dataclass, field
-from typing import Any, Callable
+from typing import Any, Mapping
 
 from airflow.models.connection import Connection
 from airflow.models.crypto import get_fernet
@@ -19,36 +16,26 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session, object_session
 
 from ..config import plugin_settings
-from .decide import Change, Refusal
+from .decide import Change, Refusal, require_no_team
 from .fields import data_of, tree_of
+from .request import Request, current_request
 from .save import Save
 
 # The keys in a session's `info`.
 ROWS, SAVE = "plenum_rows", "plenum_save"
 
 
-@dataclass
-class Request:
-    refuse: Callable[[str, int], Exception]
-    """Returns the error that shows this message and status to the user."""
-    user: str | None = None
-    typed_password: str | None = field(default=None, repr=False)
-    hidden_keys: tuple[str, ...] = ()
-    """The keys of `extra` whose values the form did not show."""
-
-
-current_request: ContextVar[Request | None] = ContextVar("plenum_request", default=None)
-
-
 def read_row(connection: Any, row_id: int) -> dict[str, Any] | None:
     """Locks the row, so that the difference between two reads is this transaction's own change."""
     table = Connection.__table__
     found = connection.execute(table.select().where(table.c.id == row_id).with_for_update()).mappings().first()
-    if found is None:
-        return None
-    row = dict(found)
-    for column, flag in (("password", "is_encrypted"), ("extra", "is_extra_encrypted")):
-        if row[column] and row[flag]:
+    return None if found is None else decrypted(found)
+
+
+def decrypted(stored: Mapping[str, Any]) -> dict[str, Any]:
+    row = dict(stored)
+    for column, flag in (("password", "is_encrypted"), ("val", "is_encrypted"), ("extra", "is_extra_encrypted")):
+        if row.get(column) and row[flag]:
             row[column] = get_fernet().decrypt(row[column].encode()).decode()
     return row
 
@@ -103,15 +90,11 @@ def _write(session: Any) -> None:
     if not rows:
         return
     pairs = [(old, read_row(session.connection(), row_id)) for row_id, old in rows.items()]
-    settings = plugin_settings()["writer"]
-    try:
+    with request.refusing("Not saved" if any(new for _, new in pairs) else "Not deleted"):
         changes = [_change_of(old, new, request) for old, new in pairs if old or new]
-        session.info[SAVE] = Save(settings, request.user)
-        session.info[SAVE].write(changes)
-    except Refusal as refusal:
-        outcome = "Not saved" if any(new for _, new in pairs) else "Not deleted"
-        reason = re.sub(r"(?<=`)plenum ([^`]*)", lambda found: settings["command"].format(found[1]), str(refusal))
-        raise request.refuse(f"{outcome}. {reason}", refusal.status) from None
+        session.info[SAVE] = save = Save(plugin_settings()["writer"], request.user)
+        save.plan_rows(changes)
+        save.write()
 
 
 @event.listens_for(Session, "after_commit")  # type: ignore[untyped-decorator]
@@ -131,7 +114,6 @@ def _undo(session: Any, transaction: Any) -> None:
 def _change_of(old: Any, new: Any, request: Request) -> Change:
     if old and new and old["conn_id"] != new["conn_id"]:
         raise Refusal("A connection in Vault cannot be renamed here. Create one with the new ID, then delete this one.")
-    if new and (new.get("team_name") or new.get("team_id")):
-        raise Refusal("Every team's tasks could read this connection in Vault. Remove its team, or use team isolation.")
+    require_no_team(new or {})
     is_typed = bool(new and new["password"]) and new["password"] == request.typed_password
     return Change((new or old)["conn_id"], old and data_of(old), new and data_of(new), is_typed)

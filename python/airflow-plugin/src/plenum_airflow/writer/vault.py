@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 import base64
+import json
 import os
+import time
 from contextlib import suppress
 from typing import Any
+from urllib.parse import quote
 
 from airflow.providers.hashicorp.secrets.vault import VaultBackend
 from hvac import exceptions
 
 from ..client import Client, Denied, is_absent
-from ..timestamps import unix_ms
+from ..page.records import items, parse_record, record
+from ..timestamps import is_live, unix_ms
 from .decide import Entry, Refusal
 from .fields import Data
 from .marks import Marks
+
+MAX_CHANGES, ATTEMPTS = 100, 3
 
 
 class Conflict(Exception):
@@ -22,29 +28,40 @@ class Conflict(Exception):
 
 
 class Vault:
-    def __init__(self, kwargs: dict[str, Any], hub: str) -> None:
-        self._client = Client(VaultBackend(**kwargs).vault_client)
-        self._mount, self._folder, self._records = kwargs["mount_point"], kwargs["connections_path"], f"plenum/{hub}"
+    """The entries of one kind."""
 
-    def read(self, conn_id: str) -> Entry:
-        path = f"{self._folder}/{conn_id}"
-        metadata = self._send("get", "metadata", path) or {"current_version": 0}
+    def __init__(self, kwargs: dict[str, Any], hub: str, kind: str) -> None:
+        self._client = Client(VaultBackend(**kwargs).vault_client)
+        self.mount, self._records = kwargs["mount_point"], f"plenum/{hub}"
+        self.folders: Any = {one: kwargs[f"{one}s_path"] for one in ("connection", "variable")}
+        self.folder: str = self.folders[kind]
+
+    def read(self, name: str, with_value: bool = True) -> Entry:
+        """Without its value, an entry that exists has empty data."""
+        metadata = self.send("get", "metadata", f"{self.folder}/{name}") or {"current_version": 0}
         version, marks = metadata["current_version"], metadata.get("custom_metadata") or {}
+        if not with_value:
+            return Entry(version, marks, {} if is_live(metadata, time.time() * 1000) else None)
+        entry = self.read_value(name)
+        return Entry(entry.version or version, marks, entry.data, entry.is_revoked, metadata.get("versions") or {})
+
+    def read_value(self, name: str, version: int = 0) -> Entry:
+        """Takes one request, and returns no marks."""
         try:
-            found = self._send("get", "data", path)
+            found = self.send("get", "data", f"{self.folder}/{name}", params={"version": version} if version else {})
         except Denied:
             # `plenum revoke` denies only the value.
-            return Entry(version, marks, None, is_revoked=True)
-        return Entry(found["metadata"]["version"], marks, found["data"]) if found else Entry(version, marks, None)
+            return Entry(0, {}, None, is_revoked=True)
+        return Entry(found["metadata"]["version"], {}, found["data"]) if found else Entry(0, {}, None)
 
-    def write(self, conn_id: str, data: Data | None, over: int) -> tuple[int, int]:
+    def write(self, name: str, data: Data | None, over: int) -> tuple[int, int]:
         """Replaces or deletes version `over`. Returns the version that was written or deleted, and the time."""
-        path = f"{self._folder}/{conn_id}"
+        path = f"{self.folder}/{name}"
         if data is not None:
-            written = self._send("post", "data", path, json={"data": data, "options": {"cas": over}})
+            written = self.send("post", "data", path, json={"data": data, "options": {"cas": over}})
             return written["version"], unix_ms(written["created_time"])
-        self._send("post", "delete", path, json={"versions": [over]})
-        metadata = self._send("get", "metadata", path)
+        self.send("post", "delete", path, json={"versions": [over]})
+        metadata = self.send("get", "metadata", path)
         deleted_at = (
             metadata and metadata["current_version"] == over and metadata["versions"][str(over)]["deletion_time"]
         )
@@ -52,20 +69,35 @@ class Vault:
             raise Conflict
         return over, unix_ms(deleted_at)
 
-    def mark(self, conn_id: str, marks: Marks) -> None:
+    def mark(self, name: str, marks: Marks) -> None:
         headers = {"Content-Type": "application/merge-patch+json"}
-        self._send("patch", "metadata", f"{self._folder}/{conn_id}", json={"custom_metadata": marks}, headers=headers)
+        self.send("patch", "metadata", f"{self.folder}/{name}", json={"custom_metadata": marks}, headers=headers)
+
+    def note_changes(self, list_name: str, names: list[str]) -> None:
+        """Tells the readers of an index which of its rows are outdated, as `core/store/change-list.ts` does."""
+        path, paths = f"{self._records}/catalog/{list_name}/changes", [f"{self.folder}/{name}" for name in names]
+        for _ in range(ATTEMPTS):
+            found = self.send("get", "data", path)
+            version = found["metadata"]["version"] if found else 0
+            listed = items(parse_record(found and found["data"].get("json")).get("changed"))
+            changed = [{"path": one, "since": version + 1} for one in paths]
+            changed += [one for one in listed if record(one).get("path") not in paths]
+            text = json.dumps({"format": 1, "changed": changed[:MAX_CHANGES]})
+            with suppress(Conflict):
+                self.send("post", "data", path, json={"data": {"json": text}, "options": {"cas": version}})
+                return
+        raise Conflict
 
     def sync_key(self) -> str:
         """Returns the key of sync's digests in hexadecimal, and creates it as `features/sync/model/sync-key.ts` does."""
         path = f"{self._records}/sync"
-        found = self._send("get", "data", path)
+        found = self.send("get", "data", path)
         if found is None:
             # The role may not update the key, so losing a race is a denial.
             with suppress(Conflict, Denied):
                 key = base64.b64encode(os.urandom(32)).decode()
-                self._send("post", "data", path, json={"data": {"key": key}, "options": {"cas": 0}})
-            found = self._send("get", "data", path)
+                self.send("post", "data", path, json={"data": {"key": key}, "options": {"cas": 0}})
+            found = self.send("get", "data", path)
         if found is None or "key" not in found["data"]:
             raise Refusal(f"The key at {path} in Vault is missing. Run `plenum sync --once` to see what to do.")
         return base64.b64decode(found["data"]["key"]).hex()
@@ -73,17 +105,18 @@ class Vault:
     def revoked_values(self) -> list[Data]:
         """Returns the records that `core/replaced/revoked.ts` describes."""
         folder = f"{self._records}/revoked/airflow"
-        names = (self._send("get", "metadata", folder, params={"list": "true"}) or {}).get("keys", [])
-        return [found["data"] for name in names if (found := self._send("get", "data", f"{folder}/{name}"))]
+        names = (self.send("get", "metadata", folder, params={"list": "true"}) or {}).get("keys", [])
+        return [found["data"] for name in names if (found := self.send("get", "data", f"{folder}/{name}"))]
 
-    def _send(self, method: str, api: str, path: str, **more: Any) -> Any:
+    def send(self, method: str, api: str, path: str, **more: Any) -> Any:
         """Returns the response's `data`, or None if there is none."""
 
         def send(vault: Any) -> Any:
             try:
-                response = vault.adapter.request(method, f"/v1/{self._mount}/{api}/{path}", **more)
+                response = vault.adapter.request(method, quote(f"/v1/{self.mount}/{api}/{path}"), **more)
             except exceptions.InvalidPath as error:
-                if method == "get" and is_absent(error):
+                # HashiCorp Vault has no such API.
+                if method == "get" and (is_absent(error) or api == "detailed-metadata"):
                     return None
                 raise
             except exceptions.InvalidRequest as error:

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
-from .rows import Request, current_request
+from ..view.install import install
+from . import rows, variables  # noqa: F401 - they listen to SQLAlchemy's events.
+from .request import Request, current_request
 
 # Airflow 3's UI repeats a request that gets a 5xx for most of a minute. For a deletion, it shows the reason only if the
 # status has no name.
 UNNAMED_STATUS = 455
+FORMS = ("ConnectionModelView", "VariableModelView")
 PLACEHOLDER = "RATHER_LONG_SENSITIVE_FIELD_PLACEHOLDER"
 
 
@@ -25,10 +29,15 @@ def _object_of(text: str | bytes) -> dict[str, Any]:
 class Middleware:
     def __init__(self, app: Any) -> None:
         self._app = app
+        self._is_new = True
 
     async def __call__(self, scope: Any, receive: Any, send: Any) -> Any:
         from fastapi import HTTPException
 
+        # A plugin gets Airflow's application only here, once it has all of its routes.
+        if self._is_new:
+            self._is_new = False
+            install(scope["app"])
         if scope["type"] != "http":
             return await self._app(scope, receive, send)
         is_browser, method = b"referer" in dict(scope["headers"]), scope["method"]
@@ -45,7 +54,7 @@ class Middleware:
                 request.typed_password = _object_of(b"".join(chunks)).get("password")
             return message
 
-        request = Request(refuse)
+        request = Request(refuse, is_from_task=re.findall("/(execution|api/v2)/", scope["path"])[:1] == ["execution"])
         token = current_request.set(request)
         try:
             await self._app(scope, receive_form if is_browser and method == "PATCH" else receive, send)
@@ -63,14 +72,14 @@ def register(app: Any) -> None:
 
     def refuse(text: str, status: int) -> Exception:
         # The forms catch every error, and say only "Database Error".
-        if request.blueprint == "ConnectionModelView":
+        if request.blueprint in FORMS:
             flash(text, "error")
         return NotSaved(text, status)
 
     def respond(error: NotSaved) -> Any:
         text, status = error.args
-        if request.blueprint == "ConnectionModelView":
-            return redirect(url_for("ConnectionModelView.list"))
+        if request.blueprint in FORMS:
+            return redirect(url_for(f"{request.blueprint}.list"))
         return jsonify(title="Not saved", detail=text, status=status, type="about:blank"), status
 
     def start() -> None:

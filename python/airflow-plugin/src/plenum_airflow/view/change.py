@@ -1,0 +1,148 @@
+"""
+Creates, edits, imports and deletes. Airflow's endpoint changes the rows that the page shows, in memory, and the
+difference then goes to Vault or to the database.
+
+Invariant: a request is refused as a whole, before its first write.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from shlex import quote
+from typing import Any
+
+from airflow.models.variable import Variable
+from sqlalchemy.exc import IntegrityError
+
+from ..spellings import other_spelling
+from ..writer.decide import Change, Entry, Refusal, is_recorded
+from ..writer.fields import Data, changed_fields, data_of
+from ..writer.rows import decrypted
+from ..writer.save import Save, Step
+from . import decide
+from .call import CONNECTIONS, VARIABLES, Call, is_in_vault
+from .scratch import rows_of, scratch
+
+
+@dataclass
+class Plan:
+    steps: list[Step] = field(default_factory=list)
+    hidden_rows: list[str] = field(default_factory=list)
+    """The rows of entries that are deleted."""
+    old_rows: list[str] = field(default_factory=list)
+    """The other rows to delete."""
+    variables: list[Data] = field(default_factory=list)
+    """The variables to save as rows."""
+
+
+def change(call: Call) -> Any:
+    kind, table, ids = call.kind, call.kind.model.__table__, _named_ids(call)
+    entries = call.read(ids, to_change=True)
+    shown = {name: call.shown(name, entry) for name, entry in entries.items() if is_in_vault(entry)}
+    if kind is VARIABLES and not shown:
+        return call.airflow()
+    if "post_body" in call.arguments and shown:
+        raise Refusal(f"Vault already has {ids[0]}. Edit it instead.")
+    locking = table.select().where(table.c[kind.column].in_(ids)).with_for_update()
+    rows = rows_of(kind, call.arguments["session"], locking)
+    copies = {**rows, **{name: {**row, "is_encrypted": False} for name, row in shown.items()}}
+    with scratch(kind, [{**row, "id": None} for row in copies.values()]) as session:
+        before = rows_of(kind, session, table.select())
+        try:
+            answer = call.airflow(session=session)
+            session.flush()
+        except IntegrityError:
+            raise Refusal(f"A {kind.name} with this ID exists already.") from None
+        after = rows_of(kind, session, table.select())
+
+    plan = Plan()
+    for name in ids:
+        if before.get(name) != after.get(name):
+            new = decrypted(after[name]) if name in after else None
+            if name in shown:
+                _plan_entry(call, plan, name, entries[name], shown[name], new, rows.get(name))
+            else:
+                _plan_row(call, plan, name, entries.get(name), new)
+    _execute(call, plan)
+    if not isinstance(answer, kind.model):
+        return answer
+    (name,) = ids
+    if not plan.steps:
+        return shown.get(name) or decrypted(after[name])
+    (step,) = plan.steps
+    description = after[name]["description"] or ""
+    return call.shown(name, Entry(0, {"description": description}, step.data))
+
+
+def _named_ids(call: Call) -> list[str]:
+    kind, arguments = call.kind, call.arguments
+    if kind.parameter in arguments:
+        return [arguments[kind.parameter]]
+    if "post_body" in arguments:
+        return [getattr(arguments["post_body"], kind.field)]
+    entities = [one for action in arguments["request"].actions for one in action.entities]
+    return list(dict.fromkeys(one if isinstance(one, str) else getattr(one, kind.field) for one in entities))
+
+
+def _plan_row(call: Call, plan: Plan, name: str, entry: Entry | None, new: Data | None) -> None:
+    if new is not None and call.kind is VARIABLES:
+        plan.variables.append(new)
+        return
+    plan.old_rows.append(name)
+    if new is not None:
+        other = other_spelling("connection", name)
+        if other and is_in_vault(call.vault.read_value(other)):
+            raise Refusal(f"Tasks get Vault's {other} for this ID. Edit that one instead.")
+        plan.steps.append(decide.created(name, entry, new, call.settings))
+
+
+def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new: Data | None, row: Data | None) -> None:
+    kind, hub = call.kind, call.settings["hub"]
+    if new is not None and not decide.is_changed(kind.name, old, new):
+        return
+    if kind is VARIABLES and not call.settings["view"]["editsVariables"]:
+        raise Refusal(
+            f"Tasks get {name} from Vault. Run `plenum {'remove' if new is None else 'set'} {quote(name)}`, or set "
+            "`airflow_writes: all` in plenum.yaml to change Vault's variables here."
+        )
+    if new is None:
+        plan.steps.append(decide.deleted(kind.name, name, entry, hub, has_row=row is not None))
+        plan.hidden_rows += [name] if row else []
+        return
+    step = (decide.edited_variable if kind is VARIABLES else decide.edited_connection)(name, entry, old, new, hub)
+    for version in decide.versions_from_outside(entry):
+        older, newer = (call.vault.read_value(name, one).data for one in (version - 1, version))
+        if older is not None and newer is not None:
+            decide.require_not_back(
+                step, version, changed_fields(newer, older), call.arguments.get("update_mask") or ()
+            )
+    plan.steps.append(step)
+    # An earlier save left this row, and Vault has its values. It would keep the old password.
+    is_saved = row and kind is CONNECTIONS and entry.marks.get("source") == "sync"
+    if row and is_saved and is_recorded(Change(name, data_of(decrypted(row)), None), entry, call.vault.sync_key()):
+        step.marks, step.final_marks = {"source": decide.SOURCE}, decide.without_row(entry)
+        plan.old_rows.append(name)
+
+
+def _execute(call: Call, plan: Plan) -> None:
+    kind, session, table = call.kind, call.arguments["session"], call.kind.model.__table__
+
+    def delete_rows(ids: list[str]) -> None:
+        session.execute(table.delete().where(table.c[kind.column].in_(ids)))
+
+    save = Save(call.settings, call.user.get_name(), kind.name)
+    save.plan(plan.steps)
+    if plan.hidden_rows:
+        # Otherwise tasks would get such a row between the two deletions, or after a crash.
+        delete_rows(plan.hidden_rows)
+        session.commit()
+    delete_rows(plan.old_rows)
+    for row in plan.variables:
+        Variable.set(row["key"], row["val"], row["description"], session=session)
+    save.write()
+    try:
+        session.commit()
+    except BaseException:
+        save.undo()
+        raise
+    save.finish()

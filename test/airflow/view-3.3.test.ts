@@ -1,0 +1,3 @@
+import { testView } from './view.helper.ts'
+
+testView('3.3')
