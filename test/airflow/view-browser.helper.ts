@@ -49,10 +49,12 @@ export function testViewInBrowser(line: string, running: () => WritingAirflow): 
     await page.goto(`${address}/connections`)
     await row('cloud').getByRole('button', { name: 'Edit Connection' }).click()
     await page.locator('textarea[name=description]').fill('edited')
+    await page.getByRole('button', { name: /^(?:Extra|Google.*) Fields$/ }).click()
+    await page.locator('#element_project').fill('basin')
     await look('form')
     await page.getByRole('button', { name: 'Save' }).click()
     expect(await result()).toBe('')
-    expect(await stored('cloud')).toMatchObject({ description: 'edited', extra })
+    expect(await stored('cloud')).toMatchObject({ description: 'edited', extra: { ...extra, project: 'basin' } })
 
     // The page masks both parts of this login.
     const [login, password] = ['role_id', 'secret_id'].map((name) =>

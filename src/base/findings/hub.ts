@@ -21,7 +21,7 @@ export const HUB = {
   },
   'hub-airflow-writes': {
     happened:
-      "an environment has `airflow_writes: true`, but the hub uses team isolation, or is not a compose project with Plenum's backend and AppRole logins",
+      "an environment has `airflow_writes`, but the hub uses team isolation, or is not a compose project with Plenum's backend and AppRole logins",
     fix: 'remove the setting, and use [`plenum sync`](../guides/airflow-ui.md) instead',
   },
   'hub-airflow-location': {

@@ -36,7 +36,7 @@ function outcomeIn(folder: string) {
 }
 
 const [ON, OFF] = [
-  { holders: ['web'], isOn: true },
+  { holders: ['web'], isOn: 'all' },
   { holders: [], isOn: undefined },
 ]
 const SCRIPT = 'command: bash /start.sh'
@@ -83,7 +83,7 @@ it.each([
 
 it.each([
   ['compose.yaml', 'command: api-server', 'command: standalone', OFF],
-  ['plenum.yaml', 'airflow_writes: true', 'airflow_writes: false', { ...ON, isOn: false }],
+  ['plenum.yaml', 'airflow_writes: all', 'airflow_writes: false', { ...ON, isOn: false }],
 ])('follows a later change of %s', async (file, from, to, expected) => {
   const folder = project(filesWith('command: api-server'))
   await adopt(folder, QUICK)

@@ -34,14 +34,26 @@ async function checkedTask(trial: Trial): Promise<Task> {
 
 /** A saved value must be what the next task gets, unless Airflow refused it with a reason that names Vault. */
 async function saved(trial: Trial, name: Lookup, path: string, body: (value: string) => object): Promise<Outcome> {
-  const value = newSecret()
-  const answer = await trial.send('POST', path, body(value))
-  const reason = await answer.text()
-  expect(answer.ok || reason.includes('Vault'), reason).toBe(true)
-  if (answer.ok && (await trial.task([name])).got[name] === value) trial.values[name] = value
-  const { got } = await trial.task([name])
+  const [id] = Object.values(body(''))
+  const [got, expected] = [[], []]
+  for (const [method, to] of [
+    ['POST', path],
+    ['PATCH', `${path}/${id}`],
+  ]) {
+    const value = newSecret()
+    const answer = await trial.send(method, to, body(value))
+    const reason = await answer.text()
+    // Without the view of Vault, an entry that has no row cannot be edited.
+    expect(
+      answer.ok || /Vault|plenum\.yaml/.test(reason) || (method === 'PATCH' && answer.status === 404),
+      reason,
+    ).toBe(true)
+    got.push((await trial.task([name])).got[name])
+    expected.push(answer.ok ? value : trial.values[name])
+    if (got.at(-1) === value) trial.values[name] = value
+  }
   await trial.deleteRows()
-  return [got[name], answer.ok ? value : trial.values[name]]
+  return [got, expected]
 }
 
 const ALERTS = ['DAG callback', 'callback', 'e-mail', 'notifier']

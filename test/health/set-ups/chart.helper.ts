@@ -67,10 +67,9 @@ print(*(os.environ[f"{one}_API_KEY"] for one in ("HAND", "WHOLE", "OWNED")), Con
 
 export const chartInPods = (shape: Shape): SetUp => ({
   name: 'Helm chart',
-  notKept: {
-    savedVariable: IGNORED,
-    ...(shape.hasTeams && { savedConnection: IGNORED, revoked: 'the task gets an old row' }),
-  },
+  notKept: shape.hasTeams
+    ? { savedConnection: IGNORED, savedVariable: IGNORED, revoked: 'the task gets an old row' }
+    : {},
   async prepare(later) {
     const { isCelery, hasTeams, isAirflow2, isArgo } = shape
     const outside = await startOutside(HOST)

@@ -30,7 +30,6 @@ export const COMPOSE_WITH_SERVICE: SetUp = {
   isLaptop: true,
   notKept: {
     rotated: 'a database that is a Compose service cannot be rotated',
-    savedVariable: 'the row is saved, and ignored',
   },
   async prepare(later) {
     const driver = await newProject(later)
@@ -47,7 +46,7 @@ export const COMPOSE_WITH_SERVICE: SetUp = {
 
 export const COMPOSE_WITH_REMOTE_VAULT: SetUp = {
   name: 'Compose, external Vault',
-  notKept: { savedVariable: 'the row is saved, and ignored' },
+  notKept: {},
   async prepare(later) {
     const folder = mkdtempSync(join(tmpdir(), 'plenum-contract-'))
     later(() => rmSync(folder, { recursive: true }))
