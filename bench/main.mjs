@@ -8,6 +8,7 @@
  */
 import { access } from './access.mjs'
 import { agent } from './agent.mjs'
+import { airflowPages } from './airflow-pages.mjs'
 import { backend } from './backend.mjs'
 import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
@@ -41,6 +42,7 @@ const PARTS = {
   doctor,
   agent,
   backend,
+  'airflow-pages': airflowPages,
   testing,
   page,
 }

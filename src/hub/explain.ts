@@ -39,6 +39,8 @@ function explainIssue(issue: Issue, path: DocPath, plain: Json, findings: Findin
     EXPLAIN_VALUE[value.place](raw, at, findings)
   } else if (issue.code === 'unrecognized_keys') {
     for (const key of issue.keys) explainUnknown(key, path, plain, findings)
+  } else if (issue.code === 'invalid_union' && path.at(-1) === 'airflow_writes') {
+    findings.error({ path, on: 'value' }, { code: 'hub-type', text: 'expected true, false or all' })
   } else if (issue.code === 'invalid_union' && path.length === TARGET_DEPTH) {
     explainTarget(raw, path, findings)
   } else if (issue.code === 'invalid_union' && path.length === TARGET_DEPTH + 1 && path.at(-1) === 'airflow_auth') {

@@ -3,7 +3,7 @@ import { groupBy } from '../base/collections/groups.ts'
 import { visible } from '../base/sensitive/index.ts'
 import type { Paint } from '../core/plan/index.ts'
 import { describeCheck } from '../core/reconcile/report-findings.ts'
-import { type CheckResult, PAGES_CHECK, VERDICT } from '../hub/formats/check-result.ts'
+import { type CheckResult, VERDICT } from '../hub/formats/check-result.ts'
 
 export function checkLines(checks: readonly CheckResult[], paint: Paint): string[] {
   const marks = {
@@ -14,7 +14,7 @@ export function checkLines(checks: readonly CheckResult[], paint: Paint): string
   }
   const shown = checks.filter(
     ({ code, state, omitted }) =>
-      !omitted && (state !== 'ok' || [VERDICT, PAGES_CHECK, 'container-state'].includes(code)),
+      !omitted && (state !== 'ok' || [VERDICT, 'airflow-pages', 'container-state'].includes(code)),
   )
   // A token that lacks one permission lacks it for every role.
   const groups = groupBy(shown, (one) =>

@@ -2,6 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, vi } from 'vitest'
+import { withoutIndexRules } from '../../src/hub/access/index-rules.ts'
 import { readSummaryRecord } from '../../src/hub/connection-summary.ts'
 import { field } from '../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../support/teams.helper.ts'
@@ -15,10 +16,12 @@ const stored = (id: string) => hub.read(`connections/${id}`)
 const marks = async (id: string) =>
   field(await hub.target.request('GET', `${hub.name}/metadata/airflow/connections/${id}`), 'data', 'custom_metadata')
 
-async function save(...orders: object[]): Promise<string[]> {
+const save = (...orders: object[]): Promise<string[]> => inApiServer('writer_saves.py', orders)
+
+async function inApiServer(program: string, input?: object) {
   const mounted = join(hub.folder, 'plenum')
-  const { out, errors, status } = await run(pythonOf('3.4'), [join(import.meta.dirname, 'writer_saves.py')], {
-    input: JSON.stringify(orders),
+  const { out, errors, status } = await run(pythonOf('3.4'), [join(import.meta.dirname, program)], {
+    input: JSON.stringify(input),
     env: {
       ...environmentOf(join(hub.folder, 'airflow')),
       PYTHONPATH: mounted,
@@ -114,4 +117,31 @@ it.each([
   await hub.target.request('POST', `${hub.name}/metadata/airflow/connections/${id}`, { body: { custom_metadata } })
   expect(await save({ changes: [[id, row('a'), row('b')]] })).toEqual([expect.stringMatching(reason)])
   expect(await stored(id)).toEqual(data)
+})
+
+it("lists which entries exist with the writer's role, also after a deletion that no index has", async () => {
+  const created = ['kept', 'early', 'late'].map((id) => [`listed_${id}`, null, row('a')])
+  await save({ changes: created }, { changes: [['listed_early', row('a'), null]] })
+  await hub.up()
+  await save({
+    changes: [
+      ['listed_late', row('a'), null],
+      ['listed_new', null, row('a')],
+    ],
+  })
+  await hub.write('variables/nested/key', { value: 'a' })
+  expect(await inApiServer('view_names.py')).toMatchObject([
+    { listed_kept: true, listed_early: false, listed_late: false, listed_new: true },
+    { 'nested/key': true },
+  ])
+})
+
+it("adds only optional rules to the writer's policy of 0.3.0, so that pipelines keep working", async () => {
+  const path = `sys/policies/acl/plenum-${hub.name}-airflow-writer`
+  const policy = withoutIndexRules(field(await hub.target.request('GET', path), 'data', 'policy'))
+  expect(policy.match(/(?<=^path "[^/]+\/)[^"]+/gm)).toEqual([
+    ...['data', 'metadata', 'delete'].map((api) => `${api}/airflow/connections/*`),
+    `data/plenum/${hub.name}/sync`,
+    ...['data', 'metadata'].map((api) => `${api}/plenum/${hub.name}/revoked/airflow/*`),
+  ])
 })

@@ -32,10 +32,13 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
     git init -q && ${COMMIT}
     ${UP}`)
   // The requests that the UI's "Add Connection" form makes.
-  const { access_token: token } = JSON.parse(await output(`${INSIDE} curl -fsS localhost:8080/auth/token`))
-  const form = { connection_id: 'stock', conn_type: 'postgres', host: 'warehouse', login: 'clerk', password: FIRST }
-  await user.run(`${INSIDE} curl -fsS localhost:8080/api/v2/connections \\
-    -H 'Authorization: Bearer ${token}' --json '${JSON.stringify(form)}'`)
+  const addConnection = async (id: string) => {
+    const { access_token: token } = JSON.parse(await output(`${INSIDE} curl -fsS localhost:8080/auth/token`))
+    const form = { connection_id: id, conn_type: 'postgres', host: 'warehouse', login: 'clerk', password: FIRST }
+    await user.run(`${INSIDE} curl -fsS localhost:8080/api/v2/connections \\
+      -H 'Authorization: Bearer ${token}' --json '${JSON.stringify(form)}'`)
+  }
+  await addConnection('stock')
   expect(await rows()).toBe('stock')
 
   await user.run(`plenum adopt --yes --remove-rows && ${COMMIT}`)
@@ -56,7 +59,11 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   await user.run(inClone(`AIRFLOW_CONN_STOCK=postgres://clerk:${SECOND}@warehouse plenum up`))
   expect(await password(inClone(`docker compose run --rm -T airflow-scheduler ${GET}`)), 'in the clone').toBe(SECOND)
 
+  await addConnection('later')
+  expect(await rows()).toBe('')
   await user.run(`plenum adopt --undo --yes && ${UP}`)
+  expect((await rows()).split('\n').sort()).toEqual(['later', 'stock'])
+  expect(await password(`${INSIDE} ${GET.replace('stock', 'later')}`), 'created after adopt').toBe(FIRST)
   expect(await password(), 'after undo').toBe(SECOND)
   expect(await output('git diff HEAD~ --stat')).toBe('')
   expect(await output('docker compose ps -a --format "{{.Service}}"')).not.toContain('openbao')

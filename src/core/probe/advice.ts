@@ -3,7 +3,7 @@ import { maskingWarning } from '../../airflow/masking.ts'
 import { wantsPlenumBackend } from '../../airflow/settings.ts'
 import { envVarDefining } from '../../hub/env-vars.ts'
 import type { Hub } from '../../hub/index.ts'
-import { type CheckResult, PAGES_CHECK } from '../../hub/formats/check-result.ts'
+import type { CheckResult } from '../../hub/formats/check-result.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { differingFields } from '../verify/digest.ts'
 import { type Answered, subjectOf } from './answer.ts'
@@ -89,7 +89,7 @@ function adviceFor(
     })
   const unsaved = writerProblem(target, answer)
   if (unsaved !== undefined) found.push({ code: 'airflow-writer', state: 'problem', workload, ...unsaved })
-  if (answer.writer?.pages !== undefined) found.push({ code: PAGES_CHECK, workload, ...PAGES[answer.writer.pages] })
+  if (answer.writer?.pages !== undefined) found.push({ code: 'airflow-pages', workload, ...PAGES[answer.writer.pages] })
   const unguarded = guardWarning(hub, answer)
   if (unguarded !== undefined) warn('airflow-backend', unguarded)
   const masking = maskingWarning(airflow)

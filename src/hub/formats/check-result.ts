@@ -32,8 +32,6 @@ type VerdictCode = 'airflow-lookup'
 
 /** The code of the result that says whether Airflow gets its entries from Vault. */
 export const VERDICT: VerdictCode = 'airflow-lookup'
-/** The code of the result that says what Airflow's own pages show. */
-export const PAGES_CHECK = 'airflow-pages'
 export const NOT_ASKED = 'not checked in Airflow'
 
 /** With `strict`, a check that could not run is a failure too. */

@@ -96,6 +96,11 @@ const WRONG: readonly Case[] = [
     'error hub-airflow-writes at environments.dev.airflow_writes',
   ],
   [
+    'an unknown value of airflow_writes',
+    hub(`${HEAD}environments: { dev: { vault: embedded, airflow_writes: variables } }`),
+    'error hub-type at environments.dev.airflow_writes',
+  ],
+  [
     'an outage that is not a duration',
     hub(`${HEAD}environments: { dev: { vault: embedded, agent: { outage: long } } }`),
     'error hub-agent at environments.dev.agent.outage',

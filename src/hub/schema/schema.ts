@@ -330,7 +330,7 @@ const environment = z
         'Where Airflow runs, so that `plenum verify`, `why` and `test` can ask it. Set one of python, compose, kubernetes and command.',
     }),
     airflow_writes: z
-      .union([z.boolean(), z.literal('all')], { error: 'expected true, false or all' })
+      .union([z.boolean(), z.literal('all')])
       .optional()
       .meta({
         description:

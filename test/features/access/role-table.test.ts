@@ -121,7 +121,7 @@ async function createHub(teams: string): Promise<EntriesHub> {
   Object.assign(written.airflow, { page: true, options: { 'api.secret_key': 'other/listed' } })
   if (!isApart) {
     Object.assign(written.airflow, { compose: true, backend: 'plenum' })
-    written.environments.dev.airflow_writes = true
+    written.environments.dev.airflow_writes = 'all'
   }
   await hub.put('plenum.yaml', stringify(written)).apply()
   await hub.run((open, how) =>
