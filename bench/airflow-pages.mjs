@@ -48,7 +48,7 @@ export async function airflowPages({ quick, note, print }) {
         `| ${server.name} | ${requests} | ${ours.toFixed(0)} | ${theirs.toFixed(0)} | ${(ours / theirs).toFixed(1)} |`,
       )
     } finally {
-      await close().finally(server.stop)
+      await Promise.all([close(), server.stop()])
     }
   }
 }

@@ -175,19 +175,35 @@ export function testView(line: '3.3' | '3.4'): void {
     }
   })
 
+  const importRow = (id: string) =>
+    hub.plenum('import', 'airflow-db', '--airflow-home', running.home, '--only', id, '--project', 'shop', '--yes')
+
+  it('deletes the row that an edited entry was imported from', async () => {
+    await addRow('sloop', 'row')
+    expect(await send('POST', 'variables', { key: 'ebb', value: 'old', description: 'low' })).toEqual(SAVED)
+    for (const id of ['sloop', 'ebb']) await importRow(id)
+    expect([await patch('sloop', { password: FIRST }), await setVariable('ebb', FIRST, '?update_mask=value')]).toEqual([
+      SAVED,
+      SAVED,
+    ])
+    expect([await hasRow('sloop'), await hasRow('ebb', 'variable WHERE key')]).toEqual([false, false])
+    expect(await stored('sloop')).toEqual({ conn_type: 'http', host: 'row', password: FIRST })
+    expect([await stored('ebb', 'variables'), await get('variables/ebb')]).toMatchObject([
+      { value: FIRST },
+      { description: 'low' },
+    ])
+    await hub.plenum('up', '--yes')
+    expect(await hub.plenum('plan')).toContain('no changes')
+    expect([await stored('sloop'), await stored('ebb', 'variables')]).toMatchObject([
+      { password: FIRST },
+      { value: FIRST },
+    ])
+  })
+
   it("edits an imported entry, but deletes none, and changes nothing that is plenum.yaml's or revoked", async () => {
     await addRow('ketch', 'row')
-    await hub.plenum(
-      'import',
-      'airflow-db',
-      '--airflow-home',
-      running.home,
-      '--only',
-      'ketch',
-      '--project',
-      'shop',
-      '--yes',
-    )
+    await importRow('ketch')
+    await set('ketch', 'host', 'other')
     expect(await patch('ketch', { password: 'canary-leaked-0f4e' })).toEqual(SAVED)
     expect(await remove('ketch')).toMatch(/^409 .*Not deleted.*plenum remove ketch.*airflow connections delete ketch/)
     expect(await patch('owned', { host: 'typed' })).toMatch(/^409 .*plenum.yaml/)

@@ -22,7 +22,8 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   onTestFinished(() => user.remove())
   const output = async (line: string) => (await user.run(line)).stdout.trim()
   const password = async (line = `${INSIDE} ${GET}`) => JSON.parse((await output(line)).split('\n').at(-1))[0].password
-  const rows = () => output("docker compose exec -T postgres psql -U airflow -Atc 'SELECT conn_id FROM connection'")
+  const sql = (text: string) => output(`docker compose exec -T postgres psql -U airflow -Atc '${text}'`)
+  const rows = () => sql('SELECT conn_id FROM connection')
   const prepare = `mkdir config logs plugins
     printf '%s\\n' AIRFLOW_UID=${user.uid} JWT_SECRET=${random(32)} AIRFLOW__CORE__SIMPLE_AUTH_MANAGER_ALL_ADMINS=true >.env`
 
@@ -31,13 +32,20 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
     printf '%s\\n' .env config logs >.gitignore
     git init -q && ${COMMIT}
     ${UP}`)
-  // The requests that the UI's "Add Connection" form makes.
-  const addConnection = async (id: string) => {
+  // The requests that the UI's forms make.
+  const send = async (method: string, path: string, form: object) => {
     const { access_token: token } = JSON.parse(await output(`${INSIDE} curl -fsS localhost:8080/auth/token`))
-    const form = { connection_id: id, conn_type: 'postgres', host: 'warehouse', login: 'clerk', password: FIRST }
-    await user.run(`${INSIDE} curl -fsS localhost:8080/api/v2/connections \\
+    await user.run(`${INSIDE} curl -fsS -X ${method} localhost:8080/api/v2/${path} \\
       -H 'Authorization: Bearer ${token}' --json '${JSON.stringify(form)}'`)
   }
+  const addConnection = (id: string) =>
+    send('POST', 'connections', {
+      connection_id: id,
+      conn_type: 'postgres',
+      host: 'warehouse',
+      login: 'clerk',
+      password: FIRST,
+    })
   await addConnection('stock')
   expect(await rows()).toBe('stock')
 
@@ -61,7 +69,14 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
 
   await addConnection('later')
   expect(await rows()).toBe('')
+  // Adopt keeps this row, and the edit then deletes it.
+  await send('POST', 'variables', { key: 'token', value: FIRST, description: 'for the pier' })
+  await user.run('plenum adopt --yes')
+  await send('PATCH', 'variables/token', { key: 'token', value: SECOND, description: 'for the pier' })
+  expect(await output('plenum verify')).not.toContain('rows that differ')
   await user.run(`plenum adopt --undo --yes && ${UP}`)
+  expect(await output(`${INSIDE} airflow variables get token`), 'edited after adopt').toContain(SECOND)
+  expect(await sql('SELECT key, description FROM variable')).toBe('token|for the pier')
   expect((await rows()).split('\n').sort()).toEqual(['later', 'stock'])
   expect(await password(`${INSIDE} ${GET.replace('stock', 'later')}`), 'created after adopt').toBe(FIRST)
   expect(await password(), 'after undo').toBe(SECOND)

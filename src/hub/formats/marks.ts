@@ -135,7 +135,7 @@ export const UI_SOURCE = 'ui'
 /** The origin of a value that `plenum add` or `plenum set` stored for an `external` entry. */
 export const COMMAND_SOURCE = 'command'
 
-/** The origin of a connection that was created on Airflow's page, and has no row. */
+/** The origin of an entry that was created on Airflow's pages, or took the place of a row there. */
 export const AIRFLOW_SOURCE = 'airflow'
 
 export const isUiSource = (metadata: CustomMetadata): boolean =>

@@ -57,7 +57,7 @@ export interface CurrentValues {
   /** Whether the user must copy a value from Vault after the undo. */
   readonly needsVault: boolean
   readonly entries: readonly (readonly [Entry, Versions])[]
-  /** The connections from Airflow's page that get a row. */
+  /** The entries from Airflow's pages that get a row. */
   readonly created: readonly Entry[]
 }
 

@@ -37,9 +37,9 @@ export function isFromRow({ stored }: Entry): boolean {
   return isLive(stored) && followsRow(stored?.customMetadata)
 }
 
-/** Whether the entry was created on Airflow's page, which keeps no row. */
+/** Whether the entry was created on Airflow's pages, or took the place of a row there. */
 export function isFromPage({ kind, stored }: Entry): boolean {
-  return kind === 'connection' && isLive(stored) && stored?.customMetadata[SOURCE] === AIRFLOW_SOURCE
+  return kind !== 'secret' && isLive(stored) && stored?.customMetadata[SOURCE] === AIRFLOW_SOURCE
 }
 
 /** `rows` is undefined if the database was not read. The marks alone never prove that an entry equals its row. */

@@ -1,7 +1,7 @@
 /**
- * Brings back the rows that `plenum adopt` deleted, with Vault's current values, and gives a row to each connection that
- * was created on Airflow's page. The rows are matched by conn_id or key, so the database may have been reset. Running it
- * twice has the same effect as running it once.
+ * Brings back the rows that `plenum adopt` deleted, with Vault's current values, and gives a row to each entry from
+ * Airflow's pages. The rows are matched by conn_id or key, so the database may have been reset. Running it twice
+ * has the same effect as running it once.
  */
 import { randomBytes } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -22,13 +22,20 @@ import { restoredRow, type RowCipher } from './model/restored-row.ts'
 import { Project } from '../project/project.ts'
 import type { Entry } from '../../../core/entries/entry.ts'
 
-type NewRow = Pick<Entry, 'kind' | 'id' | 'path'>
+type NewRow = Pick<Entry, 'kind' | 'id' | 'path' | 'stored'>
+
+function emptyRow({ kind, id, stored }: NewRow): RawRow {
+  const description = stored?.customMetadata['description'] ?? null
+  return kind === 'variable'
+    ? { table: 'variable', rowId: 0, key: id, columns: { key: id, description } }
+    : { table: 'connection', rowId: 0, key: id, columns: { conn_id: id } }
+}
 
 /** Returns the rows to write, by `kind:id`. `records` are ordered newest first. */
 export function missingRows(records: readonly UndoRecord[], created: readonly NewRow[]): Map<string, RawRow> {
   const deleted = records.toReversed().flatMap((record) => record.rows)
   const rows: RawRow[] = [
-    ...created.map(({ id }) => ({ table: 'connection' as const, rowId: 0, key: id, columns: { conn_id: id } })),
+    ...created.map(emptyRow),
     ...deleted.map(({ id, change: { table, rowId, before = {} } }) => ({ table, rowId, key: id, columns: before })),
   ]
   return new Map(rows.map((row) => [`${row.table}:${row.key}`, row]))

@@ -12,6 +12,7 @@ from shlex import quote
 from typing import Any
 
 from airflow.models.variable import Variable
+from cryptography.fernet import InvalidToken
 from sqlalchemy.exc import IntegrityError
 
 from ..spellings import other_spelling
@@ -20,7 +21,7 @@ from ..writer.fields import Data, changed_fields, data_of
 from ..writer.rows import decrypted
 from ..writer.save import Save, Step
 from . import decide
-from .call import CONNECTIONS, VARIABLES, Call, is_in_vault
+from .call import VARIABLES, Call, is_in_vault
 from .scratch import rows_of, scratch
 
 
@@ -117,11 +118,23 @@ def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new:
                 step, version, changed_fields(newer, older), call.arguments.get("update_mask") or ()
             )
     plan.steps.append(step)
-    # An earlier save left this row, and Vault has its values. It would keep the old password.
-    is_saved = row and kind is CONNECTIONS and entry.marks.get("source") == "sync"
-    if row and is_saved and is_recorded(Change(name, data_of(decrypted(row)), None), entry, call.vault.sync_key()):
-        step.marks, step.final_marks = {"source": decide.SOURCE}, decide.without_row(entry)
+    if row and _is_copied(call, name, entry, row):
+        # The row would keep the old secret, so the entry takes its place.
+        step.marks, step.final_marks = {**step.marks, "source": decide.SOURCE}, decide.without_row(entry)
         plan.old_rows.append(name)
+
+
+def _is_copied(call: Call, name: str, entry: Entry, row: Data) -> bool:
+    """Whether an import, sync or an earlier save has put this row's values into Vault."""
+    source = entry.marks.get("source")
+    try:
+        row = decrypted(row)
+    except InvalidToken:
+        return False
+    data = {"value": row["val"]} if call.kind is VARIABLES else data_of(row)
+    if source in ("import", "sync") and not changed_fields(data, entry.data or {}):
+        return True
+    return source == "sync" and is_recorded(Change(name, data, None), entry, call.vault.sync_key())
 
 
 def _execute(call: Call, plan: Plan) -> None:
