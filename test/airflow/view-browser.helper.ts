@@ -49,7 +49,7 @@ export function testViewInBrowser(line: string, running: () => WritingAirflow): 
     await page.goto(`${address}/connections`)
     await row('cloud').getByRole('button', { name: 'Edit Connection' }).click()
     await page.locator('textarea[name=description]').fill('edited')
-    await page.getByRole('button', { name: /^(?:Extra|Google.*) Fields$/ }).click()
+    if (line === '3.3') await page.getByRole('button', { name: 'Extra Fields', exact: true }).click()
     await page.locator('#element_project').fill('basin')
     await look('form')
     await page.getByRole('button', { name: 'Save' }).click()
