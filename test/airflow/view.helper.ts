@@ -192,6 +192,7 @@ export function testView(line: '3.3' | '3.4'): void {
       { value: FIRST },
       { description: 'low' },
     ])
+    expect(await remove('sloop')).toMatch(/^409 .*plenum remove sloop/)
     await hub.plenum('up', '--yes')
     expect(await hub.plenum('plan')).toContain('no changes')
     expect([await stored('sloop'), await stored('ebb', 'variables')]).toMatchObject([

@@ -43,7 +43,7 @@ export function planDeletion(old: readonly OldRow[], now: readonly RawRow[], rea
 
 export function editingRows(savesConnections: boolean): string {
   return savesConnections
-    ? "Only before Airflow 3.3 does a connection need its row to be edited in Airflow's UI"
+    ? "Airflow's UI edits the entries even without these rows, except before Airflow 3.3"
     : "Editing them in Airflow's UI has no effect"
 }
 

@@ -16,7 +16,7 @@ import { type Entry, isLive } from '../../../core/entries/entry.ts'
 import { readInventory } from '../../../core/entries/inventory.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import { flattenData, type Hub, NotEditable } from '../../../hub/index.ts'
-import type { Store } from '../../../sources/clean-up/index.ts'
+import { isSameData, type Store } from '../../../sources/clean-up/index.ts'
 import { movedIn } from '../../../sources/clean-up/text-edit.ts'
 import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
@@ -37,12 +37,13 @@ import {
   readVersions,
   rowStateOf,
   type VaultAccess,
+  wasEditedOnPage,
 } from './entry-history.ts'
 import { fieldTexts, outdatedVariables, type Versions } from './model/outdated.ts'
 import { type EntryFacts, type Outcome, reportedOutcome, treatmentOf } from './model/treatment.ts'
 import { passListed, passVariable, replaceSource } from './pass-variable.ts'
 import { tellWarnings, titleWithChanges, type Warnings } from './warnings.ts'
-import { type KeptRows, missingRows } from './restore-rows.ts'
+import { type KeptRows, missingRows, type NewRow } from './restore-rows.ts'
 
 interface Undo extends OperationOptions, VaultAccess {
   readonly records: readonly UndoRecord[]
@@ -57,24 +58,27 @@ export interface CurrentValues {
   /** Whether the user must copy a value from Vault after the undo. */
   readonly needsVault: boolean
   readonly entries: readonly (readonly [Entry, Versions])[]
-  /** The entries from Airflow's pages that get a row. */
-  readonly created: readonly Entry[]
+  /** The entries that get a row, or whose row gets the current value, although the adoption deleted none. */
+  readonly newRows: readonly NewRow[]
+}
+
+interface Adoption {
+  /** The time of the adoption. */
+  readonly since: number
+  /** The variables that left the files, each with its entry's path, including the mount. */
+  readonly moves: readonly { readonly name: string; readonly path: string }[]
 }
 
 /** What is the same for every entry. It describes the restored files before any current value is drafted. */
-interface Context {
+interface Context extends Adoption {
   readonly project: Project
   readonly hub: Hub
   readonly code: readonly CodeFile[]
   /** Airflow's processes that run DAGs. */
   readonly processes: readonly Process[]
   readonly mayWrite: boolean
-  /** The time of the adoption. */
-  readonly since: number
-  /** The variables that left the files, each with its entry's path, including the mount. */
-  readonly moves: readonly { readonly name: string; readonly path: string }[]
-  /** The rows that the undo writes, by address. */
-  readonly missingRows: ReadonlyMap<string, unknown>
+  /** The addresses of the rows that the undo writes. */
+  readonly writtenRows: ReadonlySet<string>
   /** The rows that the database has now, if they were read. */
   readonly rows: Store | undefined
 }
@@ -86,15 +90,24 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
   const restored = new Map(draft.changed().map((path) => [path, draft.read(path)]))
   const isUpdated = (path: string): boolean => draft.read(path) !== restored.get(path)
   const inventory = await readInventory({ hub: hub.hub, client, signal })
-  const kept = inventory.some((one) => isFromRow(one) || isFromPage(one)) ? await undo.readRows() : undefined
-  const created = kept?.takesRows ? inventory.filter(isFromPage) : []
-  const context = contextOf(project, undo, kept?.rows, created)
-  const recipients = findRecipients(project, context.code)
+  const adoption = adoptionOf(undo.records)
   const entries = await mapBounded(
     inventory,
     client.pace,
-    async (entry) => [entry, await readVersions(entry, context.since, undo)] as const,
+    async (entry) => [entry, await readVersions(entry, adoption.since, undo)] as const,
   )
+  const forRows = entries.filter(([entry]) => isFromPage(entry) || isReplacedRow(entry, hub.hub, adoption))
+  const kept = forRows.length > 0 || inventory.some(isFromRow) ? await undo.readRows() : undefined
+  const newRows = (kept?.takesRows ? forRows : []).flatMap(([entry, { adopted }]): NewRow | [] => {
+    const row = kept?.rows?.get(`${entry.kind}:${entry.id}`)
+    const needsRow =
+      row === undefined
+        ? isFromPage(entry) || wasEditedOnPage(entry)
+        : adopted !== undefined && isSameData(row, adopted)
+    return needsRow ? { ...entry, adopted } : []
+  })
+  const context = contextOf(project, undo, kept?.rows, newRows)
+  const recipients = findRecipients(project, context.code)
 
   const warnings: Warnings = new Map()
   for (const [entry, versions] of entries)
@@ -110,35 +123,49 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
     hasNewer: warnings.has('kept') || warnings.has('replaced') || warnings.has('row'),
     needsVault: warnings.has('emptied') && warnings.has('replaced'),
     entries,
-    created,
+    newRows,
   }
+}
+
+function adoptionOf(records: readonly UndoRecord[]): Adoption {
+  const hunks = records.flatMap(({ files }) => files.flatMap((file) => file.hunks))
+  return {
+    since: Math.min(...records.map(({ createdAt }) => createdAt)),
+    // Earlier releases left a comment in place of each line.
+    moves: hunks.flatMap(({ after, names }) => [...movedIn(after), ...notedMoves(names)]),
+  }
+}
+
+/** Whether an entry that was imported from no file has a newer value. In an env file, that would hide later edits of its row. */
+function isReplacedRow(entry: Entry, hub: Hub, { since, moves }: Adoption): boolean {
+  if (entry.kind === 'secret' || !isImported(entry) || changeOf(entry, since) !== 'replaced') return false
+  return movedNamesOf(entry, { moves, hub }).length === 0
 }
 
 function contextOf(
   project: Project,
   { hub, records }: Undo,
   rows: Store | undefined,
-  created: readonly Entry[],
+  newRows: readonly NewRow[],
 ): Context {
-  const hunks = records.flatMap(({ files }) => files.flatMap((file) => file.hunks))
   const processes = processesOf(project, NO_STORES).filter(({ runsDags }) => runsDags)
+  // A new row with the ID of a deleted one is not overwritten.
+  const deleted = [...missingRows(records, []).keys()].filter((address) => rows?.has(address) !== true)
   return {
+    ...adoptionOf(records),
     project,
     hub: hub.hub,
     code: project.code().code,
     processes,
     // A shared Vault's values do not belong in one user's files, and a secrets backend would hide the variables.
     mayWrite: hub.target.kind !== 'remote' && !processes.some(({ readsHub }) => readsHub),
-    since: Math.min(...records.map(({ createdAt }) => createdAt)),
-    // Earlier releases left a comment in place of each line.
-    moves: hunks.flatMap(({ after, names }) => [...movedIn(after), ...notedMoves(names)]),
-    missingRows: missingRows(records, created),
+    writtenRows: new Set([...deleted, ...missingRows([], newRows).keys()]),
     rows,
   }
 }
 
 /** Returns the variables that the adoption made the entry from. */
-function movedNamesOf(entry: Entry, { moves, hub }: Context): string[] {
+function movedNamesOf(entry: Entry, { moves, hub }: Pick<Context, 'moves' | 'hub'>): string[] {
   return moves.filter(({ path }) => path === `${hub.vault.mount}/${entry.path}`).map(({ name }) => name)
 }
 
@@ -154,8 +181,7 @@ function factsOf(entry: Entry, versions: Versions, context: Context): EntryFacts
     isListed: variablesOf(hub, entry).length > 0,
     wasInFile: movedNamesOf(entry, context).length > 0,
     isInEnvironment: processes.some(({ environment }) => environment.has(airflowName(entry))),
-    // A new row with the same ID is not overwritten.
-    getsRowBack: context.missingRows.has(address) && rows?.has(address) !== true,
+    getsRowBack: context.writtenRows.has(address),
     row: rowStateOf(entry, versions, rows),
   }
 }

@@ -42,6 +42,14 @@ export function isFromPage({ kind, stored }: Entry): boolean {
   return kind !== 'secret' && isLive(stored) && stored?.customMetadata[SOURCE] === AIRFLOW_SOURCE
 }
 
+/** The first such edit of an imported entry deletes its row. */
+export function wasEditedOnPage({ stored }: Entry): boolean {
+  return (stored?.versions ?? []).some(
+    ({ version, createdAt: at }) =>
+      readChangeRecord(stored?.customMetadata ?? {}, { action: 'write', version, at })?.via === AIRFLOW_SOURCE,
+  )
+}
+
 /** `rows` is undefined if the database was not read. The marks alone never prove that an entry equals its row. */
 export function rowStateOf(entry: Entry, { current }: Versions, rows: Store | undefined): RowState | undefined {
   if (entry.kind === 'secret' || !isFromRow(entry)) return undefined

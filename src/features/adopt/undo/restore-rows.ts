@@ -1,7 +1,7 @@
 /**
- * Brings back the rows that `plenum adopt` deleted, with Vault's current values, and gives a row to each entry from
- * Airflow's pages. The rows are matched by conn_id or key, so the database may have been reset. Running it twice
- * has the same effect as running it once.
+ * Brings back the rows that `plenum adopt` deleted, and writes those of entries that were created on Airflow's pages or
+ * changed since. All get Vault's current values. The rows are matched by conn_id or key, so the database may have been
+ * reset. Running it twice has the same effect as running it once.
  */
 import { randomBytes } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -18,11 +18,12 @@ import { databaseOfPod, databaseOfStack, type DatabaseSource, openForWriting, op
 import { isComposeServer, readProjectDatabase, stackOf } from '../survey/database.ts'
 import { recordedScheduler } from '../survey/live-release.ts'
 import { locateAirflow } from '../project/locate.ts'
+import type { Versions } from './model/outdated.ts'
 import { restoredRow, type RowCipher } from './model/restored-row.ts'
 import { Project } from '../project/project.ts'
 import type { Entry } from '../../../core/entries/entry.ts'
 
-type NewRow = Pick<Entry, 'kind' | 'id' | 'path' | 'stored'>
+export type NewRow = Pick<Entry, 'kind' | 'id' | 'path' | 'stored'> & Pick<Versions, 'adopted'>
 
 function emptyRow({ kind, id, stored }: NewRow): RawRow {
   const description = stored?.customMetadata['description'] ?? null
@@ -32,10 +33,10 @@ function emptyRow({ kind, id, stored }: NewRow): RawRow {
 }
 
 /** Returns the rows to write, by `kind:id`. `records` are ordered newest first. */
-export function missingRows(records: readonly UndoRecord[], created: readonly NewRow[]): Map<string, RawRow> {
+export function missingRows(records: readonly UndoRecord[], newRows: readonly NewRow[]): Map<string, RawRow> {
   const deleted = records.toReversed().flatMap((record) => record.rows)
   const rows: RawRow[] = [
-    ...created.map(emptyRow),
+    ...newRows.map(emptyRow),
     ...deleted.map(({ id, change: { table, rowId, before = {} } }) => ({ table, rowId, key: id, columns: before })),
   ]
   return new Map(rows.map((row) => [`${row.table}:${row.key}`, row]))
@@ -56,12 +57,13 @@ const WARNINGS = {
 /** @throws {ImportError | AirflowDatabaseError | VaultError} */
 export async function restoreRows(
   records: readonly UndoRecord[],
-  created: readonly NewRow[],
+  newRows: readonly NewRow[],
   options: RestoreOptions,
 ): Promise<void> {
   const { client, observer, signal } = options
   const { entries, vault } = options.hub.hub
-  const paths = new Map([...entries, ...created].map(({ kind, id, path }) => [`${kind}:${id}`, path]))
+  const paths = new Map([...entries, ...newRows].map(({ kind, id, path }) => [`${kind}:${id}`, path]))
+  const adopted = new Map(newRows.map((one) => [`${one.kind}:${one.id}`, one.adopted]))
   const source: DatabaseSource =
     locationOf(options.hub)?.kubernetes === undefined
       ? await databaseOfStack(await stackOf(projectOf(options), signal), options)
@@ -73,11 +75,14 @@ export async function restoreRows(
   try {
     const now = new Map((await readAllRows(database, signal)).map((row) => [`${row.table}:${row.key}`, row]))
     const changes: RowChange[] = []
-    for (const [subject, deleted] of missingRows(records, created)) {
+    for (const [subject, deleted] of missingRows(records, newRows)) {
       const path = paths.get(subject)
       const secret = path === undefined ? undefined : await readSecret(client, vault.mount, path, { signal })
       const current = secret?.kind === 'found' ? secret.data : undefined
-      const change = restoredRow({ deleted, existing: now.get(subject), current }, cipher)
+      const change = restoredRow(
+        { deleted, existing: now.get(subject), current, adopted: adopted.get(subject) },
+        cipher,
+      )
       if (typeof change !== 'string') changes.push(change)
       else warn(observer, `${deleted.table} ${deleted.key} was not restored: ${WARNINGS[change]}`)
     }

@@ -152,9 +152,9 @@ export async function undoAdoption(given: string, options: UndoAdoptionOptions):
       const conflicts = conflictsInValues(contents, (file) =>
         existsSync(here(file)) ? ports.files.read(file).toString('latin1') : '',
       )
-      const rows = [...missingRows(contents, current.created).values()].map(({ key }) => key)
+      const rows = [...missingRows(contents, current.newRows).values()].map(({ key }) => key)
       const undoRows = async (): Promise<void> => {
-        if (rows.length > 0) await restoreRows(contents, current.created, { ...options, hub, client })
+        if (rows.length > 0) await restoreRows(contents, current.newRows, { ...options, hub, client })
         for (const { id } of records.filter((one) => one.rows > 0)) await removeRecord(hub, client, id, options)
       }
       if (conflicts.length > 0) {

@@ -43,7 +43,9 @@ def open_view(settings: Mapping[str, Any], kind: Kind) -> Vault | None:
     try:
         vault = open_vault(settings, kind.name)
         # The policy of an earlier release stays until an operator applies the hub.
-        vault.send("get", "metadata", f"{vault.folders['variable']}/plenum-view-check")
+        vault.send(
+            "get", "detailed-metadata", f"{vault.folders['variable']}/plenum-view-check", params={"list": "true"}
+        )
     except (Refusal, Denied):
         return None
     return vault

@@ -120,7 +120,9 @@ def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new:
     plan.steps.append(step)
     if row and _is_copied(call, name, entry, row):
         # The row would keep the old secret, so the entry takes its place.
-        step.marks, step.final_marks = {**step.marks, "source": decide.SOURCE}, decide.without_row(entry)
+        step.final_marks = decide.without_row(entry)
+        if entry.marks["source"] == "sync":
+            step.marks["source"] = decide.SOURCE
         plan.old_rows.append(name)
 
 

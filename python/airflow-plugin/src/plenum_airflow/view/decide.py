@@ -60,7 +60,7 @@ def edited_variable(name: str, entry: Entry, before: Data, after: Data, hub: str
 def deleted(kind: str, name: str, entry: Entry, hub: str, *, has_row: bool) -> Step:
     if not entry.is_revoked and not (is_of_hub(entry, hub) and entry.marks.get("source") in (SOURCE, "sync")):
         row = f" To delete the row that it hides, run `airflow {kind}s delete {quote(name)}`." if has_row else ""
-        raise Refusal(f"{name} is in Vault, and Airflow did not create it. Run `plenum remove {quote(name)}`.{row}")
+        raise Refusal(f"{name} was put into Vault outside Airflow. Run `plenum remove {quote(name)}`.{row}")
     require_writable(kind, name, entry, hub)
     return Step(name, entry, None)
 

@@ -45,3 +45,8 @@ it('falls back to the old value of a removed entry, if it can be decrypted', () 
   expect(restore({ current: undefined })).toMatchObject({ after: { password: 'old' } })
   expect(restore({ current: undefined, deleted: row({ is_encrypted: true }) })).toBe('lost')
 })
+
+it('updates a row that stayed with the value from the adoption', () => {
+  const [existing, adopted] = [row({ password: 'kept' }, 7), sensitive({ conn_type: 'ftp', password: 'kept' })]
+  expect(restore({ existing, adopted })).toMatchObject({ rowId: 7, after: { password: 'new' } })
+})

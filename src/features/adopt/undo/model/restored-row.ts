@@ -11,6 +11,8 @@ export interface RowHistory {
   readonly existing: RawRow | undefined
   /** Vault's current value. Undefined if the entry was removed. */
   readonly current: Sensitive<JsonObject> | undefined
+  /** Vault's value at the adoption, which a row that stayed may still have. */
+  readonly adopted?: Sensitive<JsonObject> | undefined
 }
 
 export interface RowCipher {
@@ -22,7 +24,7 @@ export interface RowCipher {
 
 /** Returns `taken` if someone has created a different row with this ID, and `lost` if no usable value is left. */
 export function restoredRow(
-  { deleted, existing, current }: RowHistory,
+  { deleted, existing, current, adopted }: RowHistory,
   { reader, encrypt }: RowCipher,
 ): RowChange | 'taken' | 'lost' {
   const valueOf = (row: RawRow): Sensitive<JsonObject> | undefined => {
@@ -36,7 +38,9 @@ export function restoredRow(
   if (existing === undefined) return { table, rowId, before: undefined, after, takesNewId: true }
   // An init script may have created the row again, with its old value.
   const there = valueOf(existing)
-  const isKnown = [old, valueOf({ ...deleted, columns: after })].some((one) => one && there && isSameData(one, there))
+  const isKnown = [old, adopted, valueOf({ ...deleted, columns: after })].some(
+    (one) => one && there && isSameData(one, there),
+  )
   return isKnown || isSameJson(columns, deleted.columns) ? { table, rowId, before: columns, after } : 'taken'
 }
 

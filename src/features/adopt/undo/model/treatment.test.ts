@@ -32,6 +32,11 @@ it.each<[string, Partial<EntryFacts>, Treatment['action'], boolean?]>([
   ['a listed secret of a shared Vault', { kind: 'secret', isListed: true, mayWrite: false }, 'none'],
   ['a row that comes back', { getsRowBack: true, change: 'replaced' }, 'none'],
   ['a row that comes back, of a removed entry', { ...REMOVED, getsRowBack: true }, 'removed'],
+  [
+    'a row that comes back behind a variable',
+    { getsRowBack: true, change: 'replaced', isInEnvironment: true },
+    'write',
+  ],
   ['a row that comes back behind a file', { getsRowBack: true, wasInFile: true }, 'write'],
   ['an equal row', { row: 'equal', change: 'replaced' }, 'none'],
   ['an equal row behind a variable', { row: 'equal', change: 'replaced', isInEnvironment: true }, 'write'],

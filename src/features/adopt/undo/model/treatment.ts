@@ -35,7 +35,7 @@ export interface EntryFacts {
   readonly wasInFile: boolean
   /** Whether the restored files set its `AIRFLOW_CONN_` or `AIRFLOW_VAR_` variable, which overrides a row. */
   readonly isInEnvironment: boolean
-  /** Whether the undo recreates its row, which then gets the current value. */
+  /** Whether the undo writes its current value to a row. */
   readonly getsRowBack: boolean
   readonly row: RowState | undefined
 }
@@ -69,9 +69,8 @@ function knownChange({ row, change, isImported, mayWrite }: EntryFacts): Change 
 }
 
 function isInDatabase(facts: EntryFacts): boolean {
-  if (facts.wasInFile) return false
-  if (facts.getsRowBack && knownChange(facts) !== 'removed') return true
-  return facts.row === 'equal' && !facts.isInEnvironment
+  if (facts.wasInFile || facts.isInEnvironment) return false
+  return facts.row === 'equal' || (facts.getsRowBack && knownChange(facts) !== 'removed')
 }
 
 /** If the undo does not keep the value of an entry that no file had, tasks get its row. The warning then says so. */
