@@ -1,5 +1,5 @@
 /** Airflow's Connections and Variables pages show and edit Vault, with the writer's real role. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
@@ -109,6 +109,11 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(JSON.parse(shown.extra)).toEqual({ ...extra, role: '***', pin: '***', tls: { ca: '***' }, all: ['***'] })
     expect(await save(shown, { port: 81, extra: shown.extra.replace('{"ca"', '{"mode":"on","ca"') })).toEqual(SAVED)
     expect(await stored('hook')).toEqual({ ...data, port: 81, extra: { ...extra, tls: { ca: FIRST, mode: 'on' } } })
+    const { extra: masked } = await get('connections/hook')
+    expect(await patch('hook', { extra: JSON.stringify({ ...JSON.parse(masked), pin: '5', role: '6' }) })).toEqual(
+      SAVED,
+    )
+    expect((await stored('hook')).extra).toMatchObject({ pin: 5, role: '6' })
     for (const changes of [{ host: 'https://other.example.com/***' }, { password: '***x' }, { extra: '{"new":"***"}' }])
       expect(await patch('hook', changes)).toMatch(/^400 .*Enter the whole value/)
 
@@ -182,6 +187,9 @@ export function testView(line: '3.3' | '3.4'): void {
     await addRow('sloop', 'row')
     expect(await send('POST', 'variables', { key: 'ebb', value: 'old', description: 'low' })).toEqual(SAVED)
     for (const id of ['sloop', 'ebb']) await importRow(id)
+    // Nothing would tell an undo that this row is gone.
+    expect(await send('PATCH', 'variables/ebb', { key: 'ebb', value: '***', description: 'lower' })).toEqual(SAVED)
+    expect(await hasRow('ebb', 'variable WHERE key')).toBe(true)
     expect([await patch('sloop', { password: FIRST }), await setVariable('ebb', FIRST, '?update_mask=value')]).toEqual([
       SAVED,
       SAVED,
@@ -190,7 +198,7 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(await stored('sloop')).toEqual({ conn_type: 'http', host: 'row', password: FIRST })
     expect([await stored('ebb', 'variables'), await get('variables/ebb')]).toMatchObject([
       { value: FIRST },
-      { description: 'low' },
+      { description: 'lower' },
     ])
     expect(await remove('sloop')).toMatch(/^409 .*plenum remove sloop/)
     await hub.plenum('up', '--yes')
@@ -271,6 +279,14 @@ export function testView(line: '3.3' | '3.4'): void {
     expect(running.vaultRequests.filter((one) => one.includes('/data/airflow/variables'))).toEqual([])
     expect((await hub.api(POLICY)).data.policy).not.toContain('/data/airflow/variables')
     expect(await send('POST', 'variables', { key: 'shoal', value: 'plain' })).toEqual(SAVED)
+  })
+
+  it('declares a connection that joined no project in the one that --project names', async () => {
+    appendFileSync(join(hub.folder, 'plenum.yaml'), '  yard: {}\n')
+    await hub.plenum('up', '--yes')
+    expect(await post('raft')).toEqual(SAVED)
+    const { entries } = JSON.parse(await hub.plenum('declare', '--project', 'yard', '--yes', '--json'))
+    expect(entries).toContainEqual({ kind: 'connection', id: 'raft', project: 'yard' })
   })
 
   it("keeps the writer for rows while Vault has an earlier release's policy", async () => {

@@ -59,7 +59,9 @@ export function declareEntries(
     const entries =
       names.length > 0
         ? []
-        : (await awaitingDeclaration(session)).filter((one) => (project ?? one.project) === one.project)
+        : (await awaitingDeclaration(session))
+            .map((one) => ({ ...one, project: one.project ?? project }))
+            .filter((one) => (project ?? one.project) === one.project)
     for (const name of new Set(names)) {
       const entry = await findEntry(session, name)
       if (!isLive(entry.stored)) throw entryMissingError(session, entry)

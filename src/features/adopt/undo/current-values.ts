@@ -16,7 +16,7 @@ import { type Entry, isLive } from '../../../core/entries/entry.ts'
 import { readInventory } from '../../../core/entries/inventory.ts'
 import type { OperationOptions } from '../../../core/runtime/observer.ts'
 import { flattenData, type Hub, NotEditable } from '../../../hub/index.ts'
-import { isSameData, type Store } from '../../../sources/clean-up/index.ts'
+import type { Store } from '../../../sources/clean-up/index.ts'
 import { movedIn } from '../../../sources/clean-up/text-edit.ts'
 import type { UndoRecord } from '../../../sources/clean-up/undo-record.ts'
 import type { CodeFile } from '../../../sources/dags/index.ts'
@@ -34,10 +34,10 @@ import {
   isFromPage,
   isFromRow,
   isImported,
+  needsRow,
   readVersions,
   rowStateOf,
   type VaultAccess,
-  wasEditedOnPage,
 } from './entry-history.ts'
 import { fieldTexts, outdatedVariables, type Versions } from './model/outdated.ts'
 import { type EntryFacts, type Outcome, reportedOutcome, treatmentOf } from './model/treatment.ts'
@@ -96,16 +96,11 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
     client.pace,
     async (entry) => [entry, await readVersions(entry, adoption.since, undo)] as const,
   )
-  const forRows = entries.filter(([entry]) => isFromPage(entry) || isReplacedRow(entry, hub.hub, adoption))
+  const forRows = entries.filter(([entry]) => isFromPage(entry) || isChangedOutsideFiles(entry, hub.hub, adoption))
   const kept = forRows.length > 0 || inventory.some(isFromRow) ? await undo.readRows() : undefined
-  const newRows = (kept?.takesRows ? forRows : []).flatMap(([entry, { adopted }]): NewRow | [] => {
-    const row = kept?.rows?.get(`${entry.kind}:${entry.id}`)
-    const needsRow =
-      row === undefined
-        ? isFromPage(entry) || wasEditedOnPage(entry)
-        : adopted !== undefined && isSameData(row, adopted)
-    return needsRow ? { ...entry, adopted } : []
-  })
+  const newRows = (kept?.takesRows ? forRows : [])
+    .filter(([entry, versions]) => needsRow(entry, versions, kept?.rows, hub.target.kind === 'remote'))
+    .map(([entry, { adopted }]) => ({ ...entry, adopted }))
   const context = contextOf(project, undo, kept?.rows, newRows)
   const recipients = findRecipients(project, context.code)
 
@@ -136,9 +131,9 @@ function adoptionOf(records: readonly UndoRecord[]): Adoption {
   }
 }
 
-/** Whether an entry that was imported from no file has a newer value. In an env file, that would hide later edits of its row. */
-function isReplacedRow(entry: Entry, hub: Hub, { since, moves }: Adoption): boolean {
-  if (entry.kind === 'secret' || !isImported(entry) || changeOf(entry, since) !== 'replaced') return false
+/** Whether an entry that came from no file is new or has a newer value. In an env file, that would hide later edits of its row. */
+function isChangedOutsideFiles(entry: Entry, hub: Hub, { since, moves }: Adoption): boolean {
+  if (entry.kind === 'secret' || !isLive(entry.stored) || changeOf(entry, since) === undefined) return false
   return movedNamesOf(entry, { moves, hub }).length === 0
 }
 

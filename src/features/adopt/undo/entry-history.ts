@@ -42,8 +42,15 @@ export function isFromPage({ kind, stored }: Entry): boolean {
   return kind !== 'secret' && isLive(stored) && stored?.customMetadata[SOURCE] === AIRFLOW_SOURCE
 }
 
+/** Whether the undo writes the row of a new or changed entry. A shared Vault's entries may be meant for other Airflows. */
+export function needsRow(entry: Entry, { adopted }: Versions, rows: Store | undefined, isShared: boolean): boolean {
+  const row = rows?.get(`${entry.kind}:${entry.id}`)
+  if (row !== undefined) return adopted !== undefined && isSameData(row, adopted)
+  return isFromPage(entry) || wasEditedOnPage(entry) || (rows !== undefined && !isShared)
+}
+
 /** The first such edit of an imported entry deletes its row. */
-export function wasEditedOnPage({ stored }: Entry): boolean {
+function wasEditedOnPage({ stored }: Entry): boolean {
   return (stored?.versions ?? []).some(
     ({ version, createdAt: at }) =>
       readChangeRecord(stored?.customMetadata ?? {}, { action: 'write', version, at })?.via === AIRFLOW_SOURCE,

@@ -29,7 +29,7 @@ const HINTS = {
     'fill in the current values if anything reads them there. Other fields that changed, such as a login, have their old values',
   row: "to keep Vault's values, save them in Airflow's UI; `plenum show ID --reveal FIELD` prints one",
   unchecked: EXPORT,
-  removed: undefined,
+  removed: "each returns only if a restored file or Airflow's database has it",
   added: EXPORT,
 }
 

@@ -17,7 +17,7 @@ from sqlalchemy.exc import IntegrityError
 
 from ..spellings import other_spelling
 from ..writer.decide import Change, Entry, Refusal, is_recorded
-from ..writer.fields import Data, changed_fields, data_of
+from ..writer.fields import Data, changed_fields, data_of, is_equal
 from ..writer.rows import decrypted
 from ..writer.save import Save, Step
 from . import decide
@@ -118,8 +118,8 @@ def _plan_entry(call: Call, plan: Plan, name: str, entry: Entry, old: Data, new:
                 step, version, changed_fields(newer, older), call.arguments.get("update_mask") or ()
             )
     plan.steps.append(step)
-    if row and _is_copied(call, name, entry, row):
-        # The row would keep the old secret, so the entry takes its place.
+    if row and not is_equal(entry.data, step.data) and _is_copied(call, name, entry, row):
+        # The row would keep the old secret. The new version's record tells an undo that the row is missing.
         step.final_marks = decide.without_row(entry)
         if entry.marks["source"] == "sync":
             step.marks["source"] = decide.SOURCE

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Container, Mapping
 from shlex import quote
 from typing import Any
@@ -14,6 +16,7 @@ from ..writer.save import Step
 from .masks import MASK
 
 SOURCE = "airflow"
+NUMBER = re.compile(r"-?(?:0|[1-9][0-9]{0,14})(?:\.[0-9]{1,14})?")
 
 
 def created(name: str, entry: Entry | None, row: Data, settings: Mapping[str, Any]) -> Step:
@@ -40,9 +43,19 @@ def edited_connection(name: str, entry: Entry, before: Data, after: Data, hub: s
         raise Refusal(f"Vault does not store {name} as separate fields. Change it with `plenum edit {name}`.")
     if old is None or new is None:
         raise Refusal(f"The extra field of {name} must be a JSON object.", 400)
-    data = edited(stored, old, new)
+    data = edited(stored, old, _with_numbers(stored, new))
     _require_no_mask(name, stored, data)
     return Step(name, entry, data)
+
+
+def _with_numbers(stored: Data, new: Data) -> Data:
+    """The form takes a masked number for text, and sends its replacement as text."""
+    numbers = {
+        key: json.loads(text)
+        for key, text in new.get("extra", {}).items()
+        if type(stored.get("extra", {}).get(key)) in (int, float) and isinstance(text, str) and NUMBER.fullmatch(text)
+    }
+    return {**new, "extra": {**new["extra"], **numbers}} if numbers else new
 
 
 def edited_variable(name: str, entry: Entry, before: Data, after: Data, hub: str) -> Step:
