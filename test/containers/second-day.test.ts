@@ -76,8 +76,11 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   const verified = await output('plenum verify')
   expect(verified).toContain('pages show and edit Vault')
   expect(verified).not.toContain('rows that differ')
+  // The undo would keep a plenum.yaml that `add` has edited.
   await user.run(`printf %s ${SECOND} | plenum set stale --yes
-    printf %s ${SECOND} | plenum add variable added --yes`)
+    cp plenum.yaml ../${name}.yaml
+    printf %s ${SECOND} | plenum add variable added --yes
+    mv ../${name}.yaml plenum.yaml`)
   await user.run(`plenum adopt --undo --yes && ${UP}`)
   expect(await output('cat .env')).not.toContain(SECOND)
   expect(await sql('SELECT key, description FROM variable ORDER BY key')).toBe('added|\nedited|pier\nstale|pier')
@@ -86,7 +89,6 @@ it('the container gets the current value after adopt, set, `down -v`, in a secon
   expect((await rows()).split('\n').sort()).toEqual(['later', 'stock'])
   expect(await password(`${INSIDE} ${GET.replace('stock', 'later')}`), 'created after adopt').toBe(FIRST)
   expect(await password(), 'after undo').toBe(SECOND)
-  // It stays because `add` has edited it.
-  expect(await output('git diff HEAD~ --name-only')).toBe('plenum.yaml')
+  expect(await output('git diff HEAD~ --stat')).toBe('')
   expect(await output('docker compose ps -a --format "{{.Service}}"')).not.toContain('openbao')
 })

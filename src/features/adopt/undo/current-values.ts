@@ -101,7 +101,7 @@ export async function draftCurrentValues(project: Project, undo: Undo): Promise<
   const newRows = (kept?.takesRows ? forRows : [])
     .filter(([entry, versions]) => needsRow(entry, versions, kept?.rows, hub.target.kind === 'remote'))
     .map(([entry, { adopted }]) => ({ ...entry, adopted }))
-  const context = contextOf(project, undo, kept?.rows, newRows)
+  const context = { ...adoption, ...contextOf(project, undo, kept?.rows, newRows) }
   const recipients = findRecipients(project, context.code)
 
   const warnings: Warnings = new Map()
@@ -142,12 +142,11 @@ function contextOf(
   { hub, records }: Undo,
   rows: Store | undefined,
   newRows: readonly NewRow[],
-): Context {
+): Omit<Context, keyof Adoption> {
   const processes = processesOf(project, NO_STORES).filter(({ runsDags }) => runsDags)
   // A new row with the ID of a deleted one is not overwritten.
   const deleted = [...missingRows(records, []).keys()].filter((address) => rows?.has(address) !== true)
   return {
-    ...adoptionOf(records),
     project,
     hub: hub.hub,
     code: project.code().code,
