@@ -8,6 +8,8 @@ import type { DeclaredEntry } from './hub.ts'
 type Kind = DeclaredEntry['kind']
 
 export interface Digested {
+  /** The names under `env_vars`, each with its field. */
+  readonly envVars?: readonly { readonly name: string; readonly field: string }[] | undefined
   readonly kind: Kind
   readonly id: string
   readonly isDeclared: boolean
@@ -38,18 +40,33 @@ export interface SecretLocation {
   readonly kind: Kind
   readonly id: string
   readonly field: string
+  /** The name under `env_vars` that has the field, if any. */
+  readonly envVar?: string
+}
+
+/** `kind` and `id` name the entry that has the value. */
+export interface ComparedEnvVar extends Pick<ComparedEntry, 'kind' | 'id' | 'cells'> {
+  readonly name: string
 }
 
 export interface EnvironmentComparison {
   readonly formatVersion: 1
   readonly environments: readonly string[]
   readonly entries: readonly ComparedEntry[]
+  /** The variables of those entries, if `Digested.envVars` has any. */
+  readonly envVars?: readonly ComparedEnvVar[]
   /** Groups of fields that have the same secret value in different environments. */
   readonly sharedSecrets: readonly (readonly SecretLocation[])[]
 }
 
 export function matrixOf(columns: readonly Column[]): EnvironmentComparison {
   const all = [...new Map(columns.flatMap(({ entries }) => [...entries]))].sort(([a], [b]) => (a < b ? -1 : 1))
+  const envVars = all.flatMap(([address, { kind, id, envVars: listed = [] }]) =>
+    listed.map(({ name, field }) => {
+      const row = columns.map(({ entries }) => onlyField(entries.get(address), field))
+      return { name, kind, id, cells: rowOf(row).cells }
+    }),
+  )
   return {
     formatVersion: 1,
     environments: columns.map(({ environment }) => environment),
@@ -58,8 +75,14 @@ export function matrixOf(columns: readonly Column[]): EnvironmentComparison {
       id,
       ...rowOf(columns.map(({ entries }) => entries.get(address))),
     })),
+    ...(envVars.length > 0 && { envVars }),
     sharedSecrets: sharedSecrets(columns),
   }
+}
+
+function onlyField(entry: Digested | undefined, field: string): Digested | undefined {
+  const value = entry?.fields?.get(field)
+  return entry && { ...entry, fields: value && new Map([[field, value]]) }
 }
 
 function rowOf(row: readonly (Digested | undefined)[]): Pick<ComparedEntry, 'cells' | 'differing'> {
@@ -79,9 +102,13 @@ function rowOf(row: readonly (Digested | undefined)[]): Pick<ComparedEntry, 'cel
 
 export function sharedSecrets(columns: readonly Column[]): SecretLocation[][] {
   const values = columns.flatMap(({ environment, entries }) =>
-    [...entries.values()].flatMap(({ kind, id, fields = [] }) =>
-      [...fields].map(([field, one]) => ({ ...one, place: { environment, kind, id, field } })),
-    ),
+    [...entries.values()].flatMap(({ kind, id, fields = [], envVars }) => {
+      const names = new Map(envVars?.map(({ field, name }) => [field, { envVar: name }]))
+      return [...fields].map(([field, one]) => ({
+        ...one,
+        place: { environment, kind, id, field, ...names.get(field) },
+      }))
+    }),
   )
   const places = new Map<Fingerprint, SecretLocation[]>(
     values.flatMap(({ digest, isSecret }) => (isSecret ? [[digest, []]] : [])),

@@ -44,6 +44,13 @@ export const TO_AIRFLOW = 'airflow'
 
 export const isForAirflow = ({ to }: Pick<EnvVar, 'to'>): boolean => to?.includes(TO_AIRFLOW) ?? true
 
+/** Returns the fields that only settings read. */
+export function settingFields(envVars: readonly EnvVar[] = []): Set<string> {
+  const fields = new Set(envVars.map(({ field }) => field))
+  for (const { field, isSetting } of envVars) if (!isSetting) fields.delete(field)
+  return fields
+}
+
 export const containersOf = ({ to = [] }: Pick<EnvVar, 'to'>): string[] =>
   [...new Set(to)].filter((name) => name !== TO_AIRFLOW)
 

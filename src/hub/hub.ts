@@ -94,6 +94,8 @@ export interface EnvVar {
   readonly isFile: boolean
   /** The compose services that get it, where `airflow` stands for all of Airflow. Default: only Airflow. */
   readonly to?: readonly string[] | undefined
+  /** Set if the value is not secret, so that Airflow does not mask it. */
+  readonly isSetting?: true | undefined
 }
 
 /** The connection type and the fields of an `external` entry, without their values. */

@@ -51,6 +51,7 @@ export function readEnvVars(
       field: fieldOf(name, kind, written),
       isFile: written.as === 'file',
       ...(written.to && { to: written.to }),
+      ...(written.setting === true && { isSetting: true as const }),
     }
     const rival = isForAirflow(one) ? byName.get(name)?.find((first) => mayMeet(hub, first, entry)) : undefined
     const problem = rival === undefined ? problemOf(one, entry) : listedTwice(rival)
@@ -66,9 +67,8 @@ export function withEnvVars(entry: DeclaredEntry, envVars: readonly EnvVar[]): D
   if (entry.kind !== 'secret' || !entry.external) return { ...entry, envVars }
   const known = entry.shape?.fields ?? []
   const names = new Set(envVars.map(({ field }) => splitFieldPath(field).join('.')))
-  const more = [...names].flatMap((name) =>
-    known.some((one) => one.name === name) ? [] : { name, kind: 'text' as const },
-  )
+  for (const { name } of known) names.delete(name)
+  const more = [...names].map((name) => ({ name, kind: 'text' as const }))
   return { ...entry, envVars, shape: { type: undefined, fields: [...known, ...more] } }
 }
 

@@ -8,12 +8,14 @@ import { type Json, sensitive } from '../../src/base/sensitive/index.ts'
 import { NO_TYPE } from '../../src/hub/connection-text.ts'
 import { assembleData, flattenData } from '../../src/hub/entry-data.ts'
 import { entryName } from '../../src/hub/entry-name.ts'
+import { envVarProblem } from '../../src/hub/env-var-values.ts'
 import { inHookForm } from '../../src/hub/hook-form.ts'
 import { affectsLogin } from '../../src/hub/formats/login-mark.ts'
-import { objectIn } from '../../src/hub/stored-fields.ts'
+import { objectIn, textOf } from '../../src/hub/stored-fields.ts'
 import { FERNET_KEY_WARNINGS, isRefused, misspeltType, problemsOfFields } from '../../src/hub/value-problems.ts'
 import { sentence } from '../format.ts'
 import { type Catalogs, declaredEntries, type Entry, isDefinedInConfig } from './entry.ts'
+import { envVarsIn, newEnvVarsAmong, unlistedVariable } from './env-vars.ts'
 import { type Fields, overlap } from './fields.ts'
 
 export interface Findings {
@@ -47,6 +49,12 @@ export function valueFindings(entry: Entry, data: JsonObject, { exists, type, na
     changed,
     airflow,
   )
+  const added = newEnvVarsAmong(entry, [...written.keys()]).map((name) => unlistedVariable(name))
+  for (const variable of [...envVarsIn(entry), ...added]) {
+    const value = written.get(variable.field)
+    const problem = value && envVarProblem(variable, textOf(value))
+    if (problem !== undefined) problems.push({ ...problem, field: variable.field })
+  }
   const texts = (refused: boolean) =>
     problems.filter((one) => isRefused(one) === refused).map(({ text, hint }) => `${text}. ${sentence(hint)}`)
   // The web UI does not read the old value, so it cannot tell whether that was JSON.

@@ -1,11 +1,16 @@
 /** What the web UI says about the variables under `env_vars`. Pure. */
+import { groupBy } from '../../src/base/collections/groups.ts'
+import { abridged } from '../../src/base/text/plural.ts'
 import { isReservedName } from '../../src/base/text/reserved-variables.ts'
+import { mayHaveChanged } from '../../src/core/replaced/recoverable.ts'
+import { envSecretChooser, hasEnvSecretName } from '../../src/hub/env-secret.ts'
 import type { Catalog } from '../../src/hub/formats/catalog-format.ts'
-import { findEnvVars, type ListedEnvVar } from '../../src/hub/env-var-name.ts'
+import { type ListedEnvVar, listEnvVars, splitEnvVarName } from '../../src/hub/env-var-name.ts'
 import { containersOf, isForAirflow } from '../../src/hub/env-vars.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
-import { declaredEntries, type Entry } from './entry.ts'
+import { declaredEntries, type Entry, entryIn, findDeclared, type History, isDefinedInConfig, nameOf } from './entry.ts'
 import { overlap } from './fields.ts'
+import type { Indexed } from './published.ts'
 
 export type Listed = ListedEnvVar<Entry & { readonly project: string }>
 
@@ -15,19 +20,69 @@ export function envVarFinder(catalogs: readonly Catalog[]): (name: string) => Li
   const entries = declaredEntries(catalogs)
     .filter((entry) => envVarsIn(entry).length > 0)
     .map((entry) => ({ ...entry, project: entry.catalog?.project ?? '', envVars: envVarsIn(entry) }))
-  return (name) => findEnvVars(entries, name)
+  const byName = groupBy(listEnvVars(entries), ({ name }) => name)
+  return (given) => {
+    const { project, name } = splitEnvVarName(given)
+    return byName.get(name)?.filter(({ entry }) => entry.project === (project ?? entry.project)) ?? []
+  }
 }
 
-/** Whether a new field is meant as an environment variable, so that a local `plenum ui` lists it. */
-export function isNewEnvVar(entry: Entry, field: string): boolean {
-  const isListed = envVarsIn(entry).some((one) => one.field === field || one.name === field)
-  const isEnvSecret = entry.kind === 'secret' && /^[^/]+\/airflow_env(?:_\d+)?$/.test(entry.id)
-  return isEnvSecret && !isListed && /^[a-z_]\w*$/i.test(field) && !isReservedName(field)
+/** Whether the UI shows the entry's fields as variables, and not the entry itself. */
+export function holdsEnvVars(entry: Entry): boolean {
+  return hasEnvSecretName(entry) && !isDefinedInConfig(entry)
+}
+
+/** A field that plenum.yaml does not list was added on a hosted UI, or belongs to another branch. */
+export function unlistedVariable(name: string, field: string = name): EnvVar {
+  return { name, field, isFile: false }
+}
+
+export function envVarNameProblem(name: string): string | undefined {
+  if (!/^[a-z_]\w*$/i.test(name)) return 'The name of an environment variable has only letters, digits and underscores.'
+  return isReservedName(name) ? 'This name is reserved, because it affects how programs run.' : undefined
+}
+
+/** Returns a function that finds the entry for a project's new variable. */
+export function holderFinder(catalog: Catalog): (name: string) => Entry {
+  const secretFor = envSecretChooser(catalog.entries)
+  return (name) => {
+    const fresh = entryIn(catalog, 'secret', secretFor(catalog.project, { name }))
+    return findDeclared([catalog], 'secret', fresh.id) ?? fresh
+  }
+}
+
+/** Returns those of the fields that are meant as new variables, so that a local `plenum ui` lists them. */
+export function newEnvVarsAmong(entry: Entry, fields: readonly string[]): string[] {
+  const listed = new Set(envVarsIn(entry).flatMap(({ name, field }) => [name, field]))
+  const isForNew = holdsEnvVars(entry) && nameOf(entry).startsWith('airflow_env')
+  return isForNew ? fields.filter((field) => !listed.has(field) && envVarNameProblem(field) === undefined) : []
+}
+
+/** Keeps the versions that may have changed the field. The oldest one stands for those that Vault dropped. */
+export function historyOfField(history: History, field: string): History | undefined {
+  const versions = history.versions.filter(
+    (one, index, all) =>
+      (index === 0 && one.state !== 'there') ||
+      (index === all.length - 1 && one.number > 1) ||
+      mayHaveChanged((one.origin ?? one).reported, field),
+  )
+  return versions[0] && { ...versions[0], versions, marks: history.marks }
+}
+
+/** Narrows the index's row of an entry to the uses of one of its variables. */
+export function indexOfVariable(indexed: Indexed | undefined, { name }: EnvVar): Indexed | undefined {
+  const row = indexed?.row
+  if (indexed === undefined || row?.envUses === undefined) return indexed && { ...indexed, row: undefined }
+  const { uses, useTotals } = row.envUses.find((one) => one.name === name) ?? {}
+  return { ...indexed, computed: undefined, row: { ...row, uses, useTotals, isNeeded: undefined } }
 }
 
 export function changeNotes(entry: Entry, fields: readonly string[]): string[] {
   const changed = envVarsIn(entry).filter(({ field }) => fields.some((one) => overlap(one, field)))
-  const names = changed.map(({ name }) => name).join(', ')
+  const names = abridged(
+    changed.map(({ name }) => name),
+    20,
+  )
   return changed.length === 0 ? [] : [`Running programs keep the old ${names}: ${restartText(changed)}`]
 }
 

@@ -15,6 +15,8 @@ export interface FormRow {
   readonly isJson: boolean
   /** Whether a random string is a valid value. */
   readonly canGenerate: boolean
+  /** Whether the form offers no way to remove the field. */
+  readonly isRequired?: boolean
 }
 
 export function rowsOf(entry: Entry, type: string, names: readonly string[]): FormRow[] {

@@ -107,7 +107,7 @@ function sharedRowOf(
 }
 
 function rowOf(
-  { path, newest, staleCopies, rotation, uses = [], useTotals, isNeeded }: Fields,
+  { path, newest, staleCopies, rotation, uses = [], useTotals, isNeeded, envUses }: Fields,
   catalog: Catalog,
   now: number,
 ): IndexedEntry | undefined {
@@ -123,12 +123,18 @@ function rowOf(
     uses: usesOf(uses),
     useTotals: totalsOf(fieldsIn(useTotals)),
     isNeeded: isNeeded === true || undefined,
+    envUses: Array.isArray(envUses) ? envUses.flatMap((one) => envUsesOf(fieldsIn(one))) : undefined,
   }
   // Drop the whole row if any field is invalid. Dropping only that field would mislead, because a missing field means
   // "no value", "no rotation" or "unused".
   const isComplete =
     (newest === undefined || row.newest) && (rotation === undefined || row.rotation) && row.uses.length === uses.length
   return isComplete ? row : undefined
+}
+
+function envUsesOf({ name, uses, useTotals }: Fields): NonNullable<IndexedEntry['envUses']> {
+  if (typeof name !== 'string' || !Array.isArray(uses)) return []
+  return [{ name, uses: usesOf(uses), useTotals: totalsOf(fieldsIn(useTotals)) }]
 }
 
 function versionOf(fields: Fields, now: number): IndexedVersion | undefined {

@@ -15,11 +15,11 @@ import {
   belongsToOtherProject,
   nameProblem,
 } from './entry.ts'
-import { envVarFinder, type Listed } from './env-vars.ts'
+import { envVarFinder, envVarNameProblem, holderFinder, type Listed } from './env-vars.ts'
 import { dataOf, readEdit } from './fields.ts'
 import { connectionFrom, envNameOf } from './formats.ts'
 
-/** `field` is set for a name under `env_vars`. Its `data` has only that field. */
+/** `field` is set for an environment variable. Its `data` has only that field. */
 type Outcome =
   | { readonly entry: Entry; readonly data: JsonObject; readonly field?: string }
   | { readonly leftOut: string }
@@ -27,7 +27,7 @@ export type PastedLine = { readonly line: number; readonly name: string } & Outc
 
 /**
  * Decides how to import each pasted line. A name under `env_vars` goes to the field that serves it. Other names that are
- * unrelated to Airflow become fields of the service secret named by `secret`. An empty name skips them.
+ * unrelated to Airflow become environment variables, or fields of the service secret named by `secret`.
  */
 export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, secret: string): PastedLine[] {
   const declared = declaredEntries(catalogs)
@@ -43,10 +43,11 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
   )
 
   const findListed = envVarFinder(catalogs)
+  const holderOf = holderFinder(catalog)
   const written = new Map<string, string>()
 
   function listedOutcome({ entry, field, isFile }: Listed, text: string): Outcome {
-    if (isFile) return { leftOut: `This is a file’s path. Enter the file’s content in ${entry.id}.` }
+    if (isFile) return { leftOut: 'This is a file’s path. Open the variable to enter the file’s content.' }
     if (!isEditable(entry, field)) return { leftOut: `${entry.id} is set in plenum.yaml.` }
     if (text === '') return { leftOut: 'The value is empty.' }
     const read = readEdit(entry.kind, field, { text, isJson: false })
@@ -55,6 +56,11 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     if ((written.get(place) ?? text) !== text) return { leftOut: `Another line gives ${place} a different value.` }
     written.set(place, text)
     return { entry, field, data: dataOf([[field, read.value]]) }
+  }
+
+  function newVariable(name: string, value: string): Outcome {
+    const leftOut = envVarNameProblem(name) ?? (value === '' ? 'The value is empty.' : undefined)
+    return leftOut === undefined ? { entry: holderOf(name), field: name, data: { [name]: value } } : { leftOut }
   }
 
   function outcomeOf(name: string, value: string): Outcome {
@@ -69,8 +75,8 @@ export function readPasted(text: string, catalogs: Catalogs, catalog: Catalog, s
     const [, family, rest] = /^AIRFLOW_(CONN|VAR)_(.+)/.exec(name) ?? []
     const kind = family === undefined ? 'secret' : family === 'CONN' ? 'connection' : 'variable'
     const id = rest?.toLowerCase() ?? secret
-    const problem =
-      id === '' ? 'Not listed under env_vars. To import it, enter a service secret name.' : nameProblem(kind, id)
+    if (id === '') return newVariable(name, value)
+    const problem = nameProblem(kind, id)
     if (problem !== undefined) return { leftOut: problem }
     const fresh = entryIn(catalog, kind, id)
     const entry =

@@ -1,8 +1,9 @@
 /** Renders the cells of one row in the entry list. */
 import { abridged, plural } from '../../src/base/text/plural.ts'
-import { entryAddress } from '../address.ts'
+import { isForAirflow } from '../../src/hub/env-vars.ts'
+import { entryAddress, envVarAddress } from '../address.ts'
 import { editedIn, nameOf } from '../model/entry.ts'
-import { envVarsIn } from '../model/env-vars.ts'
+import { holdsEnvVars } from '../model/env-vars.ts'
 import type { DagUsage } from '../model/published.ts'
 import { usageCaveats } from '../model/usage.ts'
 import { Age } from '../parts/notices.tsx'
@@ -26,41 +27,52 @@ interface CellsProps {
 }
 
 export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: CellsProps) {
-  const { entry, items } = row
+  const { entry, items, variable } = row
   const own = items.find((one) => one.env === env)
   const hasFailed = columns.some((column) => column.env === env && column.error !== undefined)
   const item = hasFailed ? undefined : own
   const { summary, by, rotation, usage }: Partial<ReturnType<typeof detailsOf>> = item
     ? detailsOf(item, Date.now())
     : {}
-  const host = summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`
+  const origin = variable && !holdsEnvVars(entry) ? `${variable.field} of ${nameOf(entry)}` : undefined
+  const host = origin ?? (summary?.host && `${summary.host}${summary.port === undefined ? '' : `:${summary.port}`}`)
   const sharing = sharingText(item?.entry ?? entry)
-  const variables = envVarsIn(item?.entry ?? entry).map(({ name }) => name)
   const issues = showsIssues ? issuesOf(row) : []
   return (
     <>
       <span role="rowheader" class="name">
         <input
           type="checkbox"
-          aria-label={`Select ${entry.id}`}
+          aria-label={`Select ${variable?.name ?? entry.id}`}
           checked={isSelected}
           disabled={!onSelect}
           onChange={onSelect}
         />
-        <a data-row href={entryAddress((issues[0] ?? own ?? items[0])?.env ?? env, entry)} title={entry.id}>
-          {nameOf(entry)}
+        <a
+          data-row
+          href={rowAddress((issues[0] ?? own ?? items[0])?.env ?? env, row)}
+          title={variable?.name ?? entry.id}
+        >
+          {variable?.name ?? nameOf(entry)}
         </a>
         {sharing && (
           <span class="tag" title={sharing}>
             shared
           </span>
         )}
-        {variables.length > 0 && (
-          <small title={`Environment variables: ${variables.join(', ')}`}>{variables.join(', ')}</small>
+        {variable?.isSetting && (
+          <span class="tag" title="Not masked in logs">
+            setting
+          </span>
+        )}
+        {variable && items.every((one) => !one.entry.declared) && (
+          <span class="tag" title="Programs do not get it, because plenum.yaml does not list it">
+            unlisted
+          </span>
         )}
       </span>
       <span role="cell" class={summary?.type ? 'type' : 'type quiet'} title={summary?.type}>
-        {summary?.type ?? KIND_NAMES[entry.kind]}
+        {variable ? 'env variable' : (summary?.type ?? KIND_NAMES[entry.kind])}
       </span>
       {showsIssues ? (
         <span role="cell" class={`issue ${issues[0]?.tone}`} title={issues.map(({ text }) => text).join('\n')}>
@@ -71,7 +83,7 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
           <span role="cell" class="host" title={host}>
             {host}
           </span>
-          <Usage item={item} usage={usage} />
+          <Usage item={isForDags(row) ? item : undefined} usage={usage} />
           <span role="cell" class={`rotation ${rotation ? (rotation.tone ?? '') : 'quiet'}`} title={rotation?.detail}>
             {rotation?.text ?? (item?.entry.declared?.rotate && 'unknown')}
           </span>
@@ -92,9 +104,16 @@ export function Cells({ row, columns, env, showsIssues, isSelected, onSelect }: 
   )
 }
 
+function rowAddress(env: string, { entry, variable }: Row): string {
+  return variable ? envVarAddress(env, entry, variable) : entryAddress(env, entry)
+}
+
+function isForDags({ entry, variable }: Row): boolean {
+  return variable ? isForAirflow(variable) : entry.kind !== 'secret'
+}
+
 function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | undefined }) {
-  // DAGs do not read service secrets.
-  if (item === undefined || item.entry.kind === 'secret') return <span role="cell" class="usage" />
+  if (item === undefined) return <span role="cell" class="usage" />
   const { dags = [], possible = [], files = [], dagCount = 0, possibleCount = 0 } = usage ?? {}
   const names = [...dags, ...possible.map((dag) => `${dag} (possibly)`), ...files]
   const caveats = usageCaveats(item.entry.kind, item.indexed)
@@ -117,7 +136,8 @@ function Usage({ item, usage }: { item: Item | undefined; usage: DagUsage | unde
   )
 }
 
-function stateOf({ entry, items, project }: Row, { env, value, error }: Column) {
+function stateOf(row: Row, { env, value, error }: Column) {
+  const { items, project } = row
   if (!sessions.has(env)) return null
   if (error !== undefined)
     return isRequestFailure(error, 'denied') ? 'no access' : isRequestFailure(error, 'absent') ? 'none' : 'no response'
@@ -130,7 +150,7 @@ function stateOf({ entry, items, project }: Row, { env, value, error }: Column) 
   const history = item?.history
   const text = issue?.label ?? (item?.lacks === 'history' ? 'unchecked' : (history?.state ?? 'none'))
   return (
-    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={entryAddress(env, entry)}>
+    <a tabIndex={-1} class={issue?.tone} title={issue?.text} href={rowAddress(env, row)}>
       {history && text === 'there' ? <Age of={history} /> : text}
     </a>
   )

@@ -5,7 +5,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import { RETRY_DELAY_MS, useAction, useLoad, useRedraw, useWindowEvent } from '../parts/hooks.ts'
-import { complete, type Inventory, isIncomplete, isUnconfirmed, readInventory } from '../vault/inventory.ts'
+import { complete, type Inventory, isIncomplete, isUnconfirmed, type Item, readInventory } from '../vault/inventory.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { memoryOf } from '../vault/memory.ts'
 import { forgetCatalogs } from '../vault/read-catalogs.ts'
@@ -19,6 +19,10 @@ import type { Column, Row } from './entries-rows.ts'
  * data loads. The list then appears instantly, and the scroll position can be restored.
  */
 const latest = new WeakMap<object, Inventory>()
+
+function itemsIn(rows: readonly Row[]): Item[] {
+  return [...new Set(rows.flatMap(({ items }) => items.map((item) => item.whole ?? item)))]
+}
 
 export function useColumns(): { columns: Column[]; isLoading: boolean; reload: () => void } {
   const [round, nextRound] = useRedraw()
@@ -61,7 +65,7 @@ export function useRefresh(reload: () => void) {
   useEffect(() => () => void (isOpen.current = false), [])
   const refresh = (rows: readonly Row[]) =>
     run(async () => {
-      const due = rows.flatMap(({ items }) => items.filter(isUnconfirmed))
+      const due = itemsIn(rows).filter(isUnconfirmed)
       try {
         await mapBounded(due, MAX_PARALLEL_REQUESTS, async (item, done) => {
           if (done % 50 === 0) setProgress({ done, total: due.length })
@@ -83,7 +87,7 @@ export function useCompletion(rows: readonly Row[], onFetched: () => void): unkn
   const busy = useRef(new Set<string>())
   const [failure, setFailure] = useState<{ env: string; error: unknown }>()
   useLayoutEffect(() => {
-    const lacking = rows.flatMap(({ items }) => items.filter((item) => isIncomplete(item) && !item.indexed))
+    const lacking = itemsIn(rows).filter((item) => isIncomplete(item) && !item.indexed)
     for (const { env } of lacking) {
       if (busy.current.has(env)) continue
       busy.current.add(env)

@@ -1,6 +1,6 @@
 /** Builds the rows of the entry list by merging the inventories of all environments, and searches and filters them. */
+import type { EnvVar } from '../../src/hub/hub.ts'
 import { type Attention, declaredType, type Entry, hasOwnFolder, KINDS } from '../model/entry.ts'
-import { envVarsIn } from '../model/env-vars.ts'
 import { dagsOf, nextRotation, summaryOf } from '../model/published.ts'
 import type { Loaded } from '../parts/hooks.ts'
 import { attentionTo, type Inventory, isOriginal, type Item } from '../vault/inventory.ts'
@@ -17,6 +17,8 @@ export interface Row {
   readonly entry: Entry
   readonly project: string
   readonly items: Item[]
+  /** Set for the row of an environment variable. `entry` then has its value. */
+  readonly variable?: EnvVar
   /** The detail that matched the search, such as a host or a DAG. Not set if the name, type or project matched. */
   readonly match?: string
 }
@@ -35,7 +37,11 @@ export function rowsOf(columns: readonly Column[]): Row[] {
     row.items.push(item)
     rows.set(key, row)
   }
-  return [...rows.values()].sort((a, b) =>
+  return inListOrder([...rows.values()])
+}
+
+export function inListOrder(rows: Row[]): Row[] {
+  return rows.sort((a, b) =>
     (a.project === b.project ? a.key < b.key : (a.project || '~') < (b.project || '~')) ? -1 : 1,
   )
 }
@@ -55,14 +61,14 @@ export function isKnown({ lacks }: Item): boolean {
 
 /** Returns the details that the list shows for an entry in one environment, other than its age. */
 export function detailsOf(item: Item, now: number) {
-  const { entry, history, indexed } = item
+  const { entry, history, indexed, whole = item } = item
   const version = history?.origin ?? history
   return {
     // Show the type, host and port only if the entry's current version is known. Otherwise they would come from
     // plenum.yaml, which may not match Vault.
-    summary: isKnown(item) ? summaryOf(entry, history, indexed?.row) : undefined,
+    summary: isKnown(item) && !item.whole ? summaryOf(entry, history, indexed?.row) : undefined,
     by: history?.state === 'there' ? version?.by : undefined,
-    rotation: isKnown(item) ? nextRotation(indexed?.row, history, now) : undefined,
+    rotation: isKnown(item) ? nextRotation(whole.indexed?.row, whole.history, now) : undefined,
     usage: dagsOf(indexed),
   }
 }
@@ -87,14 +93,14 @@ const searchables = new WeakMap<Row, Searchable>()
 function searchableOf(row: Row): Searchable {
   const known = searchables.get(row)
   if (known !== undefined) return known
-  const { entry, project, items } = row
-  const evident = [entry.id, entry.kind, project, entry.catalog?.owner, sharingText(entry)]
+  const { entry, project, items, variable } = row
+  const own = variable ? [variable.name, 'environment variable'] : [entry.id, entry.kind]
+  const evident = [...own, project, entry.catalog?.owner, sharingText(entry)]
   const details: [string, string][] = []
   for (const item of items) {
     const { summary, by = '', usage } = detailsOf(item, 0)
-    evident.push(isKnown(item) ? summary?.type : declaredType(item.entry))
+    evident.push(isKnown(item) || variable ? summary?.type : declaredType(item.entry))
     details.push([summary?.host?.toLowerCase() ?? '', 'host'], [by.toLowerCase(), `changed by ${by}`])
-    for (const { name } of envVarsIn(item.entry)) details.push([name.toLowerCase(), `environment variable ${name}`])
     for (const dag of [...(usage?.dags ?? []), ...(usage?.possible ?? [])])
       details.push([dag.toLowerCase(), `DAG ${dag}`])
   }
@@ -124,6 +130,7 @@ export function search(rows: readonly Row[], query: string): readonly Row[] {
 /** Returns a row's issues in all environments, most severe first. */
 export function issuesOf({ items }: Row): (Pick<Attention, 'tone' | 'text'> & { readonly env: string })[] {
   const issues = items.flatMap((item) => {
+    if (item.whole) return [attentionTo(item) ?? []].flat().map((issue) => ({ ...issue, env: item.env }))
     const { tone, detail } = (isKnown(item) && nextRotation(item.indexed?.row, item.history, Date.now())) || {}
     const rotation = tone === 'warn' || tone === 'bad' ? { tone, text: `In ${item.env}: ${detail}` } : []
     return [attentionTo(item) ?? [], rotation].flat().map((issue) => ({ ...issue, env: item.env }))

@@ -4,7 +4,6 @@
  */
 import { useMemo, useRef } from 'preact/hooks'
 import { nameOf } from '../model/entry.ts'
-import { envVarsIn } from '../model/env-vars.ts'
 import { useRedraw, useWindowEvent } from '../parts/hooks.ts'
 import { Pending, Tag } from '../parts/notices.tsx'
 import { SignInLink } from '../parts/sign-in-link.tsx'
@@ -23,7 +22,6 @@ const DETAILS = { host: 'Host', usage: 'Used by', rotation: 'Next rotation', sou
 const MARGIN = 12
 /** The width of the "shared" tag, in characters. */
 const TAG_WIDTH = 8
-const ENV_VAR_WIDTH = 16
 
 interface TableProps {
   readonly columns: readonly Column[]
@@ -58,11 +56,8 @@ export function EntriesTable(props: TableProps) {
   longest.current = useMemo(
     () =>
       rows.reduce(
-        (max, { entry }) =>
-          Math.max(
-            max,
-            nameOf(entry).length + (sharingText(entry) ? TAG_WIDTH : 0) + envVarsIn(entry).length * ENV_VAR_WIDTH,
-          ),
+        (max, { entry, variable }) =>
+          Math.max(max, (variable?.name ?? nameOf(entry)).length + (variable || sharingText(entry) ? TAG_WIDTH : 0)),
         longest.current,
       ),
     [rows],

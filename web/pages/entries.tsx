@@ -12,12 +12,13 @@ import { counterpart, type EntrySnapshot } from '../vault/catalogs.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { defaultEnvironment, sessions, signedIn } from '../vault/session.ts'
 import { ENVIRONMENTS } from '../vault/site.ts'
-import { prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
+import { countOf, prepareCopy, prepareDelete, prepareUndelete, type Write } from '../vault/writes.ts'
 import { applyCommand, entryCount } from '../format.ts'
 import { useColumns, useRefresh } from './entries-loading.ts'
 import { filtered, OLD_DAYS, type Row, rowsOf, search } from './entries-rows.ts'
 import { Ages, Gaps } from './entries-status.tsx'
 import { EntriesTable } from './entries-table.tsx'
+import { withEnvVarRows } from './entries-variables.ts'
 import { NewEntry } from './new-entry.tsx'
 import { Paste } from './paste.tsx'
 
@@ -41,7 +42,7 @@ export function Entries() {
   const { columns, isLoading, reload } = useColumns()
   const { refresh, progress, error } = useRefresh(reload)
   const [fetchCount, onFetched] = useRedraw()
-  const all = useMemo(() => rowsOf(columns), [fetchCount, ...columns.map(({ value }) => value)])
+  const all = useMemo(() => withEnvVarRows(rowsOf(columns)), [fetchCount, ...columns.map(({ value }) => value)])
   const env = signedIn().find((one) => one === parameter('env')) ?? defaultEnvironment()
   const find = parameter('find')
   // Links from earlier releases use `show=look` for the Issues filter.
@@ -115,7 +116,7 @@ export function Entries() {
       {done && (
         <Notice>
           <span>
-            You {PAST[done.verb]} {entryCount(done.writes.length)}.
+            You {PAST[done.verb]} {entryCount(countOf(done.writes))}.
           </span>
           {done.verb === 'Delete' && (
             <Button
@@ -176,7 +177,7 @@ export function Entries() {
         showsIssues={show === 'issues'}
         needed={show === '' ? undefined : found}
         selected={selected}
-        isSelectable={(row) => ENVIRONMENTS.some((one) => mayWrite(one, row))}
+        isSelectable={(row) => !row.variable && ENVIRONMENTS.some((one) => mayWrite(one, row))}
         onFetched={onFetched}
         onSelect={(key) =>
           setSelected(new Set(selected.has(key) ? [...selected].filter((one) => one !== key) : [...selected, key]))

@@ -193,9 +193,12 @@ function EditableRow({ row, seen, stored, missing, isMasked, secretActions, edit
           </label>
         )}
         {isSet && edit !== undefined && <Action text="Undo" row={row} onClick={() => put(undefined)} />}
-        {isSet && edit === undefined && !isDefinedInConfig(entry) && name !== 'conn_type' && name !== 'value' && (
-          <Action text="Remove" row={row} onClick={() => put(null)} />
-        )}
+        {isSet &&
+          edit === undefined &&
+          !isDefinedInConfig(entry) &&
+          name !== 'conn_type' &&
+          name !== 'value' &&
+          !row.isRequired && <Action text="Remove" row={row} onClick={() => put(null)} />}
       </span>
       {problem && (
         <small id={`${id}-problem`} class="bad">

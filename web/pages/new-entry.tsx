@@ -4,7 +4,7 @@
  */
 import { useId, useState } from 'preact/hooks'
 import { CONNECTION_TYPES, OTHER_CONNECTION_TYPES } from '../../src/airflow/connection-types.ts'
-import { entryAddress, go } from '../address.ts'
+import { entryAddress, envVarAddress, go } from '../address.ts'
 import {
   declaredElsewhere,
   belongsToOtherProject,
@@ -15,6 +15,7 @@ import {
   nameProblem,
 } from '../model/entry.ts'
 import { idErrors } from '../model/checks.ts'
+import { envVarFinder, envVarNameProblem, holderFinder, unlistedVariable } from '../model/env-vars.ts'
 import { editOf, type Edits, fieldsOf } from '../model/fields.ts'
 import { connectionFrom } from '../model/formats.ts'
 import { Button, Choice, Field, Form } from '../parts/controls.tsx'
@@ -43,10 +44,12 @@ export function takeDraft(): Edits {
 const KINDS = [
   ['connection', 'Connection'],
   ['variable', 'Variable'],
+  ['env', 'Environment variable'],
   ['secret', 'Service secret'],
 ] as const
 
-const NAME_HINTS: Readonly<Record<Kind, string>> = {
+const NAME_HINTS: Readonly<Record<Kind | 'env', string>> = {
+  env: 'The name that programs read, such as API_KEY.',
   connection: 'The conn_id that DAGs use.',
   variable: 'The key that DAGs pass to Variable.get.',
   secret: 'For the project’s own services. Airflow cannot read it.',
@@ -54,17 +57,26 @@ const NAME_HINTS: Readonly<Record<Kind, string>> = {
 
 export function NewEntry({ places, onClose }: { places: WritableEnvironments; onClose: () => void }) {
   const { env, catalogs, catalog, controls } = useDestination(places)
-  const [kind, setKind] = useState<Kind>('connection')
+  const [kind, setKind] = useState<Kind | 'env'>('connection')
   const [name, setName] = useState('')
   const [type, setType] = useState('postgres')
   const [customType, setCustomType] = useState('')
   const [text, setText] = useState('')
   const [taken, setTaken] = useState<string>()
   const { run, error, isBusy } = useAction()
-  const fresh = entryIn(catalog, kind, name.trim())
   const isFromFields = kind === 'connection' && text.trim() === ''
+  const openEnvVar = () => {
+    const variable = unlistedVariable(name.trim())
+    const problem = envVarNameProblem(variable.name)
+    if (problem !== undefined) throw new Error(problem)
+    const listed = envVarFinder(catalog.teams === 'apart' ? [catalog] : catalogs)(variable.name)[0]
+    if (listed) setTaken(envVarAddress(env, listed.entry, listed))
+    else go(envVarAddress(env, holderFinder(catalog)(variable.name), variable))
+  }
   const proceed = async () => {
     setTaken(undefined)
+    if (kind === 'env') return openEnvVar()
+    const fresh = entryIn(catalog, kind, name.trim())
     const problem = nameProblem(kind, name.trim())
     if (problem !== undefined) throw new Error(problem)
     const connType = type === CUSTOM ? customType.trim() : type
@@ -91,13 +103,13 @@ export function NewEntry({ places, onClose }: { places: WritableEnvironments; on
   return (
     <Dialog title="New entry" onClose={onClose}>
       <Form onSubmit={() => run(proceed)}>
-        <Choice<Kind> label="Kind" value={kind} options={KINDS} onChange={setKind} />
+        <Choice<Kind | 'env'> label="Kind" value={kind} options={KINDS} onChange={setKind} />
         {controls}
         <Field
           label="Name"
           value={name}
           onChange={setName}
-          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && catalog.newIds ? ` If your role covers only this project, the name must start with ${catalog.newIds}` : ''}`}
+          hint={`${NAME_HINTS[kind]}${kind !== 'secret' && kind !== 'env' && catalog.newIds ? ` If your role covers only this project, the name must start with ${catalog.newIds}` : ''}`}
         />
         {isFromFields && (
           <div class={type === CUSTOM ? 'pair' : undefined}>

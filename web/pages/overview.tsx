@@ -16,6 +16,7 @@ import { hasProblems } from '../vault/status.ts'
 import { agoText, entryCount, MINUTE, messageOf } from '../format.ts'
 import { useRefresh } from './entries-loading.ts'
 import { filtered, rowsOf } from './entries-rows.ts'
+import { withEnvVarRows } from './entries-variables.ts'
 import { Compare } from './overview-compare.tsx'
 import { findGaps, findIssues, isRequired, missingText, environmentsWithProblems } from './overview-findings.ts'
 import { changeLine, gapLine, issueLine, Lines, Panel } from './overview-lists.tsx'
@@ -56,7 +57,7 @@ export function Overview() {
 
   const needs = useMemo(() => findNeeds(columns), [rows])
   // The same number as on the Issues filter of the entry list.
-  const issueCount = useMemo(() => filtered(rows).issues.length, [rows])
+  const issueCount = useMemo(() => filtered(withEnvVarRows(rows)).issues.length, [rows])
   const troubled = environmentsWithProblems(issues, gaps)
   const needing = columns.flatMap(({ env, status }) => (troubled.has(env) || hasProblems(status.value) ? env : []))
   const failed = columns.flatMap(({ env, error, status }) => ((error ?? status.error) === undefined ? [] : env))

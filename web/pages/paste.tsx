@@ -1,8 +1,9 @@
 /** The "Paste .env" dialog: previews how each line will be imported before anything is written. */
 import { useMemo, useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
-import { isReservedName } from '../../src/base/text/reserved-variables.ts'
 import { inStoredForm } from '../model/checks.ts'
+import type { Entry } from '../model/entry.ts'
+import { holdsEnvVars } from '../model/env-vars.ts'
 import { dataOf, fieldsOf } from '../model/fields.ts'
 import { readPasted } from '../model/paste.ts'
 import { Button, Field, Form, PRIVATE } from '../parts/controls.tsx'
@@ -15,7 +16,7 @@ import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { preparePatch, prepareReplace, type Write } from '../vault/writes.ts'
 import { entryCount } from '../format.ts'
 
-const EXAMPLE = 'AIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
+const EXAMPLE = 'API_KEY=…\nAIRFLOW_CONN_ORDERS=postgres://app:password@db:5432/orders\nAIRFLOW_VAR_REGION=eu-west-1'
 
 export function Paste({
   places,
@@ -33,14 +34,17 @@ export function Paste({
   const lines = useMemo(() => readPasted(text, catalogs, catalog, secret.trim()), [text, catalog, secret])
   const taken = lines.filter((line) => 'entry' in line)
   const targets = [...new Map(taken.map((line) => [line.entry.path, line])).values()]
+  const count =
+    taken.filter(({ entry }) => holdsEnvVars(entry)).length + targets.filter(({ entry }) => !holdsEnvVars(entry)).length
   const prepare = async () => {
     onReview(
       await mapBounded(targets, MAX_PARALLEL_REQUESTS, async ({ entry }) => {
         const seen = await readEntrySnapshot(env, entry)
         const own = taken.filter((line) => line.entry.path === entry.path)
-        const parts = own.filter(({ field }) => entry.kind === 'secret' || field !== undefined)
+        const isPart = ({ field }: (typeof own)[number]) => entry.kind === 'secret' || field !== undefined
+        const parts = own.filter(isPart)
         const patch = new Map(parts.flatMap(({ data }) => [...fieldsOf(data)]))
-        const whole = own.findLast((line) => !parts.includes(line))?.data
+        const whole = own.findLast((line) => !isPart(line))?.data
         if (whole === undefined) return preparePatch(seen, patch)
         return prepareReplace(
           seen,
@@ -66,14 +70,14 @@ export function Paste({
             onInput={(event) => setText(event.currentTarget.value)}
           />
           <small id="lines-hint">
-            AIRFLOW_CONN_ lines become connections and AIRFLOW_VAR_ lines become variables, with lowercase names. A name
-            under env_vars updates its entry.
+            AIRFLOW_CONN_ lines become connections and AIRFLOW_VAR_ lines become variables, with lowercase names. Other
+            lines become environment variables.
           </small>
         </div>
         <Field
           label="Secret for other lines"
           isOptional
-          hint="Optional. All other lines become fields of the service secret with this name. For new environment variables, enter airflow_env."
+          hint="Optional. Stores the other lines in the service secret with this name instead. Airflow does not get them."
           value={secret}
           onChange={setSecret}
         />
@@ -93,25 +97,7 @@ export function Paste({
                   <td>
                     <code>{line.name}</code>
                   </td>
-                  {'entry' in line ? (
-                    <td>
-                      {line.field !== undefined && line.field !== line.name
-                        ? `${line.field} of`
-                        : line.entry.kind === 'secret'
-                          ? 'field of'
-                          : line.entry.kind}{' '}
-                      <code>{line.entry.id}</code>
-                      {line.entry.kind === 'secret' && line.field === undefined && (
-                        <div class="quiet">
-                          {isReservedName(line.name)
-                            ? 'Airflow does not get it: the name is reserved.'
-                            : 'Airflow gets it only once plenum.yaml lists it under env_vars.'}
-                        </div>
-                      )}
-                    </td>
-                  ) : (
-                    <td class="quiet">Skipped. {line.leftOut}</td>
-                  )}
+                  {'entry' in line ? <Target {...line} /> : <td class="quiet">Skipped. {line.leftOut}</td>}
                 </tr>
               ))}
             </tbody>
@@ -121,10 +107,20 @@ export function Paste({
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
           <Button look="main" isBusy={isBusy || targets.length === 0}>
-            {targets.length === 0 ? 'Review' : `Review ${entryCount(targets.length)}`}
+            {targets.length === 0 ? 'Review' : `Review ${entryCount(count)}`}
           </Button>
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+function Target({ name, entry, field }: { name: string; entry: Entry; field?: string }) {
+  if (holdsEnvVars(entry)) return <td>environment variable</td>
+  const part = field !== undefined && field !== name ? `${field} of` : entry.kind === 'secret' ? 'field of' : entry.kind
+  return (
+    <td>
+      {part} <code>{entry.id}</code>
+    </td>
   )
 }

@@ -1,8 +1,8 @@
 /** Shows the variables under `env_vars`: those of one entry, or the result of looking up a name. */
 import type { EnvVar } from '../../src/hub/hub.ts'
 import { isForAirflow } from '../../src/hub/env-vars.ts'
-import { entryAddress } from '../address.ts'
-import { type Listed, restartText } from '../model/env-vars.ts'
+import { entryAddress, envVarAddress } from '../address.ts'
+import { holdsEnvVars, type Listed, restartText } from '../model/env-vars.ts'
 import { overlap } from '../model/fields.ts'
 import { readEntrySnapshot } from '../vault/catalogs.ts'
 import { useLoad } from './hooks.ts'
@@ -39,7 +39,14 @@ export function EnvVarVerdict({ env, listed }: { env: string; listed: Listed }) 
         <code>{name}</code> is an environment variable{isMissing && ` without a value in ${env}`}
       </h2>
       <p>
-        It comes from the field <code>{field}</code> of <a href={entryAddress(env, entry)}>{entry.id}</a>.{' '}
+        {holdsEnvVars(entry) ? (
+          <a href={envVarAddress(env, entry, listed)}>Open {name}</a>
+        ) : (
+          <>
+            It comes from the field <code>{field}</code> of <a href={entryAddress(env, entry)}>{entry.id}</a>
+          </>
+        )}
+        .{' '}
         <Prose
           text={
             isForAirflow(listed)

@@ -6,20 +6,20 @@ import { useState } from 'preact/hooks'
 import { mapBounded } from '../../src/base/concurrency/index.ts'
 import type { DeclarationResponse } from '../../src/hub/formats/ui-format.ts'
 import type { Findings } from '../model/checks.ts'
-import { nameOf } from '../model/entry.ts'
-import { changeNotes } from '../model/env-vars.ts'
+import { changeNotes, envVarsIn, holdsEnvVars } from '../model/env-vars.ts'
 import type { EntrySnapshot } from '../vault/catalogs.ts'
-import { editDeclarations, newEnvVars } from '../vault/declarations.ts'
+import { editDeclarations, envVarEdits } from '../vault/declarations.ts'
 import { MAX_PARALLEL_REQUESTS } from '../vault/kv.ts'
 import { isLocal } from '../vault/local.ts'
 import { isRequestFailure } from '../vault/request.ts'
 import { environmentNotes, idFindings } from '../vault/new-entry-checks.ts'
-import { executeWrites, isWritten, type Write } from '../vault/writes.ts'
+import { countOf, executeWrites, isWritten, type Write } from '../vault/writes.ts'
 import { declareCommand, entryCount, messageOf, sentence } from '../format.ts'
 import { Button } from './controls.tsx'
 import { Dialog } from './dialog.tsx'
 import { useAction, useLoad } from './hooks.ts'
 import { Command, Pending, Prose, Tag, ErrorNotice } from './notices.tsx'
+import { EnvVarListing } from './review-env-vars.tsx'
 import { untilDeclared } from './undeclared.tsx'
 
 interface ReviewProps {
@@ -55,6 +55,9 @@ async function check(writes: readonly Write[]): Promise<Checked> {
 export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) {
   const [failures, setFailures] = useState<ReadonlyMap<Write, unknown>>(new Map())
   const { run, isBusy, error } = useAction()
+  const [settings, setSettings] = useState<ReadonlySet<string>>(
+    () => new Set(writes.flatMap((one) => one.settings ?? [])),
+  )
   const checked = useLoad(() => check(writes), writes)
   const isCurrent = writes.every((write, index) => checked.value?.writes[index] === write)
   const { ids, due = [], edit } = (isCurrent ? checked.value : undefined) ?? {}
@@ -63,7 +66,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
     async () =>
       new Map(
         await mapBounded(
-          due.filter(isNew),
+          due.filter((one) => isNew(one) && !holdsEnvVars(one.seen.entry)),
           MAX_PARALLEL_REQUESTS,
           async (one) => [one, await environmentNotes(one.seen)] as const,
         ),
@@ -77,7 +80,7 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
     if (onRace && written().length === 0 && [...failed.values()].some((one) => isRequestFailure(one, 'race')))
       return onRace()
     setFailures(failed)
-    if (edit && 'files' in edit && edit.files.length > 0) await editDeclarations(written(), false)
+    if (edit && 'files' in edit && edit.files.length > 0) await editDeclarations(written(), false, settings)
     if (failed.size === 0) onClose(due)
   }
   const isPartial = (failures.size > 0 || error !== undefined) && written().length > 0
@@ -92,8 +95,13 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
         />
       ))}
       <Pending of={checked} />
-      {edit && <Declarations due={due} edit={edit} />}
-      {edit && due.map((write) => <NewEnvVars write={write} edit={edit} />)}
+      {edit && <Declarations due={due.filter((write) => envVarEdits(write).length === 0)} edit={edit} />}
+      {edit &&
+        due.flatMap((write) =>
+          envVarEdits(write).map((one) => (
+            <EnvVarListing write={write} edit={one} response={edit} settings={settings} onSettings={setSettings} />
+          )),
+        )}
       <ErrorNotice error={error}>
         {written().length > 0 && 'The change was saved to Vault, but plenum.yaml may not have been updated.'}
       </ErrorNotice>
@@ -101,7 +109,11 @@ export function Review({ writes, verb = 'Save', onClose, onRace }: ReviewProps) 
         <Button onClick={close}>{isPartial ? 'Close' : 'Back'}</Button>
         {due.length > 0 && (
           <Button look="main" isBusy={isBusy} onClick={() => run(save)}>
-            {isPartial ? 'Retry the rest' : writes.length === 1 ? due[0]?.action : `${verb} ${entryCount(due.length)}`}
+            {isPartial
+              ? 'Retry the rest'
+              : countOf(writes) === 1
+                ? due[0]?.action
+                : `${verb} ${entryCount(countOf(due))}`}
           </Button>
         )}
       </div>
@@ -122,24 +134,28 @@ function Reviewed({ write, findings, moreNotes = [], failure }: ReviewedProps) {
   const errors = [...(write.errors ?? []), ...(findings?.errors ?? [])]
   const warnings = [...(write.warnings ?? []), ...(findings?.warnings ?? [])]
   const left = steps.filter(({ isDone }) => !isDone).map(({ name }) => name)
-  const what = history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${entry.kind}`
+  const isOfVariables = holdsEnvVars(entry) && (changes ?? write.variable) !== undefined
+  const names = new Map(isOfVariables ? envVarsIn(entry).map(({ field, name }) => [field, name]) : [])
+  const version =
+    history?.state === 'there' ? `version ${history.number} to ${history.number + 1}` : `new ${entry.kind}`
+  const what = isOfVariables ? entry.catalog?.project : version
   const isValid = changes && entry.kind !== 'secret' && !loss && errors.length + warnings.length === 0
   return (
     <section class="reviewed">
       <div class="tools">
         <h3>
-          <code>{entry.id}</code> <Tag env={env} />
+          {isOfVariables ? 'Environment variables' : <code>{entry.id}</code>} <Tag env={env} />
         </h3>
         <small>
           {isWritten(write) ? 'Saved' : errors.length > 0 ? 'Cannot be saved' : changes ? what : action}
-          {isNew(write) && entry.catalog && ` · ${entry.catalog.project}`}
+          {isNew(write) && !isOfVariables && entry.catalog && ` · ${entry.catalog.project}`}
         </small>
       </div>
       {changes && (
         <ul class="changes">
           {Array.from(changes, ([name, change]) => (
             <li key={name} class={change}>
-              <code>{name}</code> <small>{change}</small>
+              <code>{names.get(name) ?? name}</code> <small>{change}</small>
             </li>
           ))}
         </ul>
@@ -208,16 +224,6 @@ function Declarations({ due, edit }: { due: readonly Write[]; edit: Checked['edi
       )}
     </section>
   )
-}
-
-function NewEnvVars({ write, edit }: { write: Write; edit: Checked['edit'] }) {
-  const names = newEnvVars(write).join(', ')
-  if (names === '') return null
-  const then = `run \`plenum up -e ${write.seen.env}\` and restart Airflow`
-  if (isLocal && 'files' in edit)
-    return <Lines tone="quiet" texts={[`Also lists ${names} under env_vars. Commit that change, ${then}`]} />
-  const todo = `Airflow does not get ${names} yet. Under the project’s env_vars in plenum.yaml, list each name with \`{ secret: ${nameOf(write.seen.entry)} }\`, then ${then}`
-  return <Lines tone="warn" texts={[...('refused' in edit && !isNew(write) ? [sentence(edit.refused)] : []), todo]} />
 }
 
 function Lines({ tone, texts }: { tone: 'bad' | 'warn' | 'quiet'; texts: readonly string[] }) {

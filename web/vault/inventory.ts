@@ -23,6 +23,7 @@ import {
   projectOf,
   unappliedIssue,
 } from '../model/entry.ts'
+import { envVarsIn, holdsEnvVars } from '../model/env-vars.ts'
 import { unusableReasonFromNames } from '../model/fields.ts'
 import { dagUsage, type Indexed, indexedVersion } from '../model/published.ts'
 import { type Copies, copyIssue, hidingIssue, ownerOfCopy, publishedStale } from '../model/sharing.ts'
@@ -64,6 +65,10 @@ export interface Item {
    */
   asOf?: number | undefined
   loss?: string | undefined
+  /** The names of its fields. Read only for an entry that serves environment variables. */
+  names?: ReadonlySet<string> | undefined
+  /** For the item of an environment variable: the item of its entry, from which it is derived. */
+  readonly whole?: Item
   /** The entry's copies whose metadata is known. */
   copies?: Copies | undefined
   /** The entry's index data. Undefined if its project has no usable index. */
@@ -360,6 +365,8 @@ function setItemHistory(item: Item, history: History | undefined, isIndexed = fa
   item.asOf = undefined
   item.loss = published === undefined && isChecked ? checked.loss : (published ?? undefined)
   item.lacks = needsCheck && published === undefined && !isChecked && isOriginal(item) ? 'names' : undefined
+  item.names = undefined
+  if (history?.state === 'there' && servesEnvVars(entry)) item.lacks = 'names'
   if (history?.state === 'there') fillCopiesFromCache(item, history)
 }
 
@@ -391,7 +398,7 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
   const urgency = (item: Item): number => {
     const { lacks, asOf, indexed, entry } = item
     if (!isUnconfirmed(item)) return 0
-    if (changed.has(entry.path)) return lacks === 'history' ? 5 : 3
+    if (servesEnvVars(entry) || changed.has(entry.path)) return lacks === 'history' ? 5 : 3
     if (lacks === 'history' && (copies.has(entry.path) || entry.declared?.isUnapplied)) return 4
     if (indexed === undefined) return 0
     if (lacks === 'history') return 4
@@ -403,6 +410,10 @@ function dueChecks(items: readonly Item[], changed: ReadonlySet<string>, catalog
     .sort((a, b) => b.rank - a.rank)
     .slice(0, MAX_CHECKS)
     .map(({ item }) => item)
+}
+
+function servesEnvVars(entry: Entry): boolean {
+  return holdsEnvVars(entry) || envVarsIn(entry).length > 0
 }
 
 export function isOriginal({ entry, history }: Item): boolean {
@@ -430,6 +441,8 @@ export function attentionTo(item: Item): Attention | undefined {
   const { env, entry, history, loss, lacks, indexed, copies = NO_COPIES, sources } = item
   if (isAwaitingApply(item)) return unappliedIssue(env)
   if (lacks === 'history' || lacks === 'right') return undefined
+  // The row of the variable's entry has that entry's issues.
+  if (item.whole) return history?.state === 'there' ? undefined : attentionOf(env, entry, history)
   const sharer = history?.state === 'there' ? knownSharer(entry, sources.catalogs, sources.indexes) : undefined
   if (sharer !== undefined) return hidingIssue(env, entry, sharer)
   if (entry.declared || !indexed?.row?.isNeeded || history === undefined || history.state === 'there')
@@ -458,7 +471,8 @@ export async function complete(item: Item): Promise<void> {
     item.lacks = undefined
     // The version was deleted in the meantime.
     if (names === undefined) return
-    item.loss = unusableReasonFromNames(entry, names)
+    item.names = new Set(names)
+    item.loss ??= unusableReasonFromNames(entry, names)
     memoryOf(env).formats.set(entry.path, { number: history.number, at: history.at, loss: item.loss })
   } catch (error) {
     if (!isRequestFailure(error, 'denied', 'refused')) throw error

@@ -19,6 +19,8 @@ import {
   writeMarks,
   writeVersion,
 } from '../../src/core/store/index.ts'
+import { looksLikeSetting } from '../../src/hub/env-var-values.ts'
+import type { EnvVar } from '../../src/hub/hub.ts'
 import { WHOLE_HUB } from '../../src/hub/formats/entry-index.ts'
 import { copyLoginMark } from '../../src/hub/formats/login-mark.ts'
 import {
@@ -33,6 +35,7 @@ import {
 import type { DeclarationRequest } from '../../src/hub/formats/ui-format.ts'
 import { inStoredForm, missingParts, patchInStoredForm, rotationWarnings, valueFindings } from '../model/checks.ts'
 import { declaredType, editedIn, isDefinedInConfig, isEditable, isWrittenByPlenum } from '../model/entry.ts'
+import { holdsEnvVars } from '../model/env-vars.ts'
 import {
   type Changes,
   changesBetween,
@@ -76,6 +79,10 @@ export interface Write {
    * entry.
    */
   readonly declaration?: DeclarationRequest['change'] | undefined
+  /** Set if the write removes or restores this one environment variable. */
+  readonly variable?: EnvVar & { readonly change: 'unlist' | 'relist' }
+  /** The written fields that look like settings. */
+  readonly settings?: readonly string[]
   /** The steps to run. Empty if the entry is skipped. */
   readonly steps: readonly Step[]
 }
@@ -83,6 +90,11 @@ export interface Write {
 /** Returns whether the entry itself has been written. Later steps may still be pending. */
 export function isWritten({ steps }: Write): boolean {
   return steps[0]?.isDone === true
+}
+
+/** Counts each environment variable as an entry. */
+export function countOf(writes: readonly Write[]): number {
+  return writes.reduce((sum, { seen, changes }) => sum + ((holdsEnvVars(seen.entry) && changes?.size) || 1), 0)
 }
 
 /** Executes writes and returns the error of each one that failed. Calling it again resumes from the failed steps. */
@@ -123,7 +135,7 @@ async function addToChangeLists(changed: readonly EntrySnapshot[]): Promise<void
   }
 }
 
-function skipped(seen: EntrySnapshot, why: string): Write {
+export function skipped(seen: EntrySnapshot, why: string): Write {
   return { seen, action: 'Skipped', notes: [why], steps: [] }
 }
 
@@ -182,7 +194,7 @@ function blockIfErrors(write: Write): Write {
  * Downgrades validation errors to warnings, for a write that reuses values already stored in Vault. `plenum restore`
  * and `plenum promote` also accept such values.
  */
-function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Write {
+export function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Write {
   return { ...write, warnings: [...errors, ...warnings] }
 }
 
@@ -190,7 +202,7 @@ function errorsAsWarnings({ errors = [], warnings = [], ...write }: Write): Writ
  * Adds warnings to a write that reuses stored values, because those values may have been revoked or deliberately
  * replaced.
  */
-async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
+export async function withOldValues(write: Write, data: JsonObject, isRestore: boolean): Promise<Write> {
   const { seen, changes, steps, warnings = [], notes } = write
   if (steps.length === 0) return write
   const all = fieldsOf(data)
@@ -278,7 +290,7 @@ export function prepareUndelete(seen: EntrySnapshot): Write {
   }
 }
 
-function deletionSteps(seen: EntrySnapshot, kind: 'delete' | 'undelete', version: number): Step[] {
+export function deletionSteps(seen: EntrySnapshot, kind: 'delete' | 'undelete', version: number): Step[] {
   const run = () => (kind === 'delete' ? remove : undelete)(kvMount(seen.env), { path: seen.entry.path, version })
   return [{ name: 'the entry', run }, ...copySteps(seen, { kind })]
 }
@@ -336,6 +348,9 @@ function newVersion(seen: EntrySnapshot, kind: 'put' | 'patch', data: JsonObject
     ...valueFindings(entry, data, { exists, type: typeOf(seen), names: kind === 'patch' ? seen.names : [] }),
     notes,
     declaration: exists ? undefined : 'add',
+    settings: Object.entries(holdsEnvVars(entry) ? data : {}).flatMap(([name, value]) =>
+      typeof value === 'string' && looksLikeSetting(name, sensitive(value)) ? name : [],
+    ),
     steps,
   }
 }

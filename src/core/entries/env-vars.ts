@@ -1,8 +1,9 @@
 /** Finds the environment variable that a command names, and lists or unlists one in plenum.yaml. */
 import { CommandError, usageError } from '../../base/findings/failure.ts'
-import type { Json } from '../../base/sensitive/index.ts'
+import { type Json, visible } from '../../base/sensitive/index.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { isEnvSecret } from '../../hub/env-secret.ts'
+import { setValues } from '../../hub/edit/yaml-edit.ts'
+import { hasEnvSecretName, isEnvSecret } from '../../hub/env-secret.ts'
 import { ENV_PREFIX, envVarName, findEnvVars, type ListedEnvVar } from '../../hub/env-var-name.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
@@ -12,7 +13,7 @@ import type { OpenHub } from '../runtime/open-hub.ts'
 import { declareExternal, requireNotExcluded, writtenPlaces } from './declarations.ts'
 import { type Entry, isLive, titleOf } from './entry.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
-import { type CopyFallback, entryNamed, findEntry, type Session, unknownEntryError } from './find.ts'
+import { type CopyFallback, entryNamed, findEntry, nameOf, type Session, unknownEntryError } from './find.ts'
 import { declarationIn } from './sources.ts'
 
 export type NamedEnvVar = ListedEnvVar<DeclaredEntry>
@@ -24,7 +25,7 @@ export interface ResolvedName {
 }
 
 /** @throws {CommandError} if several projects list the name */
-export function envVarNamed({ entries }: Hub, name: string): NamedEnvVar | undefined {
+export function envVarNamed({ entries }: Pick<Hub, 'entries'>, name: string): NamedEnvVar | undefined {
   const found = findEnvVars(entries, name)
   if (found.length < 2) return found[0]
   throw usageError(
@@ -63,22 +64,43 @@ export function noValueError({ hub, environment }: OpenHub, variable: NamedEnvVa
   })
 }
 
+/** Names a field as users know it. */
+export function fieldTitle(entry: Entry, field: string): string {
+  const variable = hasEnvSecretName(entry) ? entry.declared?.envVars?.find((one) => one.field === field) : undefined
+  return variable?.name ?? `${visible(field)} of ${titleOf(entry)}`
+}
+
+/** Refuses a command that would change more than the variable. `hint` gets the name of its entry. */
+export function servedFromError(open: OpenHub, variable: NamedEnvVar, hint: (entry: string) => string): CommandError {
+  const { name, field, entry } = variable
+  return new CommandError('entry-decided-elsewhere', `${name} is the ${visible(field)} of ${titleOf(entry)}`, {
+    hint: hint(nameOf(open, entry)),
+  })
+}
+
 /**
- * Lists a variable, and declares its secret if necessary.
+ * Lists variables, and declares their secrets if necessary.
  * @throws {CommandError | ProblemsError}
  */
-export function listEnvVar(edits: FileEdits, project: string, name: string, written: WrittenEnvVar): NamedEnvVar {
-  const open = edits.result()
-  const secret = { kind: 'secret', id: `${project}/${written.secret}`, project } as const
-  if (written.secret !== undefined && declarationIn(open, secret) === undefined) {
+export function listNewEnvVars(edits: FileEdits, project: string, variables: ReadonlyMap<string, WrittenEnvVar>): void {
+  for (const name of new Set([...variables.values()].flatMap(({ secret }) => secret ?? []))) {
+    const [open, secret] = [edits.result(), { kind: 'secret', id: `${project}/${name}`, project } as const]
+    if (declarationIn(open, secret) !== undefined) continue
     requireNotExcluded(open, secret)
     declareExternal(open, edits, secret)
   }
-  const { file, keys } = envVarPath(open.hub, project, name)
-  edits.edit(file, (text) => setValue(text, keys, written as Json))
-  const variable = envVarNamed(edits.result().hub, `${project}/${name}`)
-  if (variable === undefined) throw notEditable(file, `environment ${open.environment} excludes the variable's entry`)
-  return variable
+  const { file, keys } = envVarPath(edits.result().hub, project, '')
+  const values = [...variables].map(([name, written]) => [[name], written as Json] as const)
+  edits.edit(file, (text) => setValues(text, keys.slice(0, -1), values))
+}
+
+/** @throws {CommandError | ProblemsError} */
+export function listEnvVar(edits: FileEdits, project: string, name: string, written: WrittenEnvVar): NamedEnvVar {
+  listNewEnvVars(edits, project, new Map([[name, written]]))
+  const { hub, environment } = edits.result()
+  const variable = envVarNamed(hub, `${project}/${name}`)
+  if (variable !== undefined) return variable
+  throw notEditable(envVarPath(hub, project, name).file, `environment ${environment} excludes the variable's entry`)
 }
 
 /** A secret that only holds variables goes with the last one, or every clone would be asked for it. */

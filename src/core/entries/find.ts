@@ -109,7 +109,7 @@ export async function unknownEntryError(session: Session, name: string): Promise
   const [variable] = findEnvVars(session.hub.entries, name)
   if (variable !== undefined)
     return new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
-      hint: `use \`plenum set\`, \`show\` or \`remove\` with it; to rename it, set the new name and remove the old one. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
+      hint: `use \`plenum set\` or \`show\` with it. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,
     })
   const known = (await readInventory(session)).filter((one) => one.declared !== undefined || isLive(one.stored))
   const { id } = parseName(name)

@@ -2,9 +2,10 @@
 import { dropsFernetKey } from '../../airflow/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { sensitive, visible } from '../../base/sensitive/index.ts'
+import { envVarProblem } from '../../hub/env-var-values.ts'
 import { type Hub, problemsOfFields, textOf, type ValueProblem } from '../../hub/index.ts'
 import { breaksJson, FERNET_KEY_WARNINGS, isRefused, JSON_TYPOS } from '../../hub/value-problems.ts'
-import { differences, UNREAD, type Values } from './content.ts'
+import { differences, UNREAD, type Value, type Values } from './content.ts'
 import type { Entry } from './entry.ts'
 import { typeOf } from './secrecy.ts'
 
@@ -60,6 +61,7 @@ function problemsOfChange(entry: Entry, before: Values, after: Values, hub: Hub 
         hint: JSON_TYPOS,
       }),
     ),
+    ...envVarProblems(entry, known, new Set(changed)),
     ...problemsOfFields(
       entry.declared ?? entry,
       known,
@@ -67,6 +69,18 @@ function problemsOfChange(entry: Entry, before: Values, after: Values, hub: Hub 
       hub?.airflow,
     ),
   ]
+}
+
+function envVarProblems(
+  { declared }: Entry,
+  values: ReadonlyMap<string, Value | undefined>,
+  changed: ReadonlySet<string>,
+): ValueProblem[] {
+  return (declared?.envVars ?? []).flatMap((one) => {
+    const value = changed.has(one.field) ? values.get(one.field) : undefined
+    const problem = value && envVarProblem(one, textOf(value))
+    return problem === undefined ? [] : { ...problem, field: one.field }
+  })
 }
 
 function noteOf({ text, hint }: ValueProblem): string {

@@ -12,13 +12,14 @@ export function listedVariables(hub: Hub, purpose: RolePurpose): ListedVariable[
   return envVarsOf(hub, purpose).map(listedVariable)
 }
 
-export function listedVariable({ name, path, field, isFile, entry }: DeliveredVar): ListedVariable {
+export function listedVariable({ name, path, field, isFile, isSetting, entry }: DeliveredVar): ListedVariable {
+  const isPlain = entry.kind === 'connection' ? SETTINGS.includes(field) : entry.fields.get(field)?.kind === 'literal'
   return {
     name,
     path,
     keys: splitFieldPath(field),
     isFile,
-    isSecret: entry.kind === 'connection' ? !SETTINGS.includes(field) : entry.fields.get(field)?.kind !== 'literal',
+    isSecret: !isSetting && !isPlain,
   }
 }
 

@@ -5,7 +5,8 @@
 import { shellQuote } from '../../airflow/index.ts'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
-import { fitsVariable, label, type Variable } from './variables.ts'
+import { fitsVariable } from '../../hub/env-var-values.ts'
+import { label, type Variable } from './variables.ts'
 
 export type EnvFormat = 'shell' | 'compose' | 'systemd'
 

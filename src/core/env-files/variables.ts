@@ -1,5 +1,5 @@
 /** Maps secret fields to environment variable names: the name under `env_vars`, or else `SECRET_FIELD`. Pure. */
-import { type Sensitive, visible } from '../../base/sensitive/index.ts'
+import { visible } from '../../base/sensitive/index.ts'
 import type { ServiceField } from '../../vault/service.ts'
 import { isReservedDerivedName, isReservedName } from '../../base/text/reserved-variables.ts'
 import { CommandError } from '../../base/findings/failure.ts'
@@ -11,13 +11,6 @@ export interface Variable extends ServiceField {
    * itself.
    */
   readonly isFile: boolean
-}
-
-/** Half of the Linux size limit for a single environment variable. */
-const MAX_VARIABLE_BYTES = 64 * 1024
-
-export function fitsVariable(value: Sensitive<string>): boolean {
-  return Buffer.byteLength(value.reveal()) <= MAX_VARIABLE_BYTES && !value.reveal().includes('\0')
 }
 
 /** @throws {CommandError} if a name is reserved, or if two fields map to the same name */

@@ -18,7 +18,7 @@ import type { KnownHost } from './host-findings.ts'
 export async function listHosts(
   session: Session,
   purpose: HostPurpose,
-): Promise<(HostName & { isRevoked: boolean })[]> {
+): Promise<(HostName & { isRevoked: boolean; policy: string | undefined })[]> {
   const { hub, target, client, mount, signal } = session
   if (target.kind !== 'remote') return []
   const path = `${mount}/metadata/${hostRecordsFolder(hub)}/`
@@ -26,10 +26,10 @@ export async function listHosts(
   const logins = (await listSecrets(client, mount, hostRecordsFolder(hub), signal))
     .flatMap((name) => hostOfShortRole(`host.${name}`) ?? [])
     .filter((login) => login.purpose === purpose)
-  return mapBounded(logins, client.pace, async (login) => ({
-    ...login,
-    isRevoked: (await readPolicy(client, hostRoleName(hub, login), signal)) === undefined,
-  }))
+  return mapBounded(logins, client.pace, async (login) => {
+    const policy = await readPolicy(client, hostRoleName(hub, login), signal)
+    return { ...login, policy, isRevoked: policy === undefined }
+  })
 }
 
 export async function readAirflowHosts(session: Session): Promise<KnownHost[]> {

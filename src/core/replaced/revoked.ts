@@ -4,6 +4,8 @@
  *
  *   {"format": 1, "key": "<32 random bytes>", "entries": {"connection:broker": ["<HMAC-SHA-256 of a value>"]}}
  *
+ * An environment variable that was revoked by itself is under its field's address, `secret:PROJECT/NAME#FIELD`.
+ *
  * The optional `replaced` key has the same format as `entries`. It contains the earlier secrets of entries that moved
  * without their history. Those of deleted entries are under `kind:*`, because the entry may live on under any ID.
  *
@@ -47,7 +49,11 @@ type Versioned = EntryName & {
   readonly version: number
   /** True if the entry was revoked individually rather than as part of its project. */
   readonly isNamed?: boolean
+  /** Set if only this field was revoked. */
+  readonly field?: string
 }
+
+export const fieldAddress = ({ kind, id }: EntryName, field: string): string => `${kind}:${id}#${field}`
 
 interface Vault {
   readonly hub: Hub
@@ -99,7 +105,8 @@ export class RevokedValues {
       const index = await this.#read(path)
       if (index === 'hidden' && path === own && isSecretValue(entry, fields, field)) this.unchecked.add(address)
       const had = typeof index === 'object' ? index.entries.get(digestOf(value, index.key)) : undefined
-      if (had !== undefined && (had.includes(address) || isDistinctive(entry, fields, field))) return true
+      const isOwn = had?.includes(address) === true || had?.includes(fieldAddress(entry, field)) === true
+      if (isOwn || (had !== undefined && isDistinctive(entry, fields, field))) return true
     }
     return false
   }
@@ -218,6 +225,12 @@ async function addDigests(vault: Vault, entries: readonly Versioned[], part: 'en
   const byRecord: ValuesByRecord = new Map()
   await mapBounded(entries, client.pace, async (entry) => {
     const readable = await readVersionsBefore(kv, entry, { path: entry.path, version: entry.version + 1 })
+    if (entry.field !== undefined) {
+      const { field } = entry
+      for (const value of readable.flatMap(({ fields }) => fields.get(field) ?? []))
+        if (value.reveal() !== '') append(byRecord, revokedPath(hub, entry), [fieldAddress(entry, field), value])
+      return
+    }
     const numbers = new Set(readable.map(({ version }) => version))
     // A recovery searches from the newest version down, so it is enough to record the first unreadable one.
     let unread = entry.version

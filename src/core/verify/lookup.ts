@@ -94,6 +94,16 @@ export function readAsRole(
     )
 }
 
+/** Reads each path once, as the module that sets the environment variables does. */
+export function readingOnce(read: ReadPath): ReadPath {
+  const reads = new Map<string, ReturnType<ReadPath>>()
+  return (path) => {
+    const reading = reads.get(path) ?? read(path)
+    reads.set(path, reading)
+    return reading
+  }
+}
+
 export function isLoginError({ path }: VaultError): boolean {
   return path.startsWith('auth/')
 }

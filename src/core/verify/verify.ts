@@ -3,7 +3,7 @@
  * Airflow and as each project's services, and sends the requests that they would send.
  *
  * Invariant: the requests never write, and only `standIn` uses Plenum's own permissions. Apart from logins, there is
- * one request per lookup, as in VaultBackend.
+ * one request per role and entry.
  *
  * Verification does not compare values with plenum.yaml (`plenum plan` does), so it has no references to resolve.
  */
@@ -29,7 +29,7 @@ import { type Check, checksOf, simulateCheck, tryCheck } from './checks.ts'
 import { differingFields } from './digest.ts'
 import type { IsolationFinding, LookupFinding, ValueFinding, VerifyReport } from './findings.ts'
 import { explainRefusedLogin, type LoginFacts, refusedTokenHint } from './refused-login.ts'
-import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole } from './lookup.ts'
+import { lookupsOf, makeLookup, type OnRead, outcomeOfError, readAsRole, readingOnce } from './lookup.ts'
 import { readThrough, type StandIn, standInFor } from './stand-in.ts'
 import { distinctFindings, isOk, valueFindings } from './values.ts'
 import { addHint, unsetHint } from '../../hub/external.ts'
@@ -121,7 +121,15 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   // If teams are isolated, create a digest key even if the caller passed none. Plenum needs digests to compare each
   // shared entry with the teams' copies.
   const key = options.key ?? (hub.teams === undefined ? undefined : fingerprintKey())
-  const readers = entered.filter(({ role }) => isReader(role.purpose))
+  const { mount } = hub.vault
+  const readers = entered
+    .filter(({ role }) => isReader(role.purpose))
+    .map(({ role, inside, outside, elsewhere }) => {
+      const read = inside
+        ? readAsRole(inside.client, mount, signal)
+        : outside && readThrough(outside.standIn, mount, signal)
+      return { role, outside, elsewhere, read: read && readingOnce(read) }
+    })
   const part = project === undefined ? hub : hubOfProject(hub, project)
   const declared = readers.flatMap((reader) => lookupsOf(part, reader.role).map((lookup) => ({ reader, lookup })))
   const checks = entered.flatMap(({ inside, outside }) =>
@@ -136,7 +144,11 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
   }
 
   const values: ValueFinding[] = []
-  const checkValues = (entry: DeclaredEntry, data: SecretData) => void values.push(...valueFindings(hub, entry, data))
+  const checked = new WeakSet<SecretData>()
+  const checkValues = (entry: DeclaredEntry, data: SecretData): void => {
+    if (!checked.has(data)) values.push(...valueFindings(hub, entry, data))
+    checked.add(data)
+  }
 
   /** The paths whose newest version is soft-deleted, each with the number of that version. */
   const deleted = new Map<string, number>()
@@ -151,12 +163,8 @@ async function verifyLoggedInRoles(entered: readonly RoleLoginResult[], options:
 
   const { generation, version } = providerOf(hub.airflow.provider)
   const made = await mapBounded(declared, concurrency, async ({ reader, lookup }): Promise<LookupFinding> => {
-    const { inside, outside, elsewhere } = reader
+    const { read, outside, elsewhere } = reader
     const { path: _path, before: _before, entry, ...shown } = lookup
-    const { mount } = hub.vault
-    const read = inside
-      ? readAsRole(inside.client, mount, signal)
-      : outside && readThrough(outside.standIn, mount, signal)
     if (read === undefined) return count({ ...shown, outcome: { kind: 'untried', elsewhere } })
     const onFound = (data: SecretData) => checkValues(entry, data)
     const outcome = await makeLookup(read, lookup, { generation, key, onFound, onRead }).catch(outcomeOfError)

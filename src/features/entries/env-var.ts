@@ -21,19 +21,21 @@ import { type ChangeOptions, type EntryChanged, requireChangeable } from '../../
 import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { envSecretFor, isEnvSecret } from '../../hub/env-secret.ts'
+import { envSecretChooser, isEnvSecret } from '../../hub/env-secret.ts'
 import { envVarName, splitEnvVarName } from '../../hub/env-var-name.ts'
+import { looksLikeSetting } from '../../hub/env-var-values.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
 import { writtenAt } from '../../hub/index.ts'
 import { ENV_NAME } from '../../hub/schema/schema.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { projectFor } from './add.ts'
+import { deliverySteps } from './deliver-name.ts'
 import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
 
-export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to'> {
+export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
   /** `[env:][PROJECT/]NAME` */
   readonly name: string
   readonly project?: string | undefined
@@ -53,21 +55,38 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   const project = named ?? listed?.entry.project ?? projectFor(hub, name)
   if (hub.projects.length > 0) requireProject(hub, project)
   const edits = new FileEdits(session)
-  const how = { ...(asked.as && { as: asked.as }), ...(asked.to?.length && { to: asked.to }) }
-  const variable = listed ?? listEnvVar(edits, project, name, { secret: envSecretFor(hub, project, how), ...how })
+  const { as, to, setting } = asked
+  const how = { ...(as && { as }), ...(to?.length && { to }), ...(setting && { setting }) }
+  const secret = envSecretChooser(hub.entries)(project, { name, to: how.to })
+  const variable = listed ?? listEnvVar(edits, project, name, { secret, ...how })
   const { entry, content } = await readHolder(session, variable)
   if (listed !== undefined && (content?.fields.has(variable.field) === true || Object.keys(how).length > 0))
     throw new CommandError('entry-exists', `environment variable ${name} already exists`, {
-      hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\` or \`as\` in plenum.yaml and run \`plenum up\``,
+      hint: `to change its value, ${setHint(hub, listed)}. For who gets it and how, edit \`to\`, \`as\` or \`setting\` in plenum.yaml and run \`plenum up\``,
     })
   if (content === undefined && entry.kind === 'connection') throw entryMissingError(session, entry)
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value
   const changes = new Map([[variable.field, value]])
   const notes = listed === undefined ? notesOnNew(session, envVarName(edits.result().hub.entries, variable)) : []
+  if (listed === undefined && !setting && !as && looksLikeSetting(name, value))
+    notes.push(
+      'this looks like a setting, but Airflow masks its value wherever it appears in a log: to stop that, add `setting: true` to its line in plenum.yaml',
+    )
   if (content?.fields.has(variable.field) === true)
     notes.push('Vault already has a value under this name, which another branch may use: all branches share one value')
   const change = { entry, content, changes, variable, listing: { action: 'add', edits, notes } } as const
-  return served(session, await changeFields(session, change, options))
+  const changed = await served(session, await changeFields(session, change, options))
+  return listed === undefined ? withDelivery(session, variable, changed) : changed
+}
+
+/** Adds the steps that bring a new name to other machines, which come before the restart. */
+export async function withDelivery(
+  session: Session,
+  variable: NamedEnvVar,
+  changed: EntryChanged,
+): Promise<EntryChanged> {
+  if (changed.status !== 'saved' || session.target.kind !== 'remote') return changed
+  return { ...changed, afterwards: [...(await deliverySteps(session, variable)), ...(changed.afterwards ?? [])] }
 }
 
 function notesOnNew({ hub, environment }: Session, name: string): string[] {
@@ -76,7 +95,7 @@ function notesOnNew({ hub, environment }: Session, name: string): string[] {
   )
 }
 
-function requireUsableName(open: OpenHub, name: string): void {
+export function requireUsableName(open: OpenHub, name: string): void {
   // The name is not repeated, because `NAME=value` would print the value.
   if (!ENV_NAME.test(name))
     throw usageError('invalid name for an environment variable', 'use letters, digits and underscores')
@@ -137,13 +156,17 @@ export async function relistEnvVar(
 ): Promise<ResolvedName | undefined> {
   const { name, project: named } = splitEnvVarName(given)
   for (const { name: project } of session.hub.projects.filter((one) => one.name === (named ?? one.name))) {
-    const before = readSavedDeclaration(session, { kind: 'env', id: name, project })
-    const written = writtenAt(before, envVarPath(session.hub, project, name).keys)
+    const written = savedEnvVar(session, project, name)
     if (written === undefined) continue
-    const variable = listEnvVar(edits, project, name, written as WrittenEnvVar)
+    const variable = listEnvVar(edits, project, name, written)
     return { variable, entry: await storedEntry(session, variable) }
   }
   return undefined
+}
+
+export function savedEnvVar(open: OpenHub, project: string, name: string): WrittenEnvVar | undefined {
+  const before = readSavedDeclaration(open, { kind: 'env', id: name, project })
+  return writtenAt(before, envVarPath(open.hub, project, name).keys) as WrittenEnvVar | undefined
 }
 
 async function storedEntry(session: Session, { entry }: NamedEnvVar): Promise<Entry> {

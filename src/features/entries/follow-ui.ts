@@ -3,28 +3,24 @@
  * first and then requests this update.
  *
  * Invariant: a declaration is added or removed only if it consists of just `external: true`. The token needs permission
- * to write the entry and to see the entry's project. No values are read, written or deleted. Only fields of the
- * project's own secret for environment variables are listed under `env_vars`.
+ * to write the entry and to see the entry's project. No values are read, written or deleted.
  */
 import { checkConnectionId, checkVariableKey } from '../../airflow/index.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { capabilitiesOn } from '../../core/apply/index.ts'
 import { writtenPlaces } from '../../core/entries/declarations.ts'
 import { declaredEntry, type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
-import { listEnvVar } from '../../core/entries/env-vars.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
 import { inSession, entryMissingError, type Session } from '../../core/entries/find.ts'
 import { denied } from '../../core/entries/refusals.ts'
-import { publishHub } from '../../core/reconcile/publish.ts'
 import type { OperationOptions } from '../../core/runtime/observer.ts'
-import { type OpenHub, reopenHub, requireProject, shown } from '../../core/runtime/open-hub.ts'
-import { envSecretFor } from '../../hub/env-secret.ts'
-import { findEnvVars } from '../../hub/env-var-name.ts'
+import { type OpenHub, reopenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { catalogPath, vaultNameOf, writtenAt } from '../../hub/index.ts'
 import type { DeclarationRequest, DeclarationResponse } from '../../hub/formats/ui-format.ts'
 import { readSecretVersions } from '../../vault/index.ts'
 import { pathsOfNew } from './add.ts'
 import { declareIn } from './declare.ts'
+import { followEnvVars } from './follow-env-vars.ts'
 import { hasSavedDeclaration, removeIn } from './remove.ts'
 
 type Owned = Entry & { readonly project: string }
@@ -39,9 +35,10 @@ export function followUi(
     const entries: Owned[] = []
     for (const one of named) entries.push(await writableEntry(session, one, change === 'remove' ? 'delete' : 'data'))
     if (change === 'remove') return undeclare(session, entries, isDryRun)
+    if (change === 'unlist') return followEnvVars(session, { change, entries: named, isDryRun })
     const absent = isDryRun ? undefined : entries.find(({ stored }) => !isLive(stored))
     if (absent !== undefined) throw entryMissingError(session, absent)
-    if (change === 'list') return listFields(session, named, isDryRun)
+    if (change === 'list' || change === 'relist') return followEnvVars(session, { change, entries: named, isDryRun })
     const wanted = entries.filter(
       (entry) => entry.declared === undefined && (change === 'add' || hasSavedDeclaration(session, entry)),
     )
@@ -70,29 +67,6 @@ async function writableEntry(
   const declared = hub.entries.find(({ path }) => path === paths.path)
   if (declared !== undefined) return { ...declaredEntry(declared, stored), project: declared.project }
   return { kind, id, project, ...paths, declared, stored }
-}
-
-async function listFields(
-  session: Session,
-  entries: DeclarationRequest['entries'],
-  isDryRun: boolean,
-): Promise<DeclarationResponse> {
-  const edits = new FileEdits(session)
-  for (const { kind, id, project, fields = [] } of entries) {
-    const secret = envSecretFor(session.hub, project, {})
-    if (kind !== 'secret' || id !== `${project}/${secret}`)
-      throw usageError(`new environment variables belong in ${project}/${secret}`, 'add them there')
-    for (const name of fields) {
-      const [listed] = findEnvVars(session.hub.entries, `${project}/${name}`)
-      if (listed === undefined) listEnvVar(edits, project, name, { secret })
-      else if (listed.entry.id !== id) throw usageError(`${name} comes from ${listed.entry.id}`, 'change it there')
-    }
-  }
-  if (!isDryRun) {
-    edits.write()
-    for (const { project } of entries) await publishHub(edits.result().hub, { ...session, project })
-  }
-  return { files: edits.paths.map((path) => shown(path)), notes: [] }
 }
 
 async function undeclare(first: Session, entries: readonly Owned[], isDryRun: boolean): Promise<DeclarationResponse> {

@@ -41,7 +41,8 @@ import { readContent } from '../../core/entries/content.ts'
 import { allCopiers, writtenPlaces } from '../../core/entries/declarations.ts'
 import { type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { FileEdits } from '../../core/entries/file-edits.ts'
-import { findEntry, inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
+import { findNamed } from '../../core/entries/env-vars.ts'
+import { inSession, entryMissingError, nameOf, type Session } from '../../core/entries/find.ts'
 import {
   type ChangeOptions,
   type EntryChanged,
@@ -55,6 +56,7 @@ import { withStoredCopies } from '../../core/entries/stored-copies.ts'
 import { copySteps, mark, withStore } from '../../core/entries/write.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { projectPart, renamed } from '../../core/entries/unfinished-rename.ts'
+import { renameEnvVar } from './rename-env-var.ts'
 import { type Target, targetOf } from './rename-target.ts'
 import { RENAMING_TO, isCopy } from '../../hub/formats/marks.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
@@ -67,7 +69,8 @@ export function renameEntry(
   options: ChangeOptions,
 ): Promise<EntryChanged> {
   return inSession(hub, options, 'change', async (session) => {
-    const found = await findEntry(session, name)
+    const { entry: found, variable } = await findNamed(session, name)
+    if (variable !== undefined) return renameEnvVar(session, { entry: found, variable }, newName, options)
     await requireChangeable(session, found)
     const marks = found.stored?.customMetadata ?? {}
     if (marks[SOURCE] === 'sync')

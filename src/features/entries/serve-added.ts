@@ -34,7 +34,7 @@ export async function served(session: Session, changed: EntryChanged): Promise<E
 }
 
 /** Returns what could not be done. */
-async function serveAdded(session: Session): Promise<string[]> {
+export async function serveAdded(session: Session): Promise<string[]> {
   const finish = `run \`${commandLineFor('up', session)}\` to finish`
   try {
     return (await grantAccess(session)).map((address) => `${address} was not applied: ${finish}`)

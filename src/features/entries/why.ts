@@ -36,6 +36,7 @@ import {
 import { VaultError } from '../../vault/index.ts'
 import { roleReaderFor } from './as-airflow.ts'
 import { fails, type LookupRequest, type LookupStep, storedKind, traceLookup, type Verdict } from './why-trace.ts'
+import { explainUnlisted } from './why-unlisted.ts'
 import { hasValue, sourcesOf, verdictHere, verdictOf, type WorkloadSource } from './why-verdict.ts'
 
 export interface ExplainedLookUp extends Verdict {
@@ -100,6 +101,13 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
     evidenceOfError(hub, error, declared ?? (findEnvVars(hub.hub.entries, name).length > 0 ? 'env' : 'connection')),
   )
   const { kind, here, steps, workloads } = evidence
+  const isUndefined =
+    kind !== 'env' && declared === undefined && here.outcome === 'not-found' && !workloads.some(hasValue)
+  const unmanaged = isUndefined ? explainUnlisted(hub, name) : undefined
+  if (unmanaged !== undefined) {
+    const checks = [checkOf(unmanaged, `env:${unmanaged.id}`)]
+    return { ok: false, kind: 'env', ...unmanaged, message: null, steps: [], workloads: [], checks }
+  }
   const verdict = verdictOf(here, evidence.checks)
   const isAlias = kind === 'env' && findEnvVars(hub.hub.entries, name).length === 0
   const found = (isAlias && listedFor(hub.hub, name)?.name) || id

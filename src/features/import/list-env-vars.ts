@@ -1,24 +1,78 @@
-/** For `--names env`: lists the imported variables under `env_vars`, so that programs get them. */
+/** For `--names env`: lists the imported variables under `env_vars`, so that programs get them, and marks the settings. */
+import { groupBy } from '../../base/collections/groups.ts'
+import { usageError } from '../../base/findings/failure.ts'
+import { type Json, visible } from '../../base/sensitive/index.ts'
 import { notEditable } from '../../core/entries/file-edits.ts'
 import { readHubFile } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { NotEditable, setValue } from '../../hub/index.ts'
+import { setValues } from '../../hub/edit/yaml-edit.ts'
+import { looksLikeSetting } from '../../hub/env-var-values.ts'
+import { NotEditable, textOf } from '../../hub/index.ts'
 import type { ImportedEntry } from '../../sources/read/index.ts'
-import type { ChangedFile, ImportHub } from './import-hub.ts'
+import { matchesText } from '../../sources/read/patterns.ts'
+import type { ImportHub } from './import-hub.ts'
+import type { ImportOptions } from './options.ts'
 
-export function listingEnvVars(into: ImportHub, entries: readonly ImportedEntry[]): ImportHub {
+export interface ImportedEnvVar {
+  readonly name: string
+  readonly entry: ImportedEntry
+  readonly isSetting: boolean
+  /** What changes in plenum.yaml, if anything. */
+  readonly edit: 'list' | 'mark' | undefined
+}
+
+/**
+ * A name that is already listed keeps its mark, unless a pattern matches it. `secret` wins over `setting`.
+ * @throws {CommandError} if a pattern matches no name
+ */
+export function importedEnvVars(
+  { current }: ImportHub,
+  entries: readonly ImportedEntry[],
+  { secret = [], setting = [] }: Pick<ImportOptions, 'secret' | 'setting'>,
+): ImportedEnvVar[] {
+  const chosen = (name: string): boolean | undefined =>
+    secret.some((one) => matchesText(one, name)) ? false : setting.some((one) => matchesText(one, name)) || undefined
+  const declared = new Map(current?.hub.entries.map((one) => [`${one.kind}:${one.id}`, one]))
+  const all = entries
+    .filter(({ kind, addsFields }) => kind === 'secret' && addsFields)
+    .flatMap((entry): ImportedEnvVar[] => {
+      const guess = (name: string): boolean =>
+        looksLikeSetting(name, textOf(entry.data.map((fields) => fields[name] ?? '')))
+      const listed = (declared.get(`secret:${entry.id}`)?.envVars ?? [])
+        .filter(({ field }) => Object.hasOwn(entry.data.reveal(), field))
+        .map(({ name, isSetting: was = false }) => {
+          const isSetting = chosen(name) ?? was
+          return { name, entry, isSetting, edit: isSetting === was ? undefined : ('mark' as const) }
+        })
+      const added = (entry.newEnvVars ?? []).map((name) => ({ name, isSetting: chosen(name) ?? guess(name) }))
+      return [...listed, ...added.map((one) => ({ ...one, entry, edit: 'list' as const }))]
+    })
+  const unused = [...secret, ...setting].find((one) => !all.some(({ name }) => matchesText(one, name)))
+  if (unused !== undefined)
+    throw usageError(
+      `${visible(unused)} matches no imported environment variable`,
+      '--secret and --setting take names from the source, and need --names env',
+    )
+  return all
+}
+
+export function listingEnvVars(into: ImportHub, variables: readonly ImportedEnvVar[]): ImportHub {
   return {
     ...into,
     declaring(additions, ...rest) {
       const declared = into.declaring(additions, ...rest)
-      const { hub } = declared.hub
       const changed = new Map(declared.changed.map((one) => [one.file, one]))
-      for (const { id, project, newEnvVars = [] } of entries.filter((one) => additions.includes(one)))
-        for (const name of newEnvVars) {
-          const { file, keys } = envVarPath(hub, project, name)
-          const old = changed.get(file) ?? { file, before: readHubFile(file), text: readHubFile(file) }
-          changed.set(file, { ...old, text: listed(old, keys, id.slice(project.length + 1)) })
+      const due = variables.filter(({ entry, edit }) => edit !== undefined && additions.includes(entry))
+      if (due.length === 0) return declared
+      for (const [project, own] of groupBy(due, ({ entry }) => entry.project)) {
+        const { file, keys } = envVarPath(declared.hub.hub, project, '')
+        const old = changed.get(file) ?? { file, before: readHubFile(file), text: readHubFile(file) }
+        try {
+          changed.set(file, { ...old, text: setValues(old.text, keys.slice(0, -1), own.map(editOf)) })
+        } catch (error) {
+          throw error instanceof NotEditable ? notEditable(file, error.message) : error
         }
+      }
       const texts = new Map([...changed].map(([file, { text }]) => [file, text]))
       const text = texts.get(into.found.file) ?? declared.text
       return { ...declared, text, changed: [...changed.values()], hub: declared.reopen(text, texts) }
@@ -26,10 +80,7 @@ export function listingEnvVars(into: ImportHub, entries: readonly ImportedEntry[
   }
 }
 
-function listed({ file, text }: ChangedFile, keys: readonly string[], secret: string): string {
-  try {
-    return setValue(text, keys, { secret })
-  } catch (error) {
-    throw error instanceof NotEditable ? notEditable(file, error.message) : error
-  }
+function editOf({ name, entry, isSetting, edit }: ImportedEnvVar): [string[], Json] {
+  if (edit === 'mark') return [[name, 'setting'], isSetting]
+  return [[name], { secret: entry.id.slice(entry.project.length + 1), ...(isSetting && { setting: true }) }]
 }

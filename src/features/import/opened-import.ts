@@ -2,6 +2,7 @@
 import type { DagFile, Selection } from '../../sources/read/index.ts'
 import type { History } from './history.ts'
 import type { ImportHub } from './import-hub.ts'
+import type { ImportedEnvVar } from './list-env-vars.ts'
 import type { ReadSources } from './sources.ts'
 
 export interface OpenedImport extends ReadSources {
@@ -9,6 +10,8 @@ export interface OpenedImport extends ReadSources {
   /** The entries' older versions and settings, when importing from another Vault. */
   readonly history: History
   readonly selection: Selection
+  /** Only with `--names env`. */
+  readonly envVars?: readonly ImportedEnvVar[]
   /** Returns the DAG files from `--dags`. Without that option, returns the DAG files found next to the source files. */
   readonly dags: () => readonly DagFile[]
 }

@@ -18,6 +18,9 @@ export interface ImportOptions extends HubOptions {
   readonly openTeams?: boolean
   readonly names: 'secrets' | 'env' | 'variables' | 'none'
   readonly class?: readonly string[]
+  /** With `names: 'env'`: patterns of the names that are secrets or settings, whatever they look like. */
+  readonly secret?: readonly string[]
+  readonly setting?: readonly string[]
   readonly spelling: SpellingRules['otherwise']
   readonly prefer?: string
 

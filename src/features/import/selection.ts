@@ -33,7 +33,7 @@ import { dagFiles, lazyDagFiles } from './dags.ts'
 import { openText } from './files.ts'
 import { historyOf } from './history.ts'
 import { type ImportHub, openImportHub } from './import-hub.ts'
-import { listingEnvVars } from './list-env-vars.ts'
+import { importedEnvVars, listingEnvVars } from './list-env-vars.ts'
 import { otherVault } from './other-vault.ts'
 import { withOwnSources } from './own-sources.ts'
 import type { ImportOptions, ImportSource } from './options.ts'
@@ -84,8 +84,8 @@ export async function openImport(
       `Airflow and \`plenum run\` do not get the variables that go to the service secret ${unserved.id}`,
       'to import them as environment variables instead, pass --names env',
     )
-  const into = options.names === 'env' ? listingEnvVars(hub, selection.entries) : hub
-  return { ...local, hub: into, history: new Map(), selection, dags }
+  const envVars = importedEnvVars(hub, options.names === 'env' ? selection.entries : [], options)
+  return { ...local, hub: listingEnvVars(hub, envVars), history: new Map(), selection, dags, envVars }
 }
 
 function withoutFiles(read: Reading): ReadSources {

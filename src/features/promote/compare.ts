@@ -5,21 +5,33 @@
  * never leaves the process.
  */
 import { mapBounded } from '../../base/concurrency/index.ts'
-import { fingerprint, type FingerprintKey, fingerprintKey } from '../../base/sensitive/index.ts'
+import { fingerprint, type FingerprintKey, fingerprintKey, visible } from '../../base/sensitive/index.ts'
 import type { Values } from '../../core/entries/content.ts'
 import { fieldsOf } from '../../hub/index.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
+import { parseName } from '../../core/entries/find.ts'
+import { splitEnvVarName } from '../../hub/env-var-name.ts'
+import { settingFields } from '../../hub/env-vars.ts'
 import { mustDiffer } from '../../hub/field-secrecy.ts'
-import { usageError } from '../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { withStep } from '../../core/runtime/observer.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
-import { type Column, type Digested, type EnvironmentComparison, matrixOf } from '../../hub/comparison.ts'
+import {
+  type Column,
+  type ComparedEnvVar,
+  type Digested,
+  type EnvironmentComparison,
+  matrixOf,
+  type SecretLocation,
+} from '../../hub/comparison.ts'
 import { addressOfEntry, newestData, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface CompareEnvironmentsOptions extends SideOptions {
   /** The project to compare. Defaults to the whole hub. */
   readonly project?: string | undefined
+  /** The entries and environment variables to compare. Defaults to all. */
+  readonly names?: readonly string[] | undefined
 }
 
 /**
@@ -39,7 +51,37 @@ export async function compareEnvironments(
     if (project !== undefined) requireProject(hub.hub, project)
     columns.push(await withSide(hub, { ...options, all, readOnly: true }, (side) => readColumn(side, project, key)))
   }
-  return matrixOf(columns)
+  const { names = [] } = options
+  return names.length === 0 ? matrixOf(columns) : narrowed(columns, names)
+}
+
+/** A variable is compared by itself, but its value counts as shared with whichever entry has the same one. */
+function narrowed(columns: readonly Column[], names: readonly string[]): EnvironmentComparison {
+  const { envVars = [], ...whole } = matrixOf(columns)
+  const wanted = names.map((name) => {
+    const [{ kind, id }, variable] = [parseName(name), splitEnvVarName(name)]
+    const entries = whole.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
+    const isNamed = (one: ComparedEnvVar): boolean =>
+      one.name === variable.name && (variable.project === undefined || one.id.startsWith(`${variable.project}/`))
+    const variables = entries.length > 0 ? [] : envVars.filter(isNamed)
+    if (entries.length + variables.length > 0) return { entries, variables }
+    throw new CommandError('entry-unknown', `${visible(name)} is no environment, entry or environment variable`, {
+      hint: "run `plenum list` to see the names. For a variable that is a connection's field, name the connection",
+      status: 2,
+    })
+  })
+  const entries = [...new Set(wanted.flatMap((one) => one.entries))]
+  const isWhole = ({ kind, id }: Pick<Entry, 'kind' | 'id'>): boolean =>
+    entries.some((one) => one.kind === kind && one.id === id)
+  const variables = envVars.filter((one) => isWhole(one) || wanted.some((it) => it.variables.includes(one)))
+  const isWanted = (place: SecretLocation): boolean =>
+    isWhole(place) || variables.some(({ id, name }) => id === place.id && name === place.envVar)
+  return {
+    ...whole,
+    entries,
+    envVars: variables,
+    sharedSecrets: whole.sharedSecrets.filter((all) => all.some(isWanted)),
+  }
 }
 
 async function readColumn(side: Side, project: string | undefined, key: FingerprintKey): Promise<Column> {
@@ -55,10 +97,9 @@ async function readColumn(side: Side, project: string | undefined, key: Fingerpr
       const data = await newestData(side, entry)
       done += 1
       onProgress(done, wanted.length)
-      return [
-        addressOfEntry(entry),
-        { kind, id, isDeclared: declared !== undefined, fields: data && digests(entry, fieldsOf(entry, data), key) },
-      ]
+      const fields = data && digests(entry, fieldsOf(entry, data), key)
+      const envVars = kind === 'secret' ? declared?.envVars : undefined
+      return [addressOfEntry(entry), { kind, id, isDeclared: declared !== undefined, fields, envVars }]
     })
     return { environment, entries: new Map(entries) }
   })
@@ -66,12 +107,16 @@ async function readColumn(side: Side, project: string | undefined, key: Fingerpr
 
 function digests(entry: Entry, fields: Values, key: FingerprintKey): Digested['fields'] {
   const type = typeOf(entry, fields)
+  const settings = settingFields(entry.declared?.envVars)
   return new Map(
     [...fields].map(([field, value]) => {
       const source = entry.declared?.fields.get(field)
       return [
         field,
-        { digest: fingerprint(value, key), isSecret: mustDiffer({ ...entry, type, field, source }, value) },
+        {
+          digest: fingerprint(value, key),
+          isSecret: !settings.has(field) && mustDiffer({ ...entry, type, field, source }, value),
+        },
       ]
     }),
   )

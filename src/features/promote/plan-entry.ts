@@ -33,6 +33,8 @@ import { METADATA_HINT, metadataProblem } from '../../hub/formats/metadata-limit
 export interface PromotionStep {
   readonly kind: Kind
   readonly id: string
+  /** Set if the step concerns only these environment variables of the entry. */
+  readonly envVars?: readonly string[]
   /**
    * `mark`: only the entry's metadata and shared copies need updating.
    * `conflict`: someone set the value directly in the target.
@@ -171,7 +173,7 @@ function isUnfinished(target: Entry, from: string): boolean {
   return recordIn(marks, from)?.isOpen === true || (versionOf(target) === 1 && Object.keys(marks).length === 0)
 }
 
-function idle(target: Entry, action: PromotionStep['action'], reason: string | null): PlannedEntry {
+export function idle(target: Entry, action: PromotionStep['action'], reason: string | null): PlannedEntry {
   const { kind, id } = target
   const step = {
     kind,

@@ -10,7 +10,7 @@ import { accessOf } from '../../hub/index.ts'
 import type { Change, Plan } from '../../core/plan/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
-import { envVarName, findEnvVars } from '../../hub/env-var-name.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
 import { VaultError } from '../../vault/index.ts'
 import { executePlan } from '../../core/reconcile/execute-plan.ts'
@@ -19,6 +19,7 @@ import { warnOfWrittenExpiry } from '../../core/reconcile/expiry.ts'
 import { warnOfSamples } from '../../core/reconcile/hold-back.ts'
 import { RevokedValues } from '../../core/replaced/index.ts'
 import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { parseName } from '../../core/entries/find.ts'
 import { CommandError, describeFailure, type Problem } from '../../base/findings/failure.ts'
@@ -31,13 +32,14 @@ import { withLease } from '../../core/lease/lease.ts'
 import { publishHub } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
+import { copyEnvVars, namedVariable, planEnvVars } from './env-vars.ts'
 import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
 import { addressOfEntry, pathIn, requireSeen, type Side, type SideOptions, withSide } from './side.ts'
 
 export interface PromoteOptions extends SideOptions {
-  /** The entries to promote, each as an id or as `variable:id`. Defaults to all entries. */
+  /** The entries and environment variables to promote, each as an id or as `variable:id`. Defaults to all entries. */
   readonly ids?: readonly string[] | undefined
   readonly project?: string | undefined
   /** Skips the entries that the source's token may not see, with a warning. Default false. */
@@ -93,17 +95,21 @@ export async function promote(from: OpenHub, to: OpenHub, options: PromoteOption
 
 async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
   const { project, ids = [], dryRun = false, approve, prompts } = options
-  const entries = await selectEntries(from, to, options)
+  const named = ids.map((id) => namedVariable(to, from, id, project))
+  const entryIds = ids.filter((_, index) => named[index] === undefined)
+  const isOnlyVariables = ids.length > 0 && entryIds.length === 0
+  const entries = isOnlyVariables ? [] : await selectEntries(from, to, { ...options, ids: entryIds })
+  const variables = named.flatMap((one) => (one && !entries.some(({ path }) => path === one.entry.path) ? one : []))
   await requireAllowedReferences(
     to,
     entries.flatMap(({ path }) => to.entries.get(path)?.declared ?? []),
   )
   const settings = await planSetUp(to)
-  let planned = await planEntries(entries, from, to, options, new Map())
+  let planned = await planEntries({ entries, variables }, from, to, options, new Map())
   if (prompts !== undefined && !dryRun) {
     const answers = await askTargetValues(planned, prompts, to.observer)
     // Plan all entries again, because others may refer to an entered value.
-    if (answers.size > 0) planned = await planEntries(entries, from, to, options, answers)
+    if (answers.size > 0) planned = await planEntries({ entries, variables }, from, to, options, answers)
   }
   const plan: PromotionPlan = {
     formatVersion: 1,
@@ -172,15 +178,10 @@ async function selectEntries(
   const known = [...inSource, ...onlyThere].filter(isOfProject)
   const unknown = names.find((name) => !known.some((entry) => fits(name, entry)))
   if (unknown === undefined) return known.filter(isWanted)
-  const [variable] = findEnvVars(to.hub.entries, unknown.id)
-  if (variable !== undefined)
-    throw new CommandError('entry-unknown', `${variable.name} is an environment variable, not an entry`, {
-      hint: `run \`plenum set ${envVarName(to.hub.entries, variable)} -e ${to.environment}\`, or promote all of ${visible(variable.entry.id)}`,
-    })
-  const nearest = nearestWord(
-    unknown.id,
-    known.map(({ id }) => id),
-  )
+  const nearest = nearestWord(unknown.id, [
+    ...known.map(({ id }) => id),
+    ...listEnvVars(to.hub.entries).map(({ name }) => name),
+  ])
   throw new CommandError('entry-unknown', `entry ${visible(unknown.id)} not found in ${from.environment}`, {
     hint:
       nearest === undefined
@@ -223,7 +224,7 @@ async function setUp(to: Side, approved: readonly Change[]): Promise<void> {
  * Plans all entries in dependency order: an entry that references another entry's value is planned after that entry.
  */
 async function planEntries(
-  entries: readonly Entry[],
+  { entries, variables }: { readonly entries: readonly Entry[]; readonly variables: readonly NamedEnvVar[] },
   from: Side,
   to: Side,
   { ids = [], newest = false, overwrite = false }: PromoteOptions,
@@ -247,7 +248,7 @@ async function planEntries(
         onProgress(planned.size, entries.length)
       })
     }
-    return [...planned.values()]
+    return [...planned.values(), ...(await planEnvVars(variables, context))]
   })
 }
 
@@ -272,7 +273,7 @@ async function copyAll(
       if (isDown || to.signal.aborted) return
       const address = addressOfEntry(one.target)
       try {
-        await copyEntry(one, from, to)
+        await (one.step.envVars === undefined ? copyEntry(one, from, to) : copyEnvVars(one, to))
         verified.push(address)
       } catch (error) {
         if (!(error instanceof VaultError || error instanceof CommandError)) throw error

@@ -1,10 +1,11 @@
 /** Offers to replace the hosts and secrets that a promotion would copy, and warns about those that remain. */
 import { CommandError } from '../../base/findings/failure.ts'
-import { type Sensitive, visible } from '../../base/sensitive/index.ts'
+import type { Sensitive } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import { inStoredForm } from '../../core/entries/change-fields.ts'
 import type { Changes, Value } from '../../core/entries/content.ts'
-import { type Kind, titleOf } from '../../core/entries/entry.ts'
+import { type Kind } from '../../core/entries/entry.ts'
+import { fieldTitle } from '../../core/entries/env-vars.ts'
 import { checkValues } from '../../core/entries/value-checks.ts'
 import { type Observer, warn } from '../../core/runtime/observer.ts'
 import { fieldsOf } from '../../hub/index.ts'
@@ -75,7 +76,7 @@ export function warnOfReused(work: readonly PlannedEntry[], from: string, { envi
     ['isSecret', `the same secret as ${from}`],
   ] as const) {
     const names = work.flatMap(({ target, reused = [] }) =>
-      reused.filter((one) => one[is]).map(({ field }) => `${visible(field)} of ${titleOf(target)}`),
+      reused.filter((one) => one[is]).map(({ field }) => fieldTitle(target, field)),
     )
     if (names.length > 0) warn(observer, `${environment} gets ${what}: ${abridged(names.sort(), 50)}`, hint)
   }

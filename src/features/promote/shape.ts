@@ -87,17 +87,20 @@ export async function shape(versions: readonly Version[], shaping: Shaping): Pro
   return { versions: [...older, { version: newest?.version ?? 0, data }], own: [...own].sort() }
 }
 
-/** A variable that plenum.yaml does not list is another branch's. It is neither copied nor removed from the target. */
+/**
+ * A variable that plenum.yaml does not list is another branch's, and is not copied. The target keeps its value of any
+ * variable that is not copied, such as one that was revoked in the source.
+ */
 export function withListedVariables(
   versions: readonly Version[],
   { kind, envVars = [] }: DeclaredEntry,
   present: SecretData | undefined,
 ): Version[] {
   const listed = new Set(envVars.map(({ field }) => field))
-  const others = [...(present ? flattenData(kind, present) : [])].filter(([field]) => !listed.has(field))
+  const kept = present ? flattenData(kind, present) : []
   return versions.map(({ version, data }) => {
     const copied = [...flattenData(kind, data)].filter(([field]) => listed.has(field))
-    return { version, data: assembleData(kind, new Map([...copied, ...others])) }
+    return { version, data: assembleData(kind, new Map([...kept, ...copied])) }
   })
 }
 

@@ -8,6 +8,7 @@ import { isLoopbackHost } from '../../base/text/loopback.ts'
 import { type Changes, isSame, type Values, withChanges } from '../../core/entries/content.ts'
 import { type Entry, versionOf } from '../../core/entries/entry.ts'
 import { typeOf } from '../../core/entries/secrecy.ts'
+import { settingFields } from '../../hub/env-vars.ts'
 import { mustDiffer } from '../../hub/field-secrecy.ts'
 import { assembleData, fieldsOf, textOf } from '../../hub/index.ts'
 import type { SecretData } from '../../vault/index.ts'
@@ -89,7 +90,9 @@ export function reusedFields(
 ): ReusedField[] {
   const type = typeOf(entry, after)
   const uri = [...after.keys()].find((field) => isUri(entry, field))
+  const settings = settingFields(entry.declared?.envVars)
   const found = [...after].flatMap(([field, value]) => {
+    if (settings.has(field)) return []
     if (!isSame(value, source.get(field)) || isSame(value, present.get(field))) return []
     const isSecret = mustDiffer({ ...entry, type, field, source: entry.declared?.fields.get(field) }, value)
     const isHost = HOST_FIELD.test(field) && typeof value.reveal() === 'string'

@@ -13,6 +13,9 @@ const CERTAIN = { places: 50, names: 200 }
  */
 const POSSIBLE = { places: 3, names: 10 }
 
+/** All variables of a secret share one row of the index. */
+export const OF_ENV_VAR = { places: 5, names: 20 }
+
 const COMPUTED = { places: 20, names: 100 }
 /**
  * The limits for the list of missing ids that DAGs look up. The list must stay small, because it is repeated in every

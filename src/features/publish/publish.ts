@@ -140,12 +140,12 @@ function rowsOf(
   return mapBounded(sorted, session.client.pace, async (entry) => {
     const { kind, id, path, declared } = entry
     const row = earlier.get(path)
-    const { uses, useTotals, isNeeded } = usage?.of(entry) ?? row ?? {}
+    const { uses, useTotals, isNeeded, envUses } = usage?.of(entry) ?? row ?? {}
     const newest = await newestOf(session, entry, row?.newest)
     const staleCopies = await staleCopiesOf(session, survey, entry, row)
     // Imported lazily, so that a hub without rotation rules does not load the database drivers.
     const rotation =
       declared?.rotate && (await (await import('../rotate/index.ts')).indexedRotation(session, entry, row))
-    return { kind, id, path, newest, staleCopies, rotation, uses, useTotals, isNeeded }
+    return { kind, id, path, newest, staleCopies, rotation, uses, useTotals, isNeeded, envUses }
   })
 }

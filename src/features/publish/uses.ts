@@ -3,6 +3,7 @@ import { groupBy } from '../../base/collections/groups.ts'
 import { type Entry, isLive } from '../../core/entries/entry.ts'
 import type { Survey } from '../../core/entries/inventory.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
+import { isForAirflow } from '../../hub/env-vars.ts'
 import type { EntryIndex, IndexedEntry } from '../../hub/formats/entry-index.ts'
 import { isCodeFile } from '../../sources/dags/index.ts'
 import { gatherFacts } from '../doctor/index.ts'
@@ -14,17 +15,18 @@ import {
   neededFromHub,
   withEntryIds,
 } from '../uses/index.ts'
-import { boundComputed, boundMissing, boundUses } from './bound-uses.ts'
+import { boundComputed, boundMissing, boundUses, OF_ENV_VAR } from './bound-uses.ts'
 
 export interface Usage {
-  readonly of: (entry: Pick<Entry, 'kind' | 'id' | 'path'>) => Pick<IndexedEntry, 'uses' | 'useTotals' | 'isNeeded'>
+  readonly of: (entry: Entry) => Pick<IndexedEntry, 'uses' | 'useTotals' | 'isNeeded' | 'envUses'>
   /** Returns the usage fields for the header of a project's index. Pass undefined for the hub-wide index. */
   readonly headOf: (project: string | undefined) => Pick<EntryIndex, 'unreadFiles' | 'computed' | 'missing'>
 }
 
 const keyOf = ({ kind, id }: { readonly kind: string; readonly id: string }): string => `${kind} ${id}`
 
-const placesOf = (one: Needed | undefined) => one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
+const placesOf = (one: Pick<Needed, 'uses'> | undefined) =>
+  one?.uses.map(({ file, line, dags }) => ({ file, line, dags })) ?? []
 
 /**
  * Finds where the DAG code uses each entry. If the folder has no DAG code, returns undefined rather than reporting
@@ -56,6 +58,10 @@ export async function findUses(open: OpenHub, { entries, hidden }: Survey): Prom
         : [],
     ),
   )
+  const ofEnvVars = groupBy(
+    dags.uses.filter(({ kind }) => kind === 'environment'),
+    ({ id }) => id,
+  )
   const unread = [...files.unread.keys()].filter((path) => isCodeFile(path) || !files.paths.includes(path))
   return {
     of(entry) {
@@ -65,6 +71,10 @@ export async function findUses(open: OpenHub, { entries, hidden }: Survey): Prom
       return {
         ...boundUses(placesOf(one), possible.flatMap(placesOf)),
         isNeeded: (one?.state === 'missing' && isOnlySource) || undefined,
+        envUses: entry.declared?.envVars?.filter(isForAirflow).flatMap(({ name }) => {
+          const own = ofEnvVars.get(name)
+          return own === undefined ? [] : { name, ...boundUses(placesOf({ uses: own }), [], OF_ENV_VAR) }
+        }),
       }
     },
     headOf(project) {

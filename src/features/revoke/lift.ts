@@ -4,6 +4,8 @@
  * been revoked.
  */
 import { shellQuote } from '../../airflow/index.ts'
+import { findEnvVars } from '../../hub/env-var-name.ts'
+import { setHint } from '../../hub/external.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
 import { readUserPolicies, serverTime } from '../../vault/index.ts'
 import { type EntryOptions, inChangeSession, inSession, type Session } from '../../core/entries/find.ts'
@@ -118,9 +120,12 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const found = (await revocationsOf(session, read)).filter(({ of }) => isCalled(session, of, name))
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
+    const [variable] = findEnvVars(session.hub.entries, name)
     if (revocation === undefined)
       throw new CommandError('revocation-unknown', 'no revocation found with this name', {
-        hint: 'run `plenum revoke` to list the active revocations',
+        hint: variable
+          ? `a revoked environment variable needs only a new value: ${setHint(session.hub, variable)}`
+          : 'run `plenum revoke` to list the active revocations',
       })
     const { of } = revocation
     const withdraw = {

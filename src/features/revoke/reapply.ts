@@ -15,11 +15,12 @@ import { hostOfShortRole, purposeOfRole } from '../../hub/access/host-roles.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { AccessStep } from '../../core/runtime/steps.ts'
 import { namePrefix, vaultNameOf } from '../../hub/index.ts'
+import { fieldRevocationSteps } from './env-var.ts'
 import { hostCalled, hostRevocationStep } from './hosts.ts'
 import { readHubPolicies } from './policies.ts'
-import { blockAccess, blockingStepsOf, VALUES_NOT_RECORDED } from './revoke.ts'
+import { blockAccess, blockingStepsOf } from './revoke.ts'
 import { readScope, type Scope } from './scope.ts'
-import { rememberValues } from './values.ts'
+import { rememberValues, VALUES_NOT_RECORDED } from './values.ts'
 
 /**
  * Returns the steps that reapply a revocation. `of` says what was revoked, such as `role:ci`. The list is empty if
@@ -27,6 +28,8 @@ import { rememberValues } from './values.ts'
  * @throws {CommandError | VaultError}
  */
 export async function revocationSteps(session: Session, of: string): Promise<AccessStep[]> {
+  const ofField = await fieldRevocationSteps(session, of)
+  if (ofField !== undefined) return ofField
   const host = await hostCalled(session, of)
   if (host !== undefined) return [await hostRevocationStep(session, host)]
   const scope = await scopeOf(session, of)

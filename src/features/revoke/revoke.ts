@@ -23,6 +23,7 @@ import { type RevocationStart, isInPlace, revocationScript } from './for-adminis
 import { confirmDenial } from './confirm.ts'
 import type { Doubt } from './denial.ts'
 import { deny, recordRevocation } from './deny.ts'
+import { revokeEnvVar } from './env-var.ts'
 import { hostCalled, hostsThatRenew, revokeHost } from './hosts.ts'
 import { blocksOf, readHubPolicies } from './policies.ts'
 import { readersOf, type ReadsFound } from './readers.ts'
@@ -34,7 +35,7 @@ import { markBlocked } from '../../core/incidents/exposure.ts'
 import type { HeldSecretId } from '../../core/incidents/held-secret-ids.ts'
 import type { NextStep } from '../../core/incidents/next-steps.ts'
 import { isUser, type Login } from './subject.ts'
-import { fieldsWithRevokedValues, rememberValues } from './values.ts'
+import { fieldsWithRevokedValues, rememberValues, VALUES_NOT_RECORDED } from './values.ts'
 import { addPending, removePending } from '../../core/credentials/pending-revocations.ts'
 import { withLease } from '../../core/lease/lease.ts'
 import { containersOf, isForAirflow } from '../../hub/env-vars.ts'
@@ -95,10 +96,9 @@ export interface Revoked extends BlockResult, ReadsFound {
   readonly next?: readonly string[]
 }
 
-export const VALUES_NOT_RECORDED =
-  "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
 const LEFT_TO_ADMINISTRATOR =
   'this token can only destroy secret IDs; the other steps take effect after a Vault administrator runs the printed commands:'
+const NO_LOGINS = { secretIds: 0, tokens: 0, batchTokensEndAt: undefined, notEnded: [], issued: [], remaining: [] }
 const NOT_FOR_A_HOST = { tokens: 0, notEnded: [], issued: [], readers: undefined, logGaps: [] }
 const WEEK_MS = 7 * 86_400_000
 /**
@@ -108,7 +108,7 @@ const WEEK_MS = 7 * 86_400_000
 const DRILL_FACTOR = 3
 
 /**
- * Revokes the project, role, person, host or entry called `name`. Returns undefined if the user did not approve.
+ * Revokes the project, role, person, host, entry or environment variable called `name`. Returns undefined if the user did not approve.
  * @throws {CommandError | VaultError}
  */
 export async function revoke(hub: OpenHub, name: string, options: RevokeOptions): Promise<Revoked | undefined> {
@@ -126,6 +126,12 @@ export async function revoke(hub: OpenHub, name: string, options: RevokeOptions)
       return revoked && { ...NOT_FOR_A_HOST, ...revoked, since }
     }
     const scope = await readScope(session, name, auditLogs)
+    if (scope.variable !== undefined) {
+      const { of } = scope
+      const revoked = await revokeEnvVar(session, scope.variable, { ...options, of, isDrill, since, auditLogs })
+      const outcome: Revoked['outcome'] = isDrill ? 'drill' : 'revoked'
+      return revoked && { outcome, of, ...NO_LOGINS, ...revoked, since }
+    }
     const isLeft = scope.needsAdministrator && !scope.denials.every((one) => isInPlace(scope, one))
     const changes = stepsOf(session, scope)
     const steps = [...(isLeft ? [LEFT_TO_ADMINISTRATOR] : []), ...changes]

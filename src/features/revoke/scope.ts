@@ -35,7 +35,16 @@ import { permissionsIn, type PolicyPermissions } from '../../core/access/unrevok
 import { type PersonEnding, planPersonEnding } from '../../core/incidents/end-person.ts'
 import { dataPaths } from '../../core/incidents/reach.ts'
 import { blocksOf, type Policies, readHubPolicies } from './policies.ts'
-import { externalUsersCalled, findSubject, isUnreadable, isUser, labelOf, type Login, loginsOf } from './subject.ts'
+import {
+  externalUsersCalled,
+  findSubject,
+  isUnreadable,
+  isUser,
+  labelOf,
+  type Login,
+  loginsOf,
+  type Subject,
+} from './subject.ts'
 import { servedNamespace } from '../../core/runtime/ignored-namespace.ts'
 
 export interface PolicyDenial {
@@ -45,8 +54,7 @@ export interface PolicyDenial {
   readonly loses: 'everything' | readonly Entry[]
 }
 
-export interface Scope {
-  readonly of: string
+export interface Scope extends Pick<Subject, 'of' | 'variable'> {
   /** The hub's policies, as they were when the revocation was planned. */
   readonly policies: Policies
   /** Whether a Vault administrator must add the deny rules, because this token cannot write policies. */
@@ -76,7 +84,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   const policies = await readHubPolicies(session)
   const administrators = await readAdministrators(session)
   const external = await externalUsersCalled(session, name)
-  const { of, cut, owns } = await findSubject(session, policies, administrators, external, name)
+  const { of, cut, owns, variable } = await findSubject(session, policies, administrators, external, name)
   const all = loginsOf(session, policies, administrators, external.holders)
   const logins = all.filter(({ policy }) => cut.includes(policy))
   const admin = logins.find(({ kind }) => kind === 'administrator')
@@ -160,6 +168,7 @@ export async function readScope(session: Session, name: string, auditLogs?: read
   await refuseOwnPolicy(session, denials)
   return {
     of,
+    variable,
     policies,
     needsAdministrator: await needsAdministrator(
       session,

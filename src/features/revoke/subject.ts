@@ -16,7 +16,9 @@ import {
   vaultRoles,
 } from '../../hub/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
-import type { Entry } from '../../core/entries/entry.ts'
+import { type Entry, isLive } from '../../core/entries/entry.ts'
+import { envVarNamed, type NamedEnvVar } from '../../core/entries/env-vars.ts'
+import { ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { timerRoles } from '../../core/credentials/timer-roles.ts'
@@ -44,6 +46,8 @@ export interface Subject {
   readonly cut: readonly string[]
   /** Whether Airflow and the services lose access to this entry. */
   readonly owns: (entry: Entry) => boolean
+  /** Set if the name is an environment variable, which no policy can deny by itself. */
+  readonly variable?: NamedEnvVar | undefined
 }
 
 export type Administrators = readonly Administrator[] | 'hidden'
@@ -137,6 +141,11 @@ export async function findSubject(
   // If a name such as `project:trading` matches a project, role or person, do not search the entries. A team could
   // otherwise block its own revocation by creating an entry with that name, which would make the name ambiguous.
   const entry = found.length > 0 && name.includes(':') ? undefined : await entryNamed(session, name)
+  // Any team can list any name, so a variable never takes the place of something else.
+  const isTaken = found.length > 0 || entry?.declared !== undefined || isLive(entry?.stored)
+  const variable = isTaken ? undefined : envVarNamed(session.hub, name)
+  if (variable !== undefined)
+    return { of: `${ENV_PREFIX}${variable.entry.project}/${variable.name}`, cut: [], owns: () => false, variable }
   if (entry !== undefined)
     found.push({ of: `${entry.kind}:${entry.id}`, cut: [], owns: ({ path }) => path === entry.path })
   requireUnambiguous(found.map(({ of }) => of))

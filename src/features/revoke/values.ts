@@ -1,6 +1,7 @@
 /** Records the values of revoked entries, and finds where those values are still stored. */
 import { unlessDenied } from '../../core/apply/index.ts'
-import { type Entry, isLive, titleOf, versionOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, versionOf } from '../../core/entries/entry.ts'
+import { fieldTitle } from '../../core/entries/env-vars.ts'
 import type { Session } from '../../core/entries/find.ts'
 import { readInventory } from '../../core/entries/inventory.ts'
 import { variablePlaces } from '../../core/entries/variable-places.ts'
@@ -11,6 +12,9 @@ import { visible } from '../../base/sensitive/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { readSecret } from '../../vault/index.ts'
 import type { Scope } from './scope.ts'
+
+export const VALUES_NOT_RECORDED =
+  "this token is not allowed to record which values were revoked. Once a revoked value drops out of the entry's version history, `plenum apply` could write it to Vault again"
 
 /**
  * Records which values were revoked, so that `plenum apply` refuses to write them again. Returns false if the token
@@ -57,8 +61,7 @@ export async function fieldsWithRevokedValues(session: Session, except: readonly
     const read = await unlessDenied(() => readSecret(client, mount, entry.path, { exactNumbers: true, signal }))
     const fields = read !== 'hidden' && read.kind === 'found' ? fieldsOf(entry, read.data) : new Map()
     const names: string[] = []
-    for (const field of fields.keys())
-      if (await revoked.has(entry, fields, field)) names.push(`${visible(field)} of ${titleOf(entry)}`)
+    for (const field of fields.keys()) if (await revoked.has(entry, fields, field)) names.push(fieldTitle(entry, field))
     return names
   })
   return found.flat()

@@ -7,7 +7,8 @@ import { join, resolve } from 'node:path'
 import type { ServiceField } from '../../vault/service.ts'
 import { CommandError, usageError } from '../../base/findings/failure.ts'
 import { deliveryMark, withoutDelivered } from '../../core/runtime/delivered.ts'
-import { fitsVariable, label, type Variable, variablesOf } from '../../core/env-files/variables.ts'
+import { fitsVariable } from '../../hub/env-var-values.ts'
+import { label, type Variable, variablesOf } from '../../core/env-files/variables.ts'
 
 export interface ProgramEnvOptions {
   readonly prefix?: string | undefined

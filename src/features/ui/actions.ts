@@ -31,14 +31,15 @@ function action<Request, Response>(
 const CONNECT_TIMEOUT_MS = 10_000
 
 const DECLARATIONS = z.strictObject({
-  change: z.enum(['add', 'remove', 'restore', 'list']),
+  change: z.enum(['add', 'remove', 'restore', 'list', 'unlist', 'relist']),
   entries: z
     .array(
       z.strictObject({
         kind: z.enum(['connection', 'variable', 'secret']),
         id: z.string(),
         project: z.string(),
-        fields: z.array(z.string()).max(1000).optional(),
+        fields: z.array(z.string()).optional(),
+        settings: z.array(z.string()).optional(),
       }),
     )
     .min(1)

@@ -22,7 +22,8 @@ import type { ToLocal } from './route.ts'
 
 export type LocalRoutes = (route: ToLocal, response: ServerResponse) => Promise<Reply>
 
-const MAX_BODY_BYTES = 8192
+/** Room for the names of a pasted file with 2,000 variables. */
+const MAX_BODY_BYTES = 256 * 1024
 const MAX_RUNNING = 8
 
 /**

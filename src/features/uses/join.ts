@@ -6,7 +6,7 @@ import type { Hub } from '../../hub/hub.ts'
 import { entryForSpelling, type Named } from '../../hub/spellings.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 
-export type Defined = Pick<Definition, 'kind' | 'id' | 'store'>
+export type Defined = Pick<Use, 'kind' | 'id'> & Pick<Definition, 'store'>
 
 export interface Needed extends Pick<Use, 'kind' | 'id'> {
   /** The states are explained in docs/reference/entries.md#finding-the-entries-that-dags-use. */
@@ -45,9 +45,10 @@ export function withEntryIds(uses: readonly Use[], hub: Hub, stored: readonly Na
 /** Returns one row per used or defined entry, sorted by kind and id. */
 export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[] {
   const { definitions, hasHub, valueless, isUnchecked = false } = known
+  const defined = new Set(definitions.map(keyOf))
   const uses = all
     .map((use) => (use.kind === 'environment' ? { ...use, ...objectOfName(use.id) } : use))
-    .filter(({ kind, id }) => kind !== 'environment' || suggestsSecret(id))
+    .filter((use) => use.kind !== 'environment' || suggestsSecret(use.id) || defined.has(keyOf(use)))
   const places = groupBy(uses, keyOf)
   // An environment variable matches an id regardless of case.
   const spellings = groupBy(definitions, (one) => keyOf(one).toLowerCase())
@@ -65,7 +66,7 @@ export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[]
     const here = places.get(key)
     if (here === undefined) return patterns.some((pattern) => matchesText(pattern, key)) ? 'dynamic' : 'unused'
     if (row.id.includes('*')) return 'dynamic'
-    if (row.kind === 'environment') return 'unknown'
+    if (row.kind === 'environment' && stores.length === 0) return 'unknown'
     if (listed.has(key.toLowerCase()) && stores.every((store) => store === 'environment')) return 'unknown'
     if (stores.some((store) => store !== 'hub' || !(isUnchecked || empty.has(key))) || here.some(isCreation))
       return 'ok'
@@ -95,6 +96,12 @@ export function mayMatchId(pattern: string, id: string): boolean {
 
 export function isWhollyComputed(id: string): boolean {
   return id.includes('*') && !/[^\W_]/.test(id)
+}
+
+/** Returns the places where DAG code writes a variable that Vault has. The write goes to the database, which tasks read last. */
+export function hiddenWrites({ kind, definedIn, uses }: Needed): Needed['uses'] {
+  const isHidden = kind === 'variable' && (definedIn.includes('vault') || definedIn.includes('hub'))
+  return isHidden ? uses.filter(({ how }) => how === 'written') : []
 }
 
 /**

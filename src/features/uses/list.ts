@@ -2,6 +2,9 @@
 import { nearestWord } from '../../airflow/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { gatherFacts, hasAirflow, projectFiles } from '../doctor/index.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { ENV_PREFIX, findEnvVars, splitEnvVarName } from '../../hub/env-var-name.ts'
+import { objectOfName } from '../../sources/dags/index.ts'
 import { secretEnvVars } from '../../hub/env-vars.ts'
 import { assembleData, type Hub } from '../../hub/index.ts'
 import { entryForSpelling } from '../../hub/spellings.ts'
@@ -15,7 +18,8 @@ import { readInventory } from '../../core/entries/inventory.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn, withStep } from '../../core/runtime/observer.ts'
 import { type HubOptions, nearestHub, type OpenHub, openHub } from '../../core/runtime/open-hub.ts'
-import { type Defined, joinUses, mayMatchId, type Needed, withEntryIds } from './join.ts'
+import { asDefinitions, readableEnvVars, sortByValue } from './env-vars.ts'
+import { type Defined, hiddenWrites, joinUses, mayMatchId, type Needed, withEntryIds } from './join.ts'
 import { withoutSamples } from './samples.ts'
 import { processEnvOf } from '../../core/runtime/process-env.ts'
 import { denied } from '../../core/entries/refusals.ts'
@@ -71,14 +75,16 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
     definitions: [
       ...definedBy(hub?.hub.entries ?? [], 'hub'),
       ...definedBy(live, 'vault'),
+      ...asDefinitions(hub ? readableEnvVars(hub.hub) : [], 'hub'),
+      ...asDefinitions(vault?.envVars.live ?? [], 'vault'),
       ...withoutSamples(facts, folder, hub?.hub.envFiles ?? []).filter(
         ({ store }) => (store === 'hub' ? hub : store === 'vault' ? vault : undefined) === undefined,
       ),
     ],
-    valueless: definedBy(
-      stored.filter((one) => !isLive(one.stored)),
-      'hub',
-    ),
+    valueless: [
+      ...stored.filter((one) => !isLive(one.stored)).flatMap((one) => definedBy([one], 'hub')),
+      ...asDefinitions(vault?.envVars.valueless ?? [], 'hub'),
+    ],
   })
   const report = {
     entries,
@@ -86,7 +92,19 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
     duplicates: vault?.duplicates ?? null,
     ...(unchecked === undefined ? {} : { unchecked }),
   }
-  return options.id === undefined ? report : narrowed(report, options.id, hub?.hub)
+  const shown = options.id === undefined ? report : narrowed(report, options.id, hub?.hub)
+  for (const one of shown.entries) {
+    const places = hiddenWrites(one).map(({ file: path, line }) => `${path}:${line}`)
+    if (places.length > 0)
+      warn(
+        observer,
+        visible(
+          `variable ${one.id} is written at ${abridged(places, 3)}, but tasks get Vault's value and never see the write`,
+        ),
+        `to let DAGs own it, copy it to Airflow's database, then run \`plenum remove variable:${visible(one.id)}\``,
+      )
+  }
+  return shown
 }
 
 function definedBy(entries: readonly Pick<Entry, 'kind' | 'id'>[], store: Defined['store']): Defined[] {
@@ -98,7 +116,8 @@ async function queryVault(hub: OpenHub, options: UsesOptions & EntryOptions) {
   try {
     return await inSession(hub, options, 'look', async (session) => {
       const entries = await readInventory(session)
-      return { entries, duplicates: options.duplicates ? await sameValues(session, entries) : null }
+      const envVars = await sortByValue(session)
+      return { entries, envVars, duplicates: options.duplicates ? await sameValues(session, entries) : null }
     })
   } catch (error) {
     if (error instanceof CommandError && error.code === 'address-untrusted') return error.message
@@ -122,11 +141,23 @@ async function sameValues(session: Session, entries: readonly Entry[]): Promise<
  * Filters the report to the specified entry. Also keeps any id that is built at run time and could match that entry.
  */
 function narrowed(report: UsesReport, name: string, hub: Hub | undefined): UsesReport {
-  const { kind, id } = parseName(name)
+  const parsed = parseName(name)
+  const [listed] = findEnvVars(hub?.entries ?? [], name)
+  const isEnvVar = name.startsWith(ENV_PREFIX) || (listed !== undefined && listed.name !== name)
+  const asEnvVar = { kind: 'environment', id: splitEnvVarName(name).name }
+  const { kind, id } = isEnvVar ? asEnvVar : parsed
+  const defined = listed && objectOfName(listed.name)
+  const isDefined = (one: Needed): boolean => one.kind === defined?.kind && one.id.toLowerCase() === defined.id
   const isSpelling = (one: Needed): boolean => hub !== undefined && entryForSpelling(hub, { ...one, id })?.id === one.id
   const entries = report.entries.filter(
-    (one) => (kind ?? one.kind) === one.kind && (one.id === id || isSpelling(one) || mayMatchId(one.id, id)),
+    (one) =>
+      isDefined(one) ||
+      ((kind ?? one.kind) === one.kind && (one.id === id || isSpelling(one) || mayMatchId(one.id, id))),
   )
+  if (entries.length === 0 && listed !== undefined) {
+    const unused = { kind: 'environment', id: listed.name, state: 'unused', definedIn: ['hub'], uses: [] } as const
+    return { ...report, entries: [unused], duplicates: report.duplicates && [] }
+  }
   if (entries.length === 0) {
     const nearest = nearestWord(
       id,

@@ -33,6 +33,30 @@ export function setValue(text: string, keys: Keys, value: Json | undefined): str
   return checked(setUnchecked(parsed, keys, value), expected)
 }
 
+/** Like `setValue` for many keys of one mapping, or keys below them, at the cost of one edit. @throws {NotEditable} */
+export function setValues(text: string, parent: Keys, values: readonly (readonly [Keys, Json])[]): string {
+  if (values.length === 0) return text
+  const parsed = parseText(text)
+  const [plain, map] = [plainOf(parsed), find(parsed, parent)?.item.value]
+  const items = new Map(isMap(map) ? (map.items as Item[]).map((one) => [keyText(one.key), one]) : [])
+  const present = valueAt(plain, parent)
+  const expected = new Map(Object.entries(isMapping(present) ? present : {}))
+  const added = new Map<string, Branch | string>()
+  const old: (readonly [Item, Json])[] = []
+  for (const [[key = '', ...below], value] of values) {
+    expected.set(key, below.length === 0 ? value : withValue(expected.get(key) ?? {}, below, value))
+    const item = below.length === 0 ? items.get(key) : findIn(items.get(key)?.value, below)?.item
+    if (item !== undefined) old.push([item, value])
+    else added.set(key, below.length === 0 ? inlineYaml(value) : branchOf(below, inlineYaml(value)))
+  }
+  // From the end, so that each edit leaves the earlier positions valid.
+  const edited = old
+    .sort(([a], [b]) => startOf(b.key) - startOf(a.key))
+    .reduce((result, [item, value]) => replaced(result, item, value), text)
+  const whole = added.size === 0 ? edited : insertKeys(edited, branchOf(parent, added))
+  return checked(whole, withValue(plain, parent, Object.fromEntries(expected)))
+}
+
 /**
  * Like `setValue`, but does not verify the result, so the caller must verify it. Use it when aliases are meant to pick
  * up the new value.
@@ -100,9 +124,13 @@ interface YamlPosition {
 }
 
 function find({ document }: ParsedText, keys: Keys): YamlPosition | undefined {
+  return findIn(document.contents, keys)
+}
+
+function findIn(root: unknown, keys: Keys): YamlPosition | undefined {
   let place: YamlPosition | undefined
   for (const name of keys) {
-    const map: unknown = place === undefined ? document.contents : place.item.value
+    const map: unknown = place === undefined ? root : place.item.value
     if (!isMap(map)) return undefined
     const item: Item | undefined = (map.items as Item[]).find(({ key }) => keyText(key) === name)
     if (item === undefined) return undefined
@@ -153,7 +181,7 @@ export function inlineYaml(value: Json): string {
   return `{ ${pairs.join(', ')} }`
 }
 
-function branchOf([key = '', ...rest]: Keys, written: string): Branch {
+function branchOf([key = '', ...rest]: Keys, written: Branch | string): Branch {
   return new Map([[key, rest.length === 0 ? written : branchOf(rest, written)]])
 }
 

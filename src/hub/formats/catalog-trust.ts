@@ -146,7 +146,8 @@ function isReference(stored: unknown): boolean {
 }
 
 function isEnvVar(stored: unknown): stored is EnvVar {
-  const { name, field, isFile, to = [] } = fieldsIn(stored)
+  const { name, field, isFile, to = [], isSetting = true } = fieldsIn(stored)
+  if (isSetting !== true) return false
   const hasServices = Array.isArray(to) && to.every((one) => isText(one) && /^[\w.-]+$/.test(one))
   return isText(name) && /^\w+$/.test(name) && isText(field) && typeof isFile === 'boolean' && hasServices
 }

@@ -88,6 +88,11 @@ export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'
   readonly useTotals?: { readonly uses: number; readonly dags: number; readonly possibleDags: number } | undefined
   /** True if DAG code requires this entry. `plenum uses` reports a required entry as missing when it has no value. */
   readonly isNeeded?: true | undefined
+  /**
+   * The uses of the entry's names under `env_vars`. A name without uses is left out. Absent if the entry had no such
+   * names, or if an earlier release built the index.
+   */
+  readonly envUses?: readonly (Pick<IndexedEntry, 'uses' | 'useTotals'> & { readonly name: string })[] | undefined
 }
 
 export type IndexedNeed = Pick<IndexedEntry, 'kind' | 'id' | 'uses' | 'useTotals'>

@@ -50,12 +50,14 @@ export const MAX_DECLARATIONS = 20
 export interface DeclarationRequest {
   /**
    * `restore` undoes a `remove`. It works only on the machine where the declaration was removed. `list` is like `add`,
-   * and also lists a secret's `fields` under `env_vars`.
+   * and also lists a secret's `fields` under `env_vars`. `unlist` removes the names in `fields`, and `relist` undoes that.
    */
-  readonly change: 'add' | 'remove' | 'restore' | 'list'
+  readonly change: 'add' | 'remove' | 'restore' | 'list' | 'unlist' | 'relist'
   readonly entries: readonly (Pick<CatalogEntry, 'kind' | 'id'> & {
     readonly project: string
     readonly fields?: readonly string[] | undefined
+    /** The `fields` to list as settings. */
+    readonly settings?: readonly string[] | undefined
   })[]
   readonly isDryRun: boolean
 }

@@ -10,6 +10,7 @@ export interface WrittenEnvVar {
   readonly field?: string | undefined
   readonly as?: 'file' | undefined
   readonly to?: readonly string[] | undefined
+  readonly setting?: boolean | undefined
 }
 
 const envVar = z.strictObject({
@@ -27,6 +28,10 @@ const envVar = z.strictObject({
   to: z.array(z.string()).optional().meta({
     description:
       'Who gets the variable besides `plenum exec`: `airflow`, or the names of other compose services. Default: `[airflow]`.',
+  }),
+  setting: z.boolean().optional().meta({
+    description:
+      'Marks a value that is not secret. Airflow does not mask it in logs, and environments may share it. Default: false.',
   }),
 })
 

@@ -13,7 +13,7 @@ import {
   storedVariable,
 } from '../../airflow/index.ts'
 import { isReservedName } from '../../base/text/reserved-variables.ts'
-import { envSecretFor } from '../../hub/env-secret.ts'
+import type { envSecretChooser } from '../../hub/env-secret.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { isProjectName } from '../../hub/index.ts'
 import type { Sensitive } from '../../base/sensitive/index.ts'
@@ -82,6 +82,7 @@ export interface EvaluateEntryOptions extends SelectOptions {
   readonly spell: Speller
   /** The variables of `listing`, by name. */
   readonly envVars: ReadonlyMap<string, readonly ListedVariable[]>
+  readonly envSecretFor: ReturnType<typeof envSecretChooser>
 }
 
 export function evaluateEntry(found: FoundEntry, options: EvaluateEntryOptions): EntryEvaluation {
@@ -294,7 +295,7 @@ function placeName(found: FoundEntry, spellings: Spellings, options: EvaluateEnt
   // Every clone would be asked for a value that nobody has.
   if (isNew && found.data.reveal()['value'] === '')
     return skipEnvVar(found, 'the line has no value', `once it has one, run \`plenum set ${found.id}\``)
-  const secret = isNew ? envSecretFor({ entries: options.listing ?? [] }, home.project, {}) : ENV_SECRET
+  const secret = isNew ? options.envSecretFor(home.project, { name: found.id }) : ENV_SECRET
   const targets = [{ ...home, id: `${home.project}/${secret}`, notes: [] }] as const
   const field = { kind: 'secret', targets, field: found.id, data: found.data, found } as const
   return { kind: 'candidate', candidate: isNew ? { ...field, envVar: 'new' } : field, findings: [] }

@@ -14,6 +14,7 @@
  * the value for all of them.
  */
 import { classifyName } from '../../airflow/detect/index.ts'
+import { envSecretChooser } from '../../hub/env-secret.ts'
 import { listEnvVars } from '../../hub/env-var-name.ts'
 import { projectAssigner } from './assign.ts'
 import {
@@ -117,7 +118,8 @@ class Selector {
     const assign = projectAssigner(this.#options.rules)
     const envVars = groupBy(listEnvVars(this.#options.listing ?? []), ({ name }) => name)
     const spell = createSpeller(found, this.#options)
-    const options = { ...this.#options, assign, classify: this.#classify, spell, envVars }
+    const envSecretFor = envSecretChooser(this.#options.listing ?? [])
+    const options = { ...this.#options, assign, classify: this.#classify, spell, envVars, envSecretFor }
     return found.flatMap((one) =>
       withListedVariable(evaluateEntry(one, options), options).flatMap((judgement): Candidate[] => {
         this.#findings.push(...judgement.findings)

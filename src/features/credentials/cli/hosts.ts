@@ -9,6 +9,7 @@ import { concludeDryRun } from '../../../terminal/dry-run.ts'
 import { readInvitation } from '../../../terminal/invitation.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
 import type { Screen } from '../../../terminal/screen.ts'
+import { earlierJoin } from '../host/earlier-join.ts'
 import { inviteAirflowHost, previewAirflowInvitation } from '../host/invite.ts'
 import { type Joined, joinHost, type JoinOptions, planJoin } from '../host/join.ts'
 import type { InviteFlags, JoinFlags } from './options.ts'
@@ -34,8 +35,10 @@ export async function invite(options: InviteFlags, screen: Screen, name: string 
   return 0
 }
 
-export async function join(options: JoinFlags, screen: Screen): Promise<number> {
+export async function join(given: JoinFlags, screen: Screen): Promise<number> {
   const invitation = await readInvitation('airflow', screen)
+  const isPlain = (given.compose ?? given.user ?? given.python ?? given.overwrite) === undefined
+  const options = isPlain ? { ...given, ...earlierJoin(invitation) } : given
   const python = options.python === undefined ? undefined : resolve(options.python)
   const how = {
     user: options.user,

@@ -80,10 +80,10 @@ export function addVariable(options: AddVariableFlags, screen: Screen, id: strin
 }
 
 export function addEnv(options: AddEnvFlags, screen: Screen, name: string): Promise<number> {
-  const { project, to, asFile, fromFile } = options
+  const { project, to, asFile, fromFile, setting } = options
   return change(options, screen, (hub, how, memory) => {
     const value = (question: string) => memory.once(() => enterValue(question, true, screen, how.signal, fromFile))
-    return addEnvVar(hub, { name, project, to, as: asFile ? 'file' : undefined, value }, how)
+    return addEnvVar(hub, { name, project, to, setting, as: asFile ? 'file' : undefined, value }, how)
   })
 }
 
@@ -226,9 +226,9 @@ function report(changed: EntryRestored, { dryRun = false }: ChangeFlags, screen:
     screen.say(status === 'unchanged' ? 'nothing to change: the entry is already up to date' : 'nothing was changed')
     return status === 'unchanged' || dryRun ? 0 : 1
   }
-  screen.say(
-    `${action === 'remove' ? 'removed' : `saved as version ${version}`}${undo === null ? '' : `; to undo, run ${undo}`}`,
-  )
+  const isRenamed = action === 'rename' && changed.envVar !== undefined
+  const done = action === 'remove' ? 'removed' : isRenamed ? 'renamed' : `saved as version ${version}`
+  screen.say(`${done}${undo === null ? '' : `; to undo, run ${undo}`}`)
   for (const text of changed.afterwards ?? []) screen.say(text)
   if (action === 'add' && changed.kind === 'connection')
     screen.say(`Next: run \`plenum test ${shellQuote(changed.id)}\` to test the connection`)

@@ -114,6 +114,7 @@ export type AddVariableFlags = Flags<typeof ADD_VARIABLE_OPTIONS>
 
 export const ADD_ENV_OPTIONS = {
   '--as-file': 'give programs the path of a private file that has the value',
+  '--setting': 'the value is not secret: do not mask it in logs',
   '--to <service>': { help: 'a compose service that gets it, or `airflow` (default: airflow)', repeat: true },
   ...ADD_VARIABLE_OPTIONS,
 } as const

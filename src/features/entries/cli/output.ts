@@ -65,13 +65,14 @@ export function entryText(entry: ShownEntry, prefix: string, now: number, paint:
 }
 
 function envVarText(entry: ShownEntry, variable: EnvVarSummary, now: number, paint: Paint): string {
-  const { name, field, isFile, to = [TO_AIRFLOW], version, writtenAt, problem } = variable
+  const { name, field, isFile, isSetting, to = [TO_AIRFLOW], version, writtenAt, problem } = variable
   return [
     `environment variable ${paint.bold(name)} in project ${entry.project}`,
     paint.dim(`version ${version}, written ${ageOf(writtenAt, now)} ago`),
     ...table([
       ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
       ['', 'given to', [...to, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],
+      ...(isSetting ? [['', 'in logs', 'not masked, because it is a setting']] : []),
       ['', 'stored in', `${entry.kind} ${entry.id}, field ${field}`],
     ]),
     ...(problem === null ? [] : [paint.warn(`! ${problem}`)]),
@@ -86,8 +87,8 @@ function copyText({ at, writtenBy, reported }: NonNullable<ShownEntry['copied']>
 /** Describes the change in a phrase such as `change connection warehouse in dev`. */
 export function actionText({ action, kind, id, newId, envVar, environment, address }: EntryReview): string {
   const place = address === undefined ? environment : `${environment} at ${address}`
-  if (envVar !== undefined) return visible(`${action} environment variable ${envVar} in ${place}`)
-  return visible(`${action} ${kind} ${id}${newId === undefined ? '' : ` to ${newId}`} in ${place}`)
+  const subject = envVar === undefined ? `${kind} ${id}` : `environment variable ${envVar}`
+  return visible(`${action} ${subject}${newId === undefined ? '' : ` to ${newId}`} in ${place}`)
 }
 
 const SIGNS = { added: '+', changed: '~', removed: '-' }
@@ -97,7 +98,14 @@ export function reviewText(review: EntryReview, paint: Paint): string {
   const owner = review.envVar !== undefined && review.kind !== 'secret' ? ` of ${titleOf(review)}` : ''
   return [
     `${paint.bold(actionText(review))}${follows === 0 || review.envVar !== undefined ? '' : `, currently at version ${follows}`}`,
-    ...table(fields.map(({ name, change, place }) => ['', `${SIGNS[change]} ${name}${owner}`, change, place ?? ''])),
+    ...table(
+      fields.map(({ name, change, place }) => [
+        '',
+        `${SIGNS[change]} ${owner === '' ? (review.envVar ?? name) : name + owner}`,
+        change,
+        place ?? '',
+      ]),
+    ),
     ...(fields.some(({ place }) => place !== null) ? [] : files.map((file) => `  edits ${file}`)),
     ...notes.map((note) => paint.warn(`  ! ${visible(note)}`)),
     ...((review.action === 'remove' || review.action === 'rename') &&

@@ -205,8 +205,9 @@ export const REMOVE_COMMAND = defineCommand({
 
 export const RENAME_COMMAND = defineCommand({
   name: 'rename',
-  summary: 'Rename an entry',
-  description: 'Renames an entry in plenum.yaml and in Vault. Generated values and older versions are preserved.',
+  summary: 'Rename an entry or environment variable',
+  description:
+    'Renames an entry in plenum.yaml and in Vault. Generated values and older versions are preserved. An environment variable is renamed in plenum.yaml alone, for all environments.',
   arguments: { '<old>': ID['<id>'], '<new>': 'the new id' },
   options: CHANGE_OPTIONS,
   examples: ['plenum rename warehouse analytics_warehouse'],

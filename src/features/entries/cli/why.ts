@@ -71,8 +71,10 @@ function lookupText(found: ExplainedLookUp, strict: boolean, paint: Paint): stri
     .join('\n\n')
 }
 
-function headline({ kind, id, outcome, message, reason, checks }: ExplainedLookUp, paint: Paint): string {
+function headline({ kind, id, outcome, message, reason, steps, checks }: ExplainedLookUp, paint: Paint): string {
   const entry = `${kind === 'env' ? 'environment variable' : kind} ${visible(id)}`
+  if (kind === 'env' && outcome === 'unknown' && steps.length === 0)
+    return paint.warn(`${entry} does not come from Vault`)
   if (outcome === 'unknown') return paint.warn(`cannot determine whether Airflow can read ${entry} from Vault`)
   if (outcome === 'not-found')
     return paint.bad(message === null ? `Airflow does not get Vault's value for ${entry}` : visible(message))

@@ -120,6 +120,13 @@ export const IMPORT_OPTIONS = {
   '--overwrite': 'also overwrite entries in Vault that differ from the source',
   ...FILTERS,
   ...SELECTION,
+  ...withAll(
+    { group: 'Selection options' },
+    {
+      '--secret <name>': { help: 'with --names env, mask this variable in logs (supports * and ?)', repeat: true },
+      '--setting <name>': { help: 'with --names env, do not mask this variable (supports * and ?)', repeat: true },
+    },
+  ),
   ...NEW_HUB,
   ...OTHER,
   ...SUBCOMMAND_FLAGS,

@@ -10,6 +10,7 @@ import { warn } from '../../../core/runtime/observer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../../base/system/public-files.ts'
 import { PLAIN, type Screen } from '../../../terminal/screen.ts'
+import type { ImportedEnvVar } from '../list-env-vars.ts'
 import type { ImportOptions } from '../options.ts'
 import type { ImportOutcome } from '../outcome.ts'
 import { readBackSummary } from './outcome.ts'
@@ -18,13 +19,14 @@ import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Prints the import report. For `import check`, prints only the source's errors and what is not compared. */
 export function reportSelection(
-  { readings, selection }: OpenedImport,
+  { readings, selection, envVars = [] }: OpenedImport,
   { all = false, check = false, finish }: ImportOptions,
   screen: Screen,
 ): ImportReport {
   const report = importReport(readings, selection)
   if (!check)
     screen.say(`${renderReport(report, { paint: screen.stderrPaint, all, isCleanUp: finish !== undefined })}\n`)
+  if (!check && finish === undefined && envVars.length > 0) screen.say(`${maskingText(envVars, all)}\n`)
   const news = check
     ? report.findings.filter(({ severity }) => severity === 'error')
     : screen.quiet
@@ -45,6 +47,18 @@ export function reportSelection(
     )
   }
   return report
+}
+
+/** Every setting is named, because a wrong guess leaves a secret unmasked. */
+function maskingText(variables: readonly ImportedEnvVar[], all: boolean): string {
+  const [secrets = [], settings = []] = [false, true].map((wanted) =>
+    variables.flatMap(({ name, isSetting }) => (isSetting === wanted ? name : [])),
+  )
+  return [
+    `secrets, masked in task logs: ${abridged(secrets, all ? secrets.length : 50) || 'none'}`,
+    `settings, NOT masked: ${settings.join(', ') || 'none'}`,
+    'to correct that, repeat the command with --secret NAME or --setting NAME',
+  ].join('\n')
 }
 
 type Writer = (report: ImportReport, outcome: ImportOutcome | undefined) => string

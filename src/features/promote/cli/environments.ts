@@ -4,7 +4,7 @@ import { promote, type Promotion, type PromotionPlan } from '../promote.ts'
 import { silent } from '../../../core/runtime/observer.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import { visible } from '../../../base/sensitive/index.ts'
-import { comparisonText, promotionText } from './output.ts'
+import { comparedRows, comparisonText, promotionText } from './output.ts'
 import { targetPrompts } from './prompts.ts'
 import { plural } from '../../../base/text/plural.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -54,15 +54,18 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
   return status === 'planned' ? 3 : 0
 }
 
-export async function compareCommand(names: readonly string[], options: CompareFlags, screen: Screen): Promise<number> {
+export async function compareCommand(words: readonly string[], options: CompareFlags, screen: Screen): Promise<number> {
   const { project, all = false } = options
-  const hubs = names.map((environment, index) =>
-    openHub({ ...options, environment }, index === 0 ? screen : silent, 'unchecked'),
+  const first = openHub({ ...options, environment: words[0] ?? '' }, screen, 'unchecked')
+  const names = words.slice(2).filter((word) => !first.hub.environments.has(word))
+  const others = words.slice(1).filter((word, index) => index === 0 || first.hub.environments.has(word))
+  const hubs = [first, ...others.map((environment) => openHub({ ...options, environment }, silent, 'unchecked'))]
+  const comparison = await interruptible((signal) =>
+    compareEnvironments(hubs, { project, names, observer: screen, signal }),
   )
-  const comparison = await interruptible((signal) => compareEnvironments(hubs, { project, observer: screen, signal }))
-  screen.print(comparisonText(comparison, screen.paint, all))
+  screen.print(comparisonText(comparison, screen.paint, all || names.length > 0))
   screen.document(comparison)
-  const isMissing = comparison.entries.some(({ cells }) => cells.includes('missing'))
+  const isMissing = comparedRows(comparison).some(({ cells }) => cells.includes('missing'))
   const isShared = comparison.sharedSecrets.length > 0
   if (isMissing)
     screen.say(

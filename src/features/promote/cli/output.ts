@@ -1,5 +1,6 @@
 /** Formats promotion plans and environment comparisons for the terminal. Pure. */
 import type { ComparedEntry, EnvironmentComparison, SecretLocation } from '../../../hub/comparison.ts'
+import { hasEnvSecretName } from '../../../hub/env-secret.ts'
 import type { PromotionStep } from '../plan-entry.ts'
 import type { PromotionPlan } from '../promote.ts'
 import { changeRow, type Paint, renderRows, revertsHint, revertsText, type Row } from '../../../core/plan/index.ts'
@@ -24,12 +25,16 @@ export function promotionText(plan: PromotionPlan, paint: Paint, all: boolean): 
     const steps = plan.steps.filter((step) => step.action === action)
     if (steps.length > 0) counts.push(`${steps.length} ${counted}`)
     if (action !== 'unchanged')
-      groups.push(steps.map((step) => ({ sign, tone, kind: step.kind, id: step.id, ...stepText(step, plan) })))
+      groups.push(steps.map((step) => ({ sign, tone, ...subjectOf(step), ...stepText(step, plan) })))
   }
   return renderRows(groups, paint.bold(`${plan.from} -> ${plan.to}: ${counts.join(', ') || 'no entries'}`), {
     paint,
     all,
   })
+}
+
+function subjectOf({ kind, id, envVars }: PromotionStep): Pick<Row, 'kind' | 'id'> {
+  return envVars === undefined ? { kind, id } : { kind: 'env', id: envVars.join(', ') }
 }
 
 function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, 'text' | 'note' | 'hint'> {
@@ -51,10 +56,12 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   if (reason !== null) {
     const scope = kept.length === 0 ? '' : ` (including ${visible(kept.join(', '))}, if you name the entry)`
     const single =
-      step.kind === 'secret' && fields.length > 1 ? `to change only one, use \`plenum set -e ${to}\`; otherwise ` : ''
+      step.kind === 'secret' && fields.length > 1
+        ? `to change only one, name its variable or use \`plenum set -e ${to}\`; otherwise `
+        : ''
     const hint =
       action === 'conflict'
-        ? `${single}pass --overwrite to replace the target's value${scope}; to keep that value, declare an override in plenum.yaml`
+        ? `${single}pass --overwrite to replace the target's value${scope}${step.envVars ? '' : '; to keep that value, declare an override in plenum.yaml'}`
         : ''
     return { text: visible(fields.length === 0 ? reason : `${reason}: ${fields.join(', ')}`), note: '', hint }
   }
@@ -71,11 +78,21 @@ function stepText(step: PromotionStep, { from, to }: PromotionPlan): Pick<Row, '
   return { text: visible(parts.filter(Boolean).join('; ')), note, hint: visible(revertsText(returns)) }
 }
 
-export function comparisonText(
-  { environments, entries, sharedSecrets }: EnvironmentComparison,
-  paint: Paint,
-  all: boolean,
-): string {
+/** Has a row for each variable, in place of a secret that only holds variables. */
+export function comparedRows({
+  entries,
+  envVars = [],
+}: EnvironmentComparison): (Omit<ComparedEntry, 'kind'> & { kind: string })[] {
+  const holders = new Set(envVars.filter(hasEnvSecretName).map(({ id }) => id))
+  return [
+    ...entries.filter(({ kind, id }) => kind !== 'secret' || !holders.has(id)),
+    ...envVars.map(({ name, cells }) => ({ kind: 'env', id: name, cells, differing: [] })),
+  ]
+}
+
+export function comparisonText(comparison: EnvironmentComparison, paint: Paint, all: boolean): string {
+  const { environments, sharedSecrets } = comparison
+  const entries = comparedRows(comparison)
   const unequal = entries.filter(({ cells }) => cells.some((cell) => cell !== 1))
   const rows = (all ? entries : unequal).map(({ kind, id, cells, differing }) => [
     kind,
@@ -104,8 +121,8 @@ function cellText(cell: ComparedEntry['cells'][number]): string {
 
 function placesText(places: readonly SecretLocation[]): string {
   const environments = new Map<string, string[]>()
-  for (const { environment, kind, id, field } of places) {
-    const name = kind === 'variable' ? `variable ${id}` : `${field} of ${kind} ${id}`
+  for (const { environment, kind, id, field, envVar } of places) {
+    const name = envVar ?? (kind === 'variable' ? `variable ${id}` : `${field} of ${kind} ${id}`)
     environments.set(name, [...(environments.get(name) ?? []), environment])
   }
   return visible([...environments].map(([name, where]) => `${name} in ${where.join(', ')}`).join('; '))

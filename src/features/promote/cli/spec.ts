@@ -9,7 +9,7 @@ export const PROMOTE_COMMAND = defineCommand({
   summary: 'Copy entries from one environment to another',
   description:
     "Shows a plan for copying entries between two Vaults, asks for confirmation, writes the entries and verifies every version. In a terminal, first offers to enter the target's own hosts and secrets. Values are never shown or written to a file. An environment's overrides are preserved, and nothing is deleted. To finish an interrupted promotion, repeat the command.",
-  arguments: { '[id...]': 'entries to promote (default: all)' },
+  arguments: { '[id...]': 'entries or environment variables to promote (default: all)' },
   options: PROMOTE_OPTIONS,
   examples: ['plenum promote --from dev --to prod', 'plenum promote --from staging --to prod --newest warehouse'],
   run: async (options, screen, { id }) => (await commands()).promoteCommand(id, options, screen),
@@ -20,8 +20,15 @@ export const COMPARE_COMMAND = defineCommand({
   summary: 'Find missing entries and reused secrets across environments',
   description:
     'Compares the latest version of each entry across environments. Uses keyed hashes and never shows values. Exits with status 1 if an entry is missing from an environment, or if two environments use the same secret.',
-  arguments: { '<environment...>': 'two or more environments from plenum.yaml' },
+  arguments: {
+    '<environment...>':
+      'two or more environments from plenum.yaml, then any entries or environment variables to compare (default: all)',
+  },
   options: COMPARE_OPTIONS,
-  examples: ['plenum compare dev staging prod', 'plenum compare dev prod --project trading --json'],
+  examples: [
+    'plenum compare dev staging prod',
+    'plenum compare dev prod API_KEY',
+    'plenum compare dev prod --project trading --json',
+  ],
   run: async (options, screen, { environment }) => (await commands()).compareCommand(environment, options, screen),
 })

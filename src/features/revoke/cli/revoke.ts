@@ -17,6 +17,7 @@ import type { Screen } from '../../../terminal/screen.ts'
 import { approving } from '../../../terminal/approving.ts'
 import type { RevokeFlags } from './options.ts'
 import { isoSecond } from '../../../base/text/time.ts'
+import { ENV_PREFIX } from '../../../hub/env-var-name.ts'
 import { isConfined } from '../../../hub/index.ts'
 import { NO_SCRIPT } from '../for-administrator.ts'
 
@@ -173,7 +174,7 @@ function printRevoked(revoked: Revoked, screen: Screen): number {
     )
   for (const { message, hint } of doubts)
     screen.fail(message, `${hint}; then run this command again`, 'revocation-unconfirmed')
-  if (!isDrill) screen.say(liftHint(of))
+  if (!isDrill && !of.startsWith(ENV_PREFIX)) screen.say(liftHint(of))
   return notEnded.length + doubts.length > 0 || reach.some(({ state }) => state === 'failed') ? 1 : 0
 }
 

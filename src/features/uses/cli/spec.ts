@@ -6,7 +6,7 @@ export const USES_COMMAND = defineCommand({
   summary: 'Show which DAGs use which connections and variables',
   description:
     'Lists the connections and variables that DAG code uses, and where each is declared or stored. Does not run the code or need a plenum.yaml. Exits with status 1 if an entry is missing.',
-  arguments: { '[id]': 'show every use of this id' },
+  arguments: { '[id]': 'show every use of this id or environment variable' },
   options: {
     '--dags <folder>': "folder with the DAG code (default: the hub's folder, or else the current folder)",
     '--offline': 'do not connect to Vault',

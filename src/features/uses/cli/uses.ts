@@ -19,7 +19,7 @@ export async function uses(options: UsesOptions, screen: Screen, id: string | un
   if (duplicates?.length === 0) screen.say('no duplicate credentials found')
   if (entries.some(({ state }) => state === 'unused'))
     screen.say(
-      "entries listed as unused may still be needed: Airflow's settings or other code may refer to them, or a DAG may build their ids at run time",
+      "entries listed as unused may still be needed: Airflow's settings, a library or other code may refer to them, or a DAG may build their ids at run time",
     )
   screen.document(report)
   if (unchecked === undefined) return entries.some(({ state }) => state === 'missing') ? 1 : 0

@@ -1,7 +1,7 @@
 /** Chooses the entry and field for each secret that moves out of Airflow's environment. Pure. */
 import { groupBy } from '../../../../base/collections/groups.ts'
 import { type Json, type Sensitive, sensitive } from '../../../../base/sensitive/index.ts'
-import { envSecretFor } from '../../../../hub/env-secret.ts'
+import { envSecretChooser } from '../../../../hub/env-secret.ts'
 import { splitFieldPath } from '../../../../hub/field-path.ts'
 import { type DeclaredEntry, flattenData, type Hub } from '../../../../hub/index.ts'
 import type { Store } from '../../../../sources/clean-up/index.ts'
@@ -143,7 +143,7 @@ function newField(
   const { name, option } = move
   const project = option === undefined ? projectOf(move) : holding
   if (option === undefined)
-    return { kind: 'secret', id: `${project}/${envSecretFor(hub, project, move)}`, project, field: name }
+    return { kind: 'secret', id: `${project}/${envSecretChooser(hub.entries)(project, move)}`, project, field: name }
   const stem = `${project}/${option.replace(/.*\./, '')}`
   const isTaken = (id: string): boolean =>
     hub.entries.some((one) => one.id === id) || known.some(({ at }) => at.id === id)
