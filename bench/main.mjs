@@ -14,6 +14,7 @@ import { backup } from './backup.mjs'
 import { bulk } from './bulk.mjs'
 import { commands } from './commands.mjs'
 import { doctor } from './doctor.mjs'
+import { envVars } from './env-vars.mjs'
 import { health } from './health.mjs'
 import { page } from './page.mjs'
 import { project } from './project.mjs'
@@ -34,6 +35,7 @@ const PARTS = {
   bulk,
   project,
   import: importing,
+  'env-vars': envVars,
   sync: syncing,
   promote: promoting,
   revoke: revoking,

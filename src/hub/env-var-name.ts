@@ -20,7 +20,19 @@ export function listEnvVars<Entry extends Listing>(entries: readonly Entry[]): L
 /** `name` is `[env:][PROJECT/]NAME`. Without a project, the result has one item for each project that lists it. */
 export function findEnvVars<Entry extends Listing>(entries: readonly Entry[], name: string): ListedEnvVar<Entry>[] {
   const { project, name: bare } = splitEnvVarName(name)
-  return listEnvVars(entries).filter((one) => one.name === bare && one.entry.project === (project ?? one.entry.project))
+  return entries.flatMap((entry) => {
+    const one = entry.project === (project ?? entry.project) && entry.envVars && byName(entry.envVars).get(bare)
+    return one ? { ...one, entry } : []
+  })
+}
+
+/** Callers look up every name in turn, so each list is indexed once. */
+const indexes = new WeakMap<readonly EnvVar[], Map<string, EnvVar>>()
+
+function byName(envVars: readonly EnvVar[]): Map<string, EnvVar> {
+  const index = indexes.get(envVars) ?? new Map(envVars.map((one) => [one.name, one]))
+  indexes.set(envVars, index)
+  return index
 }
 
 export function splitEnvVarName(given: string): { readonly project: string | undefined; readonly name: string } {

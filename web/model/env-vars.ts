@@ -1,11 +1,10 @@
 /** What the web UI says about the variables under `env_vars`. Pure. */
-import { groupBy } from '../../src/base/collections/groups.ts'
 import { abridged } from '../../src/base/text/plural.ts'
 import { isReservedName } from '../../src/base/text/reserved-variables.ts'
 import { mayHaveChanged } from '../../src/core/replaced/recoverable.ts'
 import { envSecretChooser, hasEnvSecretName } from '../../src/hub/env-secret.ts'
 import type { Catalog } from '../../src/hub/formats/catalog-format.ts'
-import { type ListedEnvVar, listEnvVars, splitEnvVarName } from '../../src/hub/env-var-name.ts'
+import { findEnvVars, type ListedEnvVar } from '../../src/hub/env-var-name.ts'
 import { containersOf, isForAirflow } from '../../src/hub/env-vars.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
 import { declaredEntries, type Entry, entryIn, findDeclared, type History, isDefinedInConfig, nameOf } from './entry.ts'
@@ -20,11 +19,7 @@ export function envVarFinder(catalogs: readonly Catalog[]): (name: string) => Li
   const entries = declaredEntries(catalogs)
     .filter((entry) => envVarsIn(entry).length > 0)
     .map((entry) => ({ ...entry, project: entry.catalog?.project ?? '', envVars: envVarsIn(entry) }))
-  const byName = groupBy(listEnvVars(entries), ({ name }) => name)
-  return (given) => {
-    const { project, name } = splitEnvVarName(given)
-    return byName.get(name)?.filter(({ entry }) => entry.project === (project ?? entry.project)) ?? []
-  }
+  return (name) => findEnvVars(entries, name)
 }
 
 /** Whether the UI shows the entry's fields as variables, and not the entry itself. */

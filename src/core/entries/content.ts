@@ -65,6 +65,7 @@ export async function readNames(
 
 /** A field may be an object, or a part of a JSON text. */
 export function mayHaveField(fields: Values, field: string): boolean {
+  if (fields.has(field)) return true
   return [...fields.keys()].some((one) => `${one}.`.startsWith(`${field}.`) || field.startsWith(`${one}.`))
 }
 

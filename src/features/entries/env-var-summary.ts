@@ -17,18 +17,19 @@ export function withEnvVarSummaries(
 ): EntrySummary {
   const { declared, stored } = entry
   if (declared?.envVars === undefined) return summary
+  const onlyEnvVars = isEnvSecret(declared)
   const envVars = declared.envVars.map((one) => {
     const isMissing = !isLive(stored) || (fields !== undefined && !mayHaveField(fields, one.field))
     const last = isMissing ? undefined : versionsOfField(stored, one.field).at(-1)
     return {
       ...one,
-      source: isEnvSecret(declared) ? sourceOf(hub, entry, one.field) : `${one.field} of ${entry.id}`,
+      source: onlyEnvVars ? sourceOf(hub, entry, one.field) : `${one.field} of ${entry.id}`,
       version: last?.version ?? null,
       writtenAt: stored && last ? authorshipOf(stored, last, writerOf).writtenAt : null,
       problem: isMissing ? 'no value' : summary.problem,
     }
   })
-  return { ...summary, envVars, ...(isEnvSecret(declared) && { onlyEnvVars: true }) }
+  return { ...summary, envVars, ...(onlyEnvVars && { onlyEnvVars }) }
 }
 
 /** Returns the versions that may have changed the field, oldest first. The oldest one stands for those that Vault dropped. */

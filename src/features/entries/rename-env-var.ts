@@ -34,7 +34,7 @@ export async function renameEnvVar(
   await requireChangeable(session, entry)
   const edits = new FileEdits(session)
   const { file, keys } = envVarPath(session.hub, declared.project, name)
-  const newKeys = keys.with(-1, newName)
+  const newKeys = [...keys.slice(0, -1), newName]
   if (writtenAt(edits.text(file), newKeys) !== undefined)
     throw new CommandError('entry-exists', `environment variable ${newName} already exists`, {
       hint: 'choose a different name',
