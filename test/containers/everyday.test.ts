@@ -97,6 +97,27 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
     expect(status.trimEnd().split('\n').length).toBeLessThanOrEqual(3)
   })
 
+  it.each([
+    { serve: 'export dotenv', add: 'add variable', to: 'gate_token' },
+    { serve: 'run -- printenv', add: 'set', to: 'GATE_KEY' },
+  ])('finds, renames and revokes $to alone', async ({ serve, add, to }) => {
+    const name = `${to}_1`
+    await plenum(`${add} ${name} --yes`, `planted-${to}`)
+    await plenum(`rename ${name} ${to} --yes`)
+    expect(await plenum(`${serve} ${to}`)).toContain(`planted-${to}`)
+    await expect(user.run(`plenum ${serve} ${name}`)).rejects.toMatchObject({ stdout: '' })
+    expect((await json(`uses ${to}`)).entries).toMatchObject([{ id: to, state: 'unused' }])
+
+    await user.run(`plenum revoke ${to} --yes`)
+    await expect(user.run(`plenum why ${to}`)).rejects.toMatchObject({ stdout: expect.stringContaining(to) })
+    expect((await user.run('plenum run -- env')).stdout).toMatch(/^TILL_KEY=planted-one$/m)
+    expect((await user.run('plenum run -- env')).stdout).not.toContain(`planted-${to}`)
+    await user.run(`echo planted-new | plenum set ${to} --yes`)
+    if (add !== 'set') await user.run(`plenum revoke ${to} --lift --yes`)
+    expect(await plenum('status')).toContain('no problems')
+    await plenum(`remove ${to} --yes`)
+  })
+
   it("fills a teammate's clone from an export", async () => {
     const card = (await json('list card')).entries[0].id
     const { stdout } = await user.run(`
@@ -114,6 +135,10 @@ describe.each(VAULTS)('$vault', ({ prepare = 'true', create, kind }) => {
   it('gives another container its first variable, and names the line that its last one leaves behind', async () => {
     await plenum('add env CACHE_KEY --to cache --yes', 'planted-cache')
     expect((await user.run('docker compose config cache')).stdout).toContain('CACHE_KEY: planted-cache')
+    await plenum('add env SPARE_KEY --to cache --yes', 'planted-spare')
+    await user.run('plenum revoke SPARE_KEY --yes')
+    expect((await user.run('docker compose config cache')).stdout.match(/planted-\w+/g)).toEqual(['planted-cache'])
+    await user.run('plenum remove SPARE_KEY --yes')
     await user.run('git -c user.name=test -c user.email=test@example.com commit -qam cache; git switch -qc tidy')
     expect((await user.run('plenum remove CACHE_KEY --yes')).stderr).toContain('remove that env_file')
     expect(await plenum('status')).toMatch(/1 warning[^]*remove that env_file/)

@@ -70,12 +70,15 @@ interface How {
   readonly isOwnProcess?: boolean
 }
 
+/** Any command may write to the cache. It is outside the place, so that tests can assert that nothing there changed. */
+export function foldersOf({ home }: Place): Record<string, string> {
+  return { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_CACHE_HOME: join(work, 'cache') }
+}
+
 /** Runs `plenum` in the hub's folder. */
-export function plenum({ hub, home }: Place, args: readonly string[], how: How = {}): Promise<Ran> {
+export function plenum(place: Place, args: readonly string[], how: How = {}): Promise<Ran> {
   const { env, input, uid, redirect, isOwnProcess = false } = how
-  // Any command may write to the cache. It is outside the place, so that tests can assert that nothing there changed.
-  const folders = { HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_CACHE_HOME: join(work, 'cache') }
-  const options = { cwd: hub, input, env: { ...folders, ...env } }
+  const options = { cwd: place.hub, input, env: { ...foldersOf(place), ...env } }
   const through = [
     ...(redirect === undefined ? [] : ['sh', '-c', `"$@" ${redirect}`, 'sh']),
     ...(uid === undefined ? [] : ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']),

@@ -349,10 +349,9 @@ describe('environment variables', () => {
 
   it('are found by name in the list, on the entry and in Lookup', async () => {
     const person = await open('edit-trading', 'company')
-    await person.inspects('DBT_PASSWORD, DBT_PORT')
+    await person.inspects('password of orders')
     await person.type('Name, type, host, person or DAG', 'dbt_pass')
-    await person.sees('Search matches: environment variable DBT_PASSWORD')
-    await person.press('orders')
+    await person.press('DBT_PASSWORD')
     await person.inspects('DBT_PASSWORD from the field password')
     await person.sees('After a change, restart Airflow')
     await person.press('Lookup')
@@ -397,16 +396,16 @@ describe('environment variables', () => {
   })
 
   it.each([
-    ['FIRST', 'local', 1, 'Also lists FIRST under env_vars'],
-    ['SECOND', 'local', 2, 'Also lists SECOND under env_vars'],
-    ['THIRD', 'company', 3, 'Airflow does not get THIRD yet'],
-  ] as const)('lists the new name %s only locally (%s)', async (name, server, version, text) => {
+    ['FIRST', 'local', 'Also lists FIRST under env_vars'],
+    ['SECOND', 'local', 'Also lists SECOND under env_vars'],
+    ['THIRD', 'company', 'THIRD: { secret: airflow_env }'],
+  ] as const)('lists the new name %s only locally (%s)', async (name, server, text) => {
     const person = await open('edit-trading', server)
-    await paste(person, `${name}=${CANARY}\nPATH=/bin`, 'airflow_env')
-    await person.inspects('the name is reserved')
+    await paste(person, `${name}=${CANARY}\nPATH=/bin`)
+    await person.inspects('This name is reserved')
     await person.press('Review 1 entry')
     await person.inspects(text)
-    await person.press(`Save version ${version}`)
+    await person.page.getByRole('button', { name: /^Save/ }).click()
     await saved(person)
     expect(declared('env_vars')[name]).toEqual(server === 'local' ? { secret: 'airflow_env' } : undefined)
     await plenum('up --yes')

@@ -14,6 +14,7 @@ export { checkoutId, settledSet, withPendingSet } from './pending-set.ts'
 export { readPredecessors } from './predecessors.ts'
 export { readReturns } from './read.ts'
 export {
+  fieldAddress,
   mergeRevokedRecords,
   readRevokedRecords,
   recordDeleted,

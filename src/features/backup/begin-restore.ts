@@ -17,7 +17,7 @@ import {
 } from '../../core/backups/unfinished-restore.ts'
 import type { Entry } from '../../core/entries/entry.ts'
 import type { Session } from '../../core/entries/find.ts'
-import { readRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
+import { fieldAddress, readRevokedRecords, type RevokedRecords } from '../../core/replaced/index.ts'
 import { type OperationOptions, warn } from '../../core/runtime/observer.ts'
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { withVaultAsIs } from './running-vault.ts'
@@ -125,8 +125,8 @@ export function beginEntryRestore(hub: OpenHub, planned: UnfinishedRestore): () 
  * Returns the contents of the marker file for restoring a single entry. `inBackup` is the revocation log in the
  * snapshot.
  *
- * If the entry or its project was revoked after the backup, Plenum reapplies that revocation, and no others. A deletion
- * of the entry is not reapplied, because the user wants the entry back.
+ * If the entry, one of its variables or its project was revoked after the backup, Plenum reapplies that revocation, and no
+ * others. A deletion of the entry is not reapplied, because the user wants the entry back.
  */
 export async function planEntryRestore(
   session: Session,
@@ -150,9 +150,9 @@ export async function planEntryRestore(
       'if any of them could read this entry, replace the restored value',
     )
   const earlier = readUnfinishedRestore(session)
-  const revoked = [
-    ...new Set([...(earlier?.revoked ?? []), ...(since.some((name) => owners.includes(name)) ? [entry] : [])]),
-  ]
+  const whole = since.some((name) => owners.includes(name)) ? [entry] : []
+  const fields = since.filter((name) => name.startsWith(fieldAddress(restored, '')))
+  const revoked = [...new Set([...(earlier?.revoked ?? []), ...fields, ...whole])]
   const isAlone = earlier === undefined || earlier.entries !== undefined
   const entries = [...new Set([...(earlier?.entries ?? []), entry])]
   const own = { name: backup.name, entries, isInstalled: false, events: [], replacedAt: Date.now() }

@@ -37,6 +37,6 @@ export function explainUnlisted(
       ? `plenum.yaml takes a value of ${users[0].kind} ${users[0].id} from it: run \`plenum show ${shellQuote(users[0].id)}\``
       : isReservedName(id)
         ? 'leave it there: the name is reserved, so env_vars cannot list it'
-        : `a setting can stay there. To move it to Vault, run \`plenum import env-file ${shellQuote(shown(file))} --names env --only ${id}\``
+        : `to move it to Vault, run \`plenum import env-file ${shellQuote(shown(file))} --names env --only ${id}\``
   return { id, outcome: 'unknown', reason: stayed, mend }
 }

@@ -75,13 +75,16 @@ export async function planImport(
   })
   const begun = await begunHistory(hub.hub, entries, { client, history, observer, signal })
   const growing = new Set(entries.flatMap(({ kind, id, addsFields }) => (addsFields ? addressOf(kind, id) : [])))
-  const isOurs = ({ address, reason, fields }: Drift): boolean =>
-    (reason === 'foreign' && begun.has(address)) ||
-    (['foreign', 'changed'].includes(reason) &&
-      growing.has(address) &&
-      fields.every(({ change }) => change === 'added'))
-  const guarded = overwrite ? plan : await keepingBackendValues(plan, resolved, { client, mount, signal })
-  return { plan: withUpdates(guarded, plan.drifted.filter(isOurs)), access, resolved }
+  const onlyGrows = ({ address, reason, fields }: Drift): boolean =>
+    ['foreign', 'changed'].includes(reason) && growing.has(address) && fields.every(({ change }) => change === 'added')
+  const drifted = plan.drifted.map((one): Drift => {
+    const isRevoked = one.returns?.some(({ reason }) => reason === 'revoked') === true
+    return isRevoked && onlyGrows(one) ? { ...one, reason: 'goes-back' } : one
+  })
+  const ours = drifted.filter((one) => (one.reason === 'foreign' && begun.has(one.address)) || onlyGrows(one))
+  const checked = { ...plan, drifted }
+  const guarded = overwrite ? checked : await keepingBackendValues(checked, resolved, { client, mount, signal })
+  return { plan: withUpdates(guarded, ours), access, resolved }
 }
 
 /** Skips as drift each update that would replace a secrets backend's value with one that the backend used to hide. */

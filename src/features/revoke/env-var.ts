@@ -12,8 +12,7 @@ import { type NamedEnvVar, servedFromError } from '../../core/entries/env-vars.t
 import { entryNamed, findEntry, type Session } from '../../core/entries/find.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
 import { withFieldNames, type Write, writeSteps } from '../../core/entries/write.ts'
-import { recordRevoked } from '../../core/replaced/index.ts'
-import { fieldAddress } from '../../core/replaced/revoked.ts'
+import { fieldAddress, recordRevoked } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions, AccessStep } from '../../core/runtime/steps.ts'
@@ -50,7 +49,7 @@ export async function revokeEnvVar(
   const names = declared.envVars?.flatMap((one) => (one.field === field ? one.name : [])) ?? []
   const steps = [
     `remove the value of ${names.join(', ')} from Vault: any program that needs it STOPS WORKING at its next start`,
-    'record that value and its earlier ones as revoked, so that no import, promotion or restore of a backup brings them back',
+    'record that value and its earlier ones as revoked, so that they do not come back from a file, another environment or a backup',
     'delete no version: earlier ones stay readable, so replace the value where it was issued',
   ]
   for (const step of steps) preview?.(step)

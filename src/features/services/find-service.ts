@@ -52,7 +52,8 @@ export async function findService(choice: ServiceChoice, observer: Observer): Pr
 export function allowUnset(choice: ServiceChoice, variable: ListedVariable, observer: Observer): boolean {
   const hub = choice.credentials ? undefined : openHub(choice, silent, 'unchecked')
   if (hub === undefined || hub.target.kind === 'remote' || !isDevelopment(hub.environment)) return false
-  warn(observer, `${variable.name} is not set, because Vault has no value for it`, unsetHint(hub.hub, variable))
+  const outcome = hub.env.get(variable.name) === undefined ? 'is not set' : 'comes from your shell'
+  warn(observer, `${variable.name} ${outcome}, because Vault has no value for it`, unsetHint(hub.hub, variable))
   return true
 }
 

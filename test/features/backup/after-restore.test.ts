@@ -327,3 +327,18 @@ it('warns that the next apply would delete a restored entry that is no longer de
   expect(await run(`restore ${id} 1 --yes`)).not.toContain(warning)
   await run(`why ${id}`)
 })
+
+it.each(['--replace', '--entry trading/airflow_env'])(
+  'revokes a variable again after a restore with %s',
+  async (flags) => {
+    const { place, how, open, run, restore } = await running()
+    for (const name of ['TILL_KEY', 'MAIL_KEY'])
+      await plenum(place, ['set', name, '--project', 'trading', '--yes'], { input: `planted-${name}` })
+    await takeBackup(open(), how)
+    await run('revoke TILL_KEY --yes')
+    if (flags === '--replace') await run('down')
+    await run(`${restore} ${flags} --yes`)
+    expect(await run('show TILL_KEY --reveal', 1)).toContain('has no value')
+    expect(await run('show MAIL_KEY --reveal')).toBe('planted-MAIL_KEY\n')
+  },
+)

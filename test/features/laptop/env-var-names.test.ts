@@ -1,47 +1,9 @@
 /** Environment variables by name, where the name alone does not say which value is meant. */
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
+import { usePlaces } from '../../support/hub-place.helper.ts'
+import { hubWith, LISTED } from './env-vars.helper.ts'
 
 usePlaces()
-
-const LISTED = `
-  shop:
-    connections:
-      stock: { external: true }
-    variables:
-      region: { external: true }
-    secrets:
-      airflow_env: { external: true }
-    env_vars:
-      TILL_KEY: { secret: airflow_env }
-      MAIL_KEY: { secret: airflow_env }
-      KEY_FILE: { secret: airflow_env, as: file }
-      DBT_PASSWORD: { connection: stock, field: password }
-      SHOP_REGION: { variable: region }`
-
-function hubWith(projects: string, settings = '') {
-  const place = newPlace()
-  const file = join(place.hub, 'plenum.yaml')
-  writeFileSync(
-    file,
-    `version: 1\nhub: quay\nairflow: { version: "3.3", provider: "4.8"${settings} }\nprojects:${projects}\n`,
-  )
-  const run = async (line: string, input = '', status = 0) => {
-    const ran = await plenum(place, line.split(' '), { input, env: { CI: '' } })
-    expect(ran.status, ran.stdout + ran.stderr).toBe(status)
-    expect(ran.stderr).not.toContain('planted')
-    return ran.stdout + ran.stderr
-  }
-  return {
-    run,
-    yaml: () => readFileSync(file, 'utf8'),
-    value: async (name: string) => (await run(`show ${name} --reveal`)).trim(),
-    dag: (text: string) => writeFileSync(join(place.hub, 'dag.py'), text),
-    dotenv: (text: string) => writeFileSync(join(place.hub, '.env'), text),
-  }
-}
 
 it('fills a clone name by name without editing plenum.yaml, and says which names have no value', async () => {
   const { run, yaml } = hubWith(LISTED)

@@ -218,6 +218,16 @@ export const PROMISES = {
         ]
       }),
   },
+  revokedEnv: {
+    title: 'A revoked environment variable is gone after a restart, and the others stay',
+    async judge(trial) {
+      await trial.run('plenum revoke FEED_TOKEN --yes')
+      await trial.restart()
+      const task = await trial.task(['env', 'file'])
+      await expectAgreement(trial, task)
+      return [task.got, { env: 'error', file: trial.values.file }]
+    },
+  },
 } satisfies Record<string, Promised>
 
 export type PromiseName = keyof typeof PROMISES

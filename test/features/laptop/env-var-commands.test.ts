@@ -1,0 +1,147 @@
+/** Commands that take an environment variable's name change only that variable. */
+import { expect, it } from 'vitest'
+import { usePlaces } from '../../support/hub-place.helper.ts'
+import { hubWith, LISTED } from './env-vars.helper.ts'
+
+usePlaces()
+
+const EMPTY = '\n  shop:\n    variables: { region: north }'
+const IMPORT = 'import env-file .env --names env --yes --port 0'
+
+async function hubWithKeys() {
+  const hub = hubWith(EMPTY)
+  await hub.run('set TILL_KEY --yes', 'planted-till')
+  await hub.run('set MAIL_KEY --yes', 'planted-mail')
+  return hub
+}
+
+it('revokes one variable, keeps its versions, and takes a new value without a lift', async () => {
+  const { run, value, yaml } = await hubWithKeys()
+  const before = yaml()
+  await run('revoke TILL_KEY', '', 2)
+  await run('revoke TILL_KEY --drill')
+  expect(await value('TILL_KEY')).toBe('planted-till')
+
+  expect(await run('revoke TILL_KEY --yes')).toContain('earlier versions stay readable')
+  await run('revoke TILL_KEY --yes')
+  expect([await value('MAIL_KEY'), yaml()]).toEqual(['planted-mail', before])
+  expect(await run('history TILL_KEY')).toMatch(/^VERSION.*\n3 .* revoke .*\n1 .*\n$/)
+  expect(await run('status', '', 1)).toContain('TILL_KEY has no value')
+  expect(await run('revoke TILL_KEY --lift --yes', '', 1)).toContain('`plenum set TILL_KEY`')
+  expect(await run('restore TILL_KEY 1 --dry-run')).toContain('previously revoked')
+
+  await run('set TILL_KEY --yes', 'planted-new')
+  expect(await run('status')).toContain('no problems')
+})
+
+it('revokes the only variable, and names another one that has its value', async () => {
+  const { run, value } = hubWith(EMPTY)
+  await run('set TILL_KEY --yes', 'planted-7Hq2LmZp94')
+  await run('add variable copy_token --yes', 'planted-7Hq2LmZp94')
+  expect(await run('revoke TILL_KEY --yes')).toContain('also stored in value of variable copy_token')
+  await run('show TILL_KEY --reveal', '', 1)
+  await run('set TILL_KEY --yes', 'planted-new')
+  expect(await value('TILL_KEY')).toBe('planted-new')
+})
+
+it('does not bring a revoked value back from .env, even after its versions are gone', async () => {
+  const { run, dotenv } = await hubWithKeys()
+  await run('revoke TILL_KEY --yes')
+  for (let count = 0; count < 10; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
+  dotenv('TILL_KEY=planted-till\n')
+  expect(await run(IMPORT, '', 1)).toContain('revoked')
+  expect(await run('up --from .env --detach --port 0', '', 1)).toContain('replaced or revoked')
+  await run('down')
+  await run('show TILL_KEY --reveal', '', 1)
+})
+
+it.each(['revoke DBT_PASSWORD --yes', 'rename DBT_PASSWORD NEW_NAME --yes', 'rotate DBT_PASSWORD'])(
+  '`%s` names the connection instead',
+  async (line) => {
+    const { run, yaml, value } = hubWith(LISTED)
+    await run('add connection stock --yes', 'postgres://app:planted@db/stock')
+    const before = yaml()
+    expect(await run(line, '', 1)).toContain(`\`plenum ${line.split(' ')[0]} stock`)
+    expect([yaml(), await value('DBT_PASSWORD')]).toEqual([before, 'planted'])
+  },
+)
+
+it('renames a variable with its history, and keeps a new variable of the old name apart', async () => {
+  const { run, value, yaml } = await hubWithKeys()
+  const before = yaml()
+  expect(await run('rename TILL_KEY MAIL_KEY --yes', '', 1)).toContain('already exists')
+  expect(await run('rename TILL_KEY LD_PRELOAD --yes', '', 1)).toContain('reserved')
+  await run('rename TILL_KEY SHOP_KEY --yes')
+  await run('rename SHOP_KEY TILL_KEY --yes')
+  expect(yaml()).toBe(before)
+
+  await run('rename TILL_KEY SHOP_KEY --yes')
+  await run('set SHOP_KEY --yes', 'planted-shop')
+  await run('set TILL_KEY --yes', 'planted-other')
+  await run('restore SHOP_KEY 1 --yes')
+  expect([await value('SHOP_KEY'), await value('TILL_KEY')]).toEqual(['planted-till', 'planted-other'])
+})
+
+it('gives a variable a secret of its own by the steps that `rotate` prints', async () => {
+  const { run, value, yaml, write } = await hubWithKeys()
+  const steps = await run('rotate TILL_KEY', '', 1)
+  const [, show, add] = /`plenum (show .*) \| plenum (.*)`/.exec(steps)
+  await run(add, await run(show))
+  await run(/2\. .*`plenum (.*)`/.exec(steps)[1])
+  write(`${yaml()}      ${/3\. .*: {2}(.*)/.exec(steps)[1]}\n`)
+  await run('up --detach --port 0')
+  expect([await value('TILL_KEY'), await value('MAIL_KEY')]).toEqual(['planted-till', 'planted-mail'])
+  expect(await run(/4\. .*`plenum (.*)`/.exec(steps)[1], '', 1)).toContain('rotate:')
+})
+
+it('shows which imported names are masked, and lets the user correct that', async () => {
+  const { run, dotenv, yaml } = hubWith(EMPTY)
+  const settings = () => [...yaml().matchAll(/(\w+): \{.*setting: true/g)].map(([, name]) => name)
+  dotenv('TILL_KEY=planted\nPIN=4711\nDB_URL=postgres://app:planted@db\nRETRIES=3\nDB_HOST=postgres\n')
+  expect(await run(IMPORT)).toMatch(
+    /masked in task logs: TILL_KEY, PIN, DB_URL\nsettings, NOT masked: RETRIES, DB_HOST\n/,
+  )
+  await run(`${IMPORT} --secret DB_* --setting PIN --setting DB_URL`)
+  expect(settings()).toEqual(['PIN', 'RETRIES'])
+  await run(IMPORT)
+  await run(`${IMPORT} --secret MISSPELT`, '', 2)
+  expect(settings()).toEqual(['PIN', 'RETRIES'])
+
+  expect(await run('set WORKERS --yes', '4')).toContain('looks like a setting')
+  await run('add env THREADS --setting --yes', '4')
+  expect(settings()).toEqual(['PIN', 'RETRIES', 'THREADS'])
+  expect(await run('set THREADS --yes', 'postgres://app:planted@db')).toContain('does not mask it')
+})
+
+it.each(['TILL_KEY', 'NEW_KEY'])('refuses a value of %s that no program could get', async (name) => {
+  const { run, yaml, value } = await hubWithKeys()
+  const [before, large] = [yaml(), 'é'.repeat(32 * 1024 + 1)]
+  expect(await run(`set ${name} --yes`, large, 1)).toContain('--as-file')
+  expect([yaml(), await value('TILL_KEY')]).toEqual([before, 'planted-till'])
+  await run('add env LARGE_FILE --as-file --yes', large)
+})
+
+it('explains a variable that stayed in .env', async () => {
+  const { run, dotenv } = await hubWithKeys()
+  dotenv('VENDOR_KEY=planted-vendor\n')
+  const said = await run('why VENDOR_KEY', '', 1)
+  expect(said).toMatch(/^environment variable VENDOR_KEY does not come from Vault\n.*stayed in \.env/)
+  await run(`${/`plenum (.*)`/.exec(said)[1]} --yes --port 0`)
+  expect(await run('why VENDOR_KEY')).toContain('was found')
+})
+
+it('lists the DAGs that read a variable, and warns of a write that Vault hides', async () => {
+  const { run, dag } = await hubWithKeys()
+  dag(`import os
+with DAG("load"):
+    os.environ["TILL_KEY"]
+    Variable.set("region", "south"), Variable.set("cursor", "1")
+`)
+  expect(await run('uses TILL_KEY')).toMatch(/^environment TILL_KEY: ok.*\n +dag.py:3:.* load\n$/)
+  expect(await run('uses MAIL_KEY')).toContain('unused')
+  expect((await run('uses')).match(/variable \w+ is written at [^,]+/g)).toEqual([
+    'variable region is written at dag.py:4',
+  ])
+  await run('revoke TILL_KEY --yes')
+  expect(await run('uses TILL_KEY', '', 1)).toContain('missing')
+})

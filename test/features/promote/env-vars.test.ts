@@ -1,0 +1,91 @@
+/** Promotes and compares environment variables by name. */
+import { expect, it } from 'vitest'
+import * as plenum from '../../../src/index.ts'
+import { readSecret } from '../../../src/vault/index.ts'
+import { CANARY, clean } from '../../support/entries.helper.ts'
+import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'
+
+useTwoVaults()
+
+const DEV = { TILL_KEY: `${CANARY}-till`, MAIL_KEY: `${CANARY}-mail`, RETRIES: '3' }
+
+async function hubWith(prod?: Record<string, string>) {
+  const hub = new TwoVaults(`
+projects:
+  shop:
+    connections: { stock: { conn_type: http, host: stock.example.com } }
+    secrets: { airflow_env: { external: true } }
+    env_vars:
+      TILL_KEY: { secret: airflow_env }
+      MAIL_KEY: { secret: airflow_env }
+      RETRIES: { secret: airflow_env, setting: true }
+      STOCK_HOST: { connection: stock, field: host }`)
+  const path = `${hub.name}/data/projects/shop/airflow_env`
+  for (const [environment, data] of [
+    ['dev', DEV],
+    ['prod', prod],
+  ] as const) {
+    await hub.apply(environment)
+    if (data) await clientOf(environment).request('POST', path, { body: { data } })
+  }
+  return {
+    hub,
+    inProd: async () => (await readSecret(clientOf('prod'), hub.name, 'projects/shop/airflow_env')).data.reveal(),
+    actions: async (options: Partial<plenum.PromoteOptions>) =>
+      (await hub.promote(options)).plan.steps.map(({ id, envVars, action }) => `${action} ${envVars ?? id}`),
+    compare: async (...names: string[]) =>
+      clean(await plenum.compareEnvironments([hub.open('dev'), hub.open('prod')], { ...HOW, names })),
+  }
+}
+
+it('promotes one variable into an environment that has none', async () => {
+  const { actions, inProd } = await hubWith()
+  expect(await actions({ ids: ['TILL_KEY'] })).toEqual(['create TILL_KEY'])
+  expect(await actions({ ids: ['TILL_KEY'] })).toEqual(['unchanged TILL_KEY'])
+  expect(await inProd()).toEqual({ TILL_KEY: DEV.TILL_KEY })
+})
+
+it("keeps the target's other variables, and replaces its own value only with --overwrite", async () => {
+  const own = { TILL_KEY: `${CANARY}-own-till`, MAIL_KEY: `${CANARY}-own-mail` }
+  const { actions, inProd } = await hubWith(own)
+  expect(await actions({ ids: ['RETRIES', 'TILL_KEY'] })).toEqual(['create RETRIES', 'conflict TILL_KEY'])
+  expect(await inProd()).toEqual({ ...own, RETRIES: '3' })
+  await actions({ ids: ['TILL_KEY'], overwrite: true })
+  expect(await actions({})).toContain('conflict shop/airflow_env')
+  expect(await inProd()).toEqual({ ...DEV, MAIL_KEY: own.MAIL_KEY })
+})
+
+it('does not promote a revoked value, by name or with all entries', async () => {
+  const { hub, actions, inProd } = await hubWith()
+  await hub.promote()
+  await plenum.revoke(hub.open('prod'), 'TILL_KEY', HOW)
+  expect(await actions({ ids: ['TILL_KEY'], overwrite: true })).toEqual(['blocked TILL_KEY'])
+  await hub.promote()
+  expect(await inProd()).toEqual({ MAIL_KEY: DEV.MAIL_KEY, RETRIES: '3' })
+})
+
+it("does not take a variable from the target when the source's value is revoked", async () => {
+  const { hub, inProd } = await hubWith()
+  await hub.promote()
+  await plenum.revoke(hub.open('dev'), 'TILL_KEY', HOW)
+  await hub.promote()
+  expect(await inProd()).toEqual(DEV)
+})
+
+it('names the connection for a variable that is one of its fields', async () => {
+  const { hub } = await hubWith()
+  await expect(hub.promote({ ids: ['STOCK_HOST'] })).rejects.toThrow('STOCK_HOST is the host of connection stock')
+})
+
+it('compares one variable, and does not call an equal setting a shared secret', async () => {
+  const { compare } = await hubWith({ TILL_KEY: DEV.TILL_KEY, RETRIES: '3' })
+  const all = await compare()
+  expect(all.envVars.map(({ name, cells }) => [name, ...cells])).toEqual([
+    ['TILL_KEY', 1, 1],
+    ['MAIL_KEY', 1, 'missing'],
+    ['RETRIES', 1, 1],
+  ])
+  expect(all.sharedSecrets.flat().map(({ envVar }) => envVar)).toEqual(['TILL_KEY', 'TILL_KEY'])
+  expect(await compare('RETRIES')).toMatchObject({ entries: [], envVars: [{ name: 'RETRIES' }], sharedSecrets: [] })
+  await expect(compare('MISSPELT')).rejects.toMatchObject({ code: 'entry-unknown' })
+})
