@@ -21,7 +21,11 @@ async function openUi() {
   await expect.poll(ui.stdout, { timeout: 60_000 }).toContain('\n')
   const person = await visit(ui.stdout().trim())
   const save = async () => {
-    await person.page.getByRole('dialog').last().getByRole('button', { name: /^(?:Save|Remove)/, disabled: false }).click()
+    await person.page
+      .getByRole('dialog')
+      .last()
+      .getByRole('button', { name: /^(?:Save|Remove)/, disabled: false })
+      .click()
     await person.page.getByRole('dialog').first().waitFor({ state: 'detached' })
     expect(await hub.run('status')).toContain('no problems')
   }

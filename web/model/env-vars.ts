@@ -1,7 +1,7 @@
 /** What the web UI says about the variables under `env_vars`. Pure. */
 import { abridged } from '../../src/base/text/plural.ts'
 import { isReservedName } from '../../src/base/text/reserved-variables.ts'
-import { mayHaveChanged } from '../../src/core/replaced/recoverable.ts'
+import { mayHaveChanged } from '../../src/hub/formats/change-records.ts'
 import { envSecretChooser, hasEnvSecretName } from '../../src/hub/env-secret.ts'
 import type { Catalog } from '../../src/hub/formats/catalog-format.ts'
 import { findEnvVars, type ListedEnvVar } from '../../src/hub/env-var-name.ts'

@@ -1,6 +1,5 @@
 /** Decides which versions may hold the last value of a field that an entry has lost. Pure. */
-import { type ChangeRecord, readChangeRecord, UNCONFIRMED } from '../../hub/formats/change-records.ts'
-import { splitFieldPath } from '../../hub/index.ts'
+import { mayHaveChanged, readChangeRecord, UNCONFIRMED } from '../../hub/formats/change-records.ts'
 import { type CustomMetadata, isBeingRecovered } from '../../hub/formats/marks.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 
@@ -34,13 +33,4 @@ export function mayHaveHad({ versions, customMetadata, currentVersion }: SecretV
 
 export function mayHaveWritten(marks: CustomMetadata, { version, createdAt }: SecretVersion, field: string): boolean {
   return mayHaveChanged(readChangeRecord(marks, { action: 'write', version, at: createdAt }), field)
-}
-
-export function mayHaveChanged(record: ChangeRecord | undefined, field: string): boolean {
-  if (record?.fields === undefined || record.moreFields !== undefined) return true
-  const keys = splitFieldPath(field)
-  // A record shortens long names, and does not list the fields inside a URI.
-  return record.fields.some(
-    (name) => /^(?:conn_)?uri$|\.\.\.$|\?/.test(name) || splitFieldPath(name).every((key, at) => key === keys[at]),
-  )
 }

@@ -6,6 +6,7 @@
  * only if both the number and the timestamp match. A record may be lost or misplaced, because custom metadata has no
  * check-and-set and other programs copy the metadata. Even then, the record is never attributed to a different write.
  */
+import { splitFieldPath } from '../field-path.ts'
 import { CHANGE_PREFIX, type CustomMetadata, isChangeRecord } from './marks.ts'
 import { MAX_METADATA_KEYS, MAX_METADATA_VALUE_BYTES } from './metadata-limits.ts'
 
@@ -208,4 +209,13 @@ function printable(name: string): string {
 function asciiJson(record: object): string {
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify(record).replaceAll(/[^ -~]/g, escaped)
+}
+
+export function mayHaveChanged(record: ChangeRecord | undefined, field: string): boolean {
+  if (record?.fields === undefined || record.moreFields !== undefined) return true
+  const keys = splitFieldPath(field)
+  // A record shortens long names, and does not list the fields inside a URI.
+  return record.fields.some(
+    (name) => /^(?:conn_)?uri$|\.\.\.$|\?/.test(name) || splitFieldPath(name).every((key, at) => key === keys[at]),
+  )
 }

@@ -175,8 +175,8 @@ it.each<[number, Asking]>([
   [405, { method: 'PUT' }],
   [400, { body: '{' }],
   [400, { body: JSON.stringify({ path: BROKER, python: 'python3' }) }],
-  [413, { body: ' '.repeat(10_000) }],
-])('responds with %i to %j', async (code, options) => {
+  [413, { body: ' '.repeat(300_000) }],
+])('responds with %i to bad request %#', async (code, options) => {
   expect([await ask(BROKER, options), received]).toMatchObject([{ code }, []])
 })
 
