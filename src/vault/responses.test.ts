@@ -33,7 +33,7 @@ describe('the error for an oversized request reports its size and the limit of',
       'the number of strings',
       400,
       '{"errors":["refused JSON input due to high complexity: exceeded maximum number of strings"]}',
-      'more strings or nesting levels',
+      'max_request_json_strings',
     ],
   ])('%s', (_, status, text, limit) => {
     const { code, message, effect } = refusal(status, text)

@@ -82,6 +82,10 @@ const LIMITS: readonly (readonly [RegExp, string])[] = [
     /value being too large|exceeds \d+ byte limit|Value for key .* is too large/i,
     "which exceeds the server's size limit for one storage entry (max_entry_size for Raft, kv_max_value_size for Consul)",
   ],
+  [
+    /exceeded maximum number of strings/,
+    "with more keys and values than the server accepts (OpenBao's max_request_json_strings, default 1,000)",
+  ],
   [/due to high complexity/, 'with more strings or nesting levels than the server accepts in one request'],
   [
     /JSON (?:string|number) value exceeds allowed length/,
