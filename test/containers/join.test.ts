@@ -204,8 +204,11 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
     `set -eo pipefail\n${printed.replace('apply', 'apply --yes').replace('ssh root@airflow.example.com', '')}`,
   )
   expect(await envOf('till@shop')).toContain('NEW_KEY="made-up-new"')
-  await host.run(`plenum revoke NEW_KEY --yes; ${TIMER}`)
+  await host.run('plenum revoke NEW_KEY --yes')
+  expect((await host.attempt(TIMER)).status).toBe(1)
+  expect(await host.journal(UNIT)).toContain('service till does not get NEW_KEY')
   expect(await envOf('till@shop')).toBe('API_KEY="made-up-key"\n')
+  await host.run(`printf made-up-next | plenum set NEW_KEY --yes; ${TIMER}`)
 
   expect(await host.run('plenum revoke host:airflow.example.com --drill')).toMatchObject({
     stdout: expect.stringContaining('secret:shop/'),

@@ -45,6 +45,8 @@ export interface Version extends Written {
   readonly state: 'there' | 'deleted' | 'destroyed'
   /** Who deleted this version, and when. */
   readonly deletion?: Written | undefined
+  /** Set if this version did not change the variable that is shown, but is the oldest that Vault keeps. */
+  readonly isOlder?: true
 }
 
 /** The current version of an entry, plus all its versions, newest first. */

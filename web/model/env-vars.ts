@@ -7,7 +7,16 @@ import type { Catalog } from '../../src/hub/formats/catalog-format.ts'
 import { findEnvVars, type ListedEnvVar } from '../../src/hub/env-var-name.ts'
 import { containersOf, isForAirflow } from '../../src/hub/env-vars.ts'
 import type { EnvVar } from '../../src/hub/hub.ts'
-import { declaredEntries, type Entry, entryIn, findDeclared, type History, isDefinedInConfig, nameOf } from './entry.ts'
+import {
+  declaredEntries,
+  type Entry,
+  entryIn,
+  findDeclared,
+  type History,
+  isDefinedInConfig,
+  nameOf,
+  type Version,
+} from './entry.ts'
 import { overlap } from './fields.ts'
 import type { Indexed } from './published.ts'
 
@@ -55,12 +64,10 @@ export function newEnvVarsAmong(entry: Entry, fields: readonly string[]): string
 
 /** Keeps the versions that may have changed the field. The oldest one stands for those that Vault dropped. */
 export function historyOfField(history: History, field: string): History | undefined {
-  const versions = history.versions.filter(
-    (one, index, all) =>
-      (index === 0 && one.state !== 'there') ||
-      (index === all.length - 1 && one.number > 1) ||
-      mayHaveChanged((one.origin ?? one).reported, field),
-  )
+  const versions = history.versions.flatMap((one, index, all): Version | [] => {
+    if ((index === 0 && one.state !== 'there') || mayHaveChanged((one.origin ?? one).reported, field)) return one
+    return index === all.length - 1 && one.number > 1 ? { ...one, isOlder: true } : []
+  })
   return versions[0] && { ...versions[0], versions, marks: history.marks }
 }
 

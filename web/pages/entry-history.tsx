@@ -45,16 +45,18 @@ function Change({
   isLinked,
   onRestore,
 }: { version: Version; isLinked: boolean } & Pick<HistoryProps, 'onRestore'>) {
-  const { number, state, origin } = version
+  const { number, state, origin, isOlder } = version
   const { by = 'Unknown', at, reported } = origin ?? version
-  const fields = reported && describeFields(reported, 4)
+  const change = reported
+    ? [describeVia(reported), describeFields(reported, 4)].filter(Boolean).join(': ')
+    : 'no record'
   return (
     <li class="event" aria-current={isLinked}>
       <span class="quiet">v{number}</span>
-      <span>{by}</span>
+      <span>{isOlder ? 'Oldest version kept' : by}</span>
       <Ago at={at} />
       <span class="quiet detail">
-        {reported ? [describeVia(reported), fields].filter(Boolean).join(': ') : 'no record'}
+        {isOlder ? 'earlier changes are no longer recorded' : change}
         {state !== 'there' && ` (version ${state})`}
         {origin && <div>{copyText(version)}</div>}
       </span>

@@ -42,6 +42,8 @@ export interface EntrySummary extends Omit<Authorship, 'writtenAt'> {
 
 export interface EnvVarSummary extends EnvVar, Pick<EntrySummary, 'version' | 'writtenAt' | 'problem'> {
   readonly source: string
+  /** Set if Vault has dropped the version that last changed the value. `version` is then the oldest that it keeps. */
+  readonly isOlder?: true
 }
 
 /** Returns the entry's summary. `loss` is the reason why Airflow cannot read the entry, if any. */

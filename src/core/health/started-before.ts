@@ -35,7 +35,10 @@ export async function startedBeforeChange(
   if (behind.length === 0) return []
   const names = abridged([...new Set(behind.map(({ name }) => name))], 3)
   const services = [...new Set(behind.map(({ service }) => service))].join(' ')
-  return [note(`Airflow started before ${names} changed`, visible(`run \`docker compose restart ${services}\``))]
+  // A restart keeps a container's mounts, and one from before the adoption lacks the credential folder.
+  const hasFolder = running.some(({ mounts }) => mounts.some(({ target }) => target === MOUNTED.target))
+  const command = `docker compose ${hasFolder ? 'restart' : 'up -d --force-recreate'} ${services}`
+  return [note(`Airflow started before ${names} changed`, visible(`run \`${command}\``))]
 }
 
 /** Another branch changes the list, but no value. A container that started before its folder was filled has waited. */

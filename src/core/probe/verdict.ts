@@ -22,7 +22,10 @@ import { usualHint } from './hints.ts'
 type Deployment = Pick<OpenHub, 'hub' | 'target'>
 type Verdict = Pick<CheckResult, 'state' | 'cause' | 'message' | 'hint'>
 
-const NO_ENTRY: Cause = { text: 'Vault has no usable entry', hint: 'restore or correct the entry in Vault' }
+const NO_ENTRY: Cause = {
+  text: 'Vault has no usable entry',
+  hint: 'give it a value in Vault; `plenum history` shows whether it was removed or revoked',
+}
 const SETTINGS = 'the settings that `plenum airflow config` prints'
 const COMPARE = `compare Airflow's settings with ${SETTINGS} for this environment`
 

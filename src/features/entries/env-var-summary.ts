@@ -26,6 +26,7 @@ export function withEnvVarSummaries(
       source: onlyEnvVars ? sourceOf(hub, entry, one.field) : `${one.field} of ${entry.id}`,
       version: last?.version ?? null,
       writtenAt: stored && last ? authorshipOf(stored, last, writerOf).writtenAt : null,
+      ...(stored && last && !mayHaveSet(stored, last, one.field) && { isOlder: true as const }),
       problem: isMissing ? 'no value' : summary.problem,
     }
   })
@@ -35,7 +36,9 @@ export function withEnvVarSummaries(
 /** Returns the versions that may have changed the field, oldest first. The oldest one stands for those that Vault dropped. */
 export function versionsOfField(stored: SecretVersions | undefined, field: string): SecretVersion[] {
   if (stored === undefined) return []
-  return stored.versions.filter(
-    (one, index) => (index === 0 && one.version > 1) || mayHaveChanged(firstWrite(stored, one).trace.record, field),
-  )
+  return stored.versions.filter((one, index) => (index === 0 && one.version > 1) || mayHaveSet(stored, one, field))
+}
+
+export function mayHaveSet(stored: SecretVersions, one: SecretVersion, field: string): boolean {
+  return mayHaveChanged(firstWrite(stored, one).trace.record, field)
 }

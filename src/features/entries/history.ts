@@ -23,7 +23,7 @@ import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { foldersOfProject, type Hub } from '../../hub/index.ts'
 import type { SecretVersion, SecretVersions } from '../../vault/index.ts'
 import { stateOf } from '../../vault/kv2-history.ts'
-import { versionsOfField } from './env-var-summary.ts'
+import { mayHaveSet, versionsOfField } from './env-var-summary.ts'
 import { relistEnvVar } from './env-var.ts'
 
 const DEFAULT_CHANGES = 20
@@ -33,6 +33,8 @@ export interface EntryVersion extends Authorship {
   readonly state: 'current' | 'kept' | 'deleted' | 'destroyed'
   /** Set if this version was deleted or expired while it was the newest one. */
   readonly deletion?: VersionChange
+  /** Set if this version did not change the environment variable, but is the oldest that Vault keeps. */
+  readonly isOlder?: true
 }
 
 export interface VersionChange extends Writer {
@@ -98,6 +100,7 @@ export function entryHistory(hub: OpenHub, name: string, options: EntryOptions):
         ...authorshipOf(stored, one, writerOf),
         state: index === 0 && found !== undefined && isServed && stateOf(one) === 'kept' ? 'current' : stateOf(one),
         ...(deletion && { deletion: toVersionChange(deletion, writerOf) }),
+        ...(variable && !mayHaveSet(stored, one, variable.field) && { isOlder: true as const }),
       }
     })
   })

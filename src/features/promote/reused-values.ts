@@ -70,7 +70,7 @@ function checkedAnswer(
 }
 
 export function warnOfReused(work: readonly PlannedEntry[], from: string, { environment, observer }: Side): void {
-  const hint = `to give ${environment} its own value, promote in a terminal without --yes, or run \`plenum set ID FIELD -e ${environment}\` afterwards. If plenum.yaml sets the value, add an override`
+  const hint = `to give ${environment} its own value, promote in a terminal without --yes, or run \`plenum set NAME [FIELD] -e ${environment}\` afterwards. If plenum.yaml sets the value, add an override`
   for (const [is, what] of [
     ['isLoopback', `a loopback host from ${from}`],
     ['isSecret', `the same secret as ${from}`],

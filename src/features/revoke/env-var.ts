@@ -10,10 +10,12 @@ import { patchOf, readContent, replacing, withChanges } from '../../core/entries
 import { copiersOf, type Entry, titleOf, versionOf } from '../../core/entries/entry.ts'
 import { type NamedEnvVar, servedFromError } from '../../core/entries/env-vars.ts'
 import { entryNamed, findEntry, type Session } from '../../core/entries/find.ts'
+import { envFileWith } from '../../core/entries/outside-vault.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
 import { withFieldNames, type Write, writeSteps } from '../../core/entries/write.ts'
 import { fieldAddress, recordRevoked } from '../../core/replaced/index.ts'
 import { warn } from '../../core/runtime/observer.ts'
+import { shown } from '../../core/runtime/open-hub.ts'
 import type { PreviewOptions } from '../../core/runtime/preview.ts'
 import type { AccessOptions, AccessStep } from '../../core/runtime/steps.ts'
 import { setHint } from '../../hub/external.ts'
@@ -64,6 +66,11 @@ export async function revokeEnvVar(
   }
   for (const one of copiersOf(session.hub, entry).filter(({ from }) => from === field))
     gaps.push(`${titleOf(one.entry)} gets a value from ${name}, so it must be revoked too`)
+  for (const one of new Set([...names, field])) {
+    const file = envFileWith(session, one)
+    if (file !== undefined)
+      gaps.push(`${shown(file)} still sets ${one}, so Compose and whatever else loads that file KEEP its value`)
+  }
   for (const gap of gaps) warn(session.observer, gap)
   const text = `earlier versions stay readable: REPLACE IT where it was issued, then ${setHint(session.hub, variable)}`
   const reach = [{ entry: of, state: 'by-hand', text, sources: restartNotes(session, declared, [field]) }] as const

@@ -28,6 +28,8 @@ export interface KnownDefinitions {
   readonly valueless: readonly Pick<Defined, 'kind' | 'id'>[]
   /** The variables that Airflow gets from service secrets. Whether they have values is not known here. */
   readonly envVars?: readonly { readonly name: string }[] | undefined
+  /** An environment variable to list even if its name does not suggest a secret. */
+  readonly asked?: string | undefined
 }
 
 const keyOf = ({ kind, id }: Named): string => `${kind} ${id}`
@@ -46,9 +48,10 @@ export function withEntryIds(uses: readonly Use[], hub: Hub, stored: readonly Na
 export function joinUses(all: readonly Use[], known: KnownDefinitions): Needed[] {
   const { definitions, hasHub, valueless, isUnchecked = false } = known
   const defined = new Set(definitions.map(keyOf))
+  const isKnown = (use: Use): boolean => use.id === known.asked || defined.has(keyOf(use))
   const uses = all
     .map((use) => (use.kind === 'environment' ? { ...use, ...objectOfName(use.id) } : use))
-    .filter((use) => use.kind !== 'environment' || suggestsSecret(use.id) || defined.has(keyOf(use)))
+    .filter((use) => use.kind !== 'environment' || suggestsSecret(use.id) || isKnown(use))
   const places = groupBy(uses, keyOf)
   // An environment variable matches an id regardless of case.
   const spellings = groupBy(definitions, (one) => keyOf(one).toLowerCase())

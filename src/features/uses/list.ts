@@ -72,6 +72,7 @@ export async function listUses(options: UsesOptions & EntryOptions): Promise<Use
     hasHub: hub !== undefined,
     envVars: hub && secretEnvVars(hub.hub),
     isUnchecked: unchecked !== undefined,
+    asked: options.id && splitEnvVarName(options.id).name,
     definitions: [
       ...definedBy(hub?.hub.entries ?? [], 'hub'),
       ...definedBy(live, 'vault'),

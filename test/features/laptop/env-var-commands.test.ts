@@ -1,4 +1,6 @@
 /** Commands that take an environment variable's name change only that variable. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { usePlaces } from '../../support/hub-place.helper.ts'
 import { hubWith, LISTED } from './env-vars.helper.ts'
@@ -128,6 +130,43 @@ it('explains a variable that stayed in .env', async () => {
   expect(said).toMatch(/^environment variable VENDOR_KEY does not come from Vault\n.*stayed in \.env/)
   await run(`${/`plenum (.*)`/.exec(said)[1]} --yes --port 0`)
   expect(await run('why VENDOR_KEY')).toContain('was found')
+})
+
+it('says that Compose keeps the value in .env, whatever happens in Vault', async () => {
+  const { run, dotenv, place, yaml, write } = hubWith(EMPTY)
+  await run('set OTHER_KEY --yes', 'planted-other')
+  write(
+    `${yaml()}environments:\n  dev: { vault: embedded, airflow_location: { compose: { files: [compose.yaml] } } }\n`,
+  )
+  writeFileSync(
+    join(place.hub, 'compose.yaml'),
+    `services:\n  mail:\n    command: echo $$TILL_KEY # $TILL_KEY\n    environment: { PASSWORD: "\${MAIL_KEY}" }\n`,
+  )
+  dotenv('MAIL_KEY=planted-mail\nTILL_KEY=planted-till\n')
+  const warning = /compose.yaml uses \$\{MAIL_KEY\}, which Compose fills in from .env/
+  expect(await run('why MAIL_KEY', '', 1)).toMatch(/fix: +run `plenum adopt --all`/)
+  expect(await run(IMPORT)).toMatch(warning)
+  expect(await run('revoke MAIL_KEY --yes')).toContain('.env still sets MAIL_KEY')
+  expect(await run('set MAIL_KEY --yes', 'planted-new')).toMatch(warning)
+  dotenv('')
+  expect(await run('revoke MAIL_KEY --yes')).not.toContain('.env')
+})
+
+it("does not pass off another variable's change as the age of one whose version was dropped", async () => {
+  const { run } = await hubWithKeys()
+  for (let count = 0; count < 10; count += 1) await run('set MAIL_KEY --yes', `planted-${count}`)
+  expect(await run('history TILL_KEY')).toMatch(/\n3 +current +earlier +over \d+ \w+ +- +no longer recorded\n$/)
+  expect(await run('show TILL_KEY')).toContain('written over ')
+  expect((await run('list')).match(/\w+(?= +\d+ +over )/g)).toEqual(['TILL_KEY'])
+})
+
+it('finds the code that still reads a renamed variable', async () => {
+  const { run, dag } = hubWith(EMPTY)
+  await run('set MAPS --yes', 'planted-maps')
+  dag('import os\nwith DAG("load"):\n    os.getenv("MAPS")\n')
+  const said = await run('rename MAPS GEO --yes')
+  expect(await run(/`plenum (uses .*?)`/.exec(said)[1])).toContain('dag.py:3')
+  expect(await run('why MAPS', '', 1)).toContain('now called GEO')
 })
 
 it('lists the DAGs that read a variable, and warns of a write that Vault hides', async () => {

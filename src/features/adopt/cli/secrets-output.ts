@@ -59,6 +59,8 @@ export function showNames({ secrets, status }: Adoption, screen: Screen): void {
     ...(moved.length > 0 ? [`${hasMoved}: ${moved.join(', ')}`] : []),
     ...remaining.map(({ path, names }) => `${remains} in ${path}: ${names.join(', ') || 'nothing'}`),
   ]
+  if (status === 'planned' && moved.length > 0)
+    lines.push('A dry run does not ask Airflow. A real run leaves in the files what Airflow could not read from Vault.')
   if (remaining.some(({ names }) => names.length > 0))
     lines.push(screen.calls('If adopt took a secret for a setting, run `plenum set NAME`, then adopt again.'))
   if (lines.length > 0) screen.say(`\n${visibleLines(lines)}`)

@@ -48,7 +48,8 @@ async function listVersions(options: HistoryFlags, screen: Screen, name: string)
     ['VERSION', 'STATE', 'TIME', 'AGE', 'BY', 'VIA', 'FIELDS'],
     ...versions.flatMap(({ deletion, ...one }, index) => {
       const state = one.state === 'kept' || (one.state === 'deleted' && deletion !== undefined) ? '' : one.state
-      const written = [String(one.version), state, ...cells(one.writtenAt, one)]
+      const older = ['earlier', `over ${ageOf(one.writtenAt, Date.now())}`, '-', 'no longer recorded', '']
+      const written = [String(one.version), state, ...(one.isOlder ? older : cells(one.writtenAt, one))]
       const deleted = deletion ? [[String(one.version), deletion.action, ...cells(deletion.at, deletion)]] : []
       return [...deleted, ...copyRows(index), written]
     }),

@@ -15,8 +15,10 @@ import { visible } from '../../../base/sensitive/index.ts'
 import { table } from '../../../base/text/table.ts'
 import { ageOf } from '../../../terminal/age.ts'
 
+type ListRow = Omit<EntrySummary, 'kind'> & Pick<EnvVarSummary, 'isOlder'> & { readonly kind: string }
+
 export function listText(summaries: readonly EntrySummary[], now: number, paint: Paint): string {
-  const entries = summaries.flatMap((entry) => [
+  const entries = summaries.flatMap((entry): ListRow[] => [
     ...(entry.onlyEnvVars ? [] : [entry]),
     ...(entry.envVars ?? []).map((one) => ({ ...entry, ...one, kind: 'env', id: one.name, sources: [one.source] })),
   ])
@@ -27,7 +29,7 @@ export function listText(summaries: readonly EntrySummary[], now: number, paint:
       one.kind,
       one.id,
       String(one.version ?? '-'),
-      ageOf(one.writtenAt, now),
+      `${one.isOlder ? 'over ' : ''}${ageOf(one.writtenAt, now)}`,
       one.sources.join(', '),
     ]),
   ])
@@ -68,7 +70,7 @@ function envVarText(entry: ShownEntry, variable: EnvVarSummary, now: number, pai
   const { name, field, isFile, isSetting, to = [TO_AIRFLOW], version, writtenAt, problem } = variable
   return [
     `environment variable ${paint.bold(name)} in project ${entry.project}`,
-    paint.dim(`version ${version}, written ${ageOf(writtenAt, now)} ago`),
+    paint.dim(`version ${version}, written ${variable.isOlder ? 'over ' : ''}${ageOf(writtenAt, now)} ago`),
     ...table([
       ['', isFile ? 'file content' : 'value', entry.fields[0]?.value ?? '********'],
       ['', 'given to', [...to, ...(isForAirflow(variable) ? ['plenum run'] : []), 'plenum exec'].join(', ')],

@@ -6,6 +6,7 @@ import { extname } from 'node:path'
 import { type ImportReport, importReport, renderReport, renderReportMarkdown } from '../../../sources/read/index.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { abridged } from '../../../base/text/plural.ts'
+import { warnOfComposeUses } from '../../../core/entries/outside-vault.ts'
 import { warn } from '../../../core/runtime/observer.ts'
 import { shown } from '../../../core/runtime/open-hub.ts'
 import { writePublicFile } from '../../../base/system/public-files.ts'
@@ -19,7 +20,7 @@ import { MESSAGE, withAliases } from '../../../terminal/aliases.ts'
 
 /** Prints the import report. For `import check`, prints only the source's errors and what is not compared. */
 export function reportSelection(
-  { readings, selection, envVars = [] }: OpenedImport,
+  { readings, selection, hub, envVars = [] }: OpenedImport,
   { all = false, check = false, finish }: ImportOptions,
   screen: Screen,
 ): ImportReport {
@@ -27,6 +28,12 @@ export function reportSelection(
   if (!check)
     screen.say(`${renderReport(report, { paint: screen.stderrPaint, all, isCleanUp: finish !== undefined })}\n`)
   if (!check && finish === undefined && envVars.length > 0) screen.say(`${maskingText(envVars, all)}\n`)
+  if (hub.current !== undefined)
+    warnOfComposeUses(
+      hub.current,
+      envVars.map(({ name }) => name),
+      screen,
+    )
   const news = check
     ? report.findings.filter(({ severity }) => severity === 'error')
     : screen.quiet

@@ -73,7 +73,7 @@ export async function compareCommand(words: readonly string[], options: CompareF
     )
   if (isShared)
     screen.say(
-      'to give an environment a different secret, run `plenum set ID FIELD -e ENV`. If the field uses an `env` reference, first give that environment its own env_files in plenum.yaml',
+      'to give an environment a different secret, run `plenum set NAME [FIELD] -e ENV`. If the field uses an `env` reference, first give that environment its own env_files in plenum.yaml',
     )
   return isMissing || isShared ? 1 : 0
 }

@@ -1,0 +1,36 @@
+/** Finds the files that still give a variable a value of their own, which no change in Vault reaches. */
+import { dirname, join, resolve } from 'node:path'
+import { mentions } from '../../base/text/mentions.ts'
+import { abridged } from '../../base/text/plural.ts'
+import { readEnvLayers } from '../../hub/index.ts'
+import { type Observer, warn } from '../runtime/observer.ts'
+import { type OpenHub, shown } from '../runtime/open-hub.ts'
+
+function composeFiles({ hub, target }: OpenHub): string[] {
+  return (target.airflowLocation?.compose?.files ?? []).map((path) => resolve(hub.folder, path))
+}
+
+/** Returns the first env file that sets the name. */
+export function envFileWith(open: OpenHub, name: string): string | undefined {
+  const { hub, files } = open
+  const folders = [hub.folder, ...composeFiles(open).map((path) => dirname(path))]
+  return [...folders.map((folder) => join(folder, '.env')), ...hub.envFiles].find(
+    (path) => readEnvLayers([path], { get: () => undefined }, files).get(name) !== undefined,
+  )
+}
+
+/** Compose fills in `${NAME}` before any container starts, so it does not see Vault's value. */
+export function warnOfComposeUses(open: OpenHub, names: readonly string[], observer: Observer): void {
+  for (const path of composeFiles(open)) {
+    const text = Buffer.from(open.files.read(path) ?? '').toString()
+    // `$$NAME` is for the container's shell.
+    const used = mentions([text.replace(/(?:^|\s)#.*|\$\$/gm, '')])
+    const found = names.flatMap((name) => (used.has(name) && envFileWith(open, name) ? `\${${name}}` : []))
+    if (found.length > 0)
+      warn(
+        observer,
+        `${shown(path)} uses ${abridged(found, 8)}, which Compose fills in from .env and not from Vault`,
+        'keep .env up to date too, or run `plenum adopt --all`, which moves that use or says why it cannot',
+      )
+  }
+}
