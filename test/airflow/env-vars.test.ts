@@ -12,6 +12,7 @@ const PROJECTS = `
 trading:
   variables:
     region: { value: north, shared: true }
+    zone: JST-9
   secrets:
     airflow_env: { BROKER_TOKEN: { env: BROKER }, BROKER_SALT: { env: BROKER } }
     exchange: { key: { generate: {} } }
@@ -20,6 +21,7 @@ trading:
     BROKER_SALT: { secret: airflow_env }
     BROKER_FILE: { secret: airflow_env, field: BROKER_SALT, as: file }
     REGION: { variable: region }
+    TZ: { variable: zone }
 analytics:
   connections:
     warehouse: { conn_type: postgres, host: warehouse, password: { env: WAREHOUSE } }
@@ -86,7 +88,7 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(report, errors).toEqual({
       seen: { BROKER_TOKEN: 'kanary-broker', REGION: 'north' },
       policy: ['user'],
-      reads: [expect.stringMatching(/region$/), 'projects/trading/airflow_env'],
+      reads: [expect.stringMatching(/region$/), expect.stringMatching(/zone$/), 'projects/trading/airflow_env'],
     })
     expect((await start('team-analytics')).report.seen).toEqual({ DBT_PASSWORD: 'kanary-warehouse', REGION: 'north' })
   })
@@ -95,6 +97,11 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     const { report, errors } = await start('team-trading', ':', TRIGGERS)
     expect(report, errors).toEqual({ restored: ['kanary-broker', '0o600', '0o700'], left: [], isSet: false })
     expect(errors).toContain('BROKER_FILE is not set, because its file is lost')
+  })
+
+  it('changes the time zone with TZ', async () => {
+    const program = 'import airflow, json, time; print("report", json.dumps([time.tzname[0], time.timezone]))'
+    expect((await start('team-trading', ':', program)).report).toEqual(['JST', -9 * 3600])
   })
 
   it('gives the shared processes only shared entries', async () => {

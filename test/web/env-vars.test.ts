@@ -9,8 +9,12 @@ import { CANARY, useBrowser, visit } from './visitor.helper.ts'
 usePlaces()
 useBrowser()
 
-async function openUi() {
+async function openUi(dag?: string) {
   const hub = hubWith('\n  shop:\n    variables: { region: north }')
+  if (dag !== undefined) {
+    hub.dag(dag)
+    await hub.run('set TILL_KEY --yes', 'planted-till')
+  }
   await hub.run('up --detach --port 0')
   const ui = startPlenum(['ui', '--port', '0', '--print-link'], { cwd: hub.place.hub, env: foldersOf(hub.place) })
   onTestFinished(async () => {
@@ -78,6 +82,19 @@ it('pastes five keys with one save, then changes, restores and removes one', asy
   await person.press('Restore version 2')
   await save()
   expect([listed().TILL_KEY, await got('TILL_KEY')]).toEqual([secret, `${CANARY}new`])
+})
+
+it('does not call a new variable unused before the DAGs were scanned for it', async () => {
+  const { person, save } = await openUi(
+    'import os\nwith DAG("load"):\n    os.environ["TILL_KEY"], os.environ["MAIL_KEY"]\n',
+  )
+  await person.press('Entries', 'TILL_KEY')
+  await person.inspects('dag.py')
+  await person.press('Entries', 'New entry', 'Environment variable')
+  await person.enter('Name', 'MAIL_KEY')
+  await person.enter('Value', CANARY)
+  await save()
+  await person.inspects('Not known')
 })
 
 it("adds a hub's first variable by its name, removes it, and adds another", async () => {

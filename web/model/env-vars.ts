@@ -74,8 +74,9 @@ export function historyOfField(history: History, field: string): History | undef
 /** Narrows the index's row of an entry to the uses of one of its variables. */
 export function indexOfVariable(indexed: Indexed | undefined, { name }: EnvVar): Indexed | undefined {
   const row = indexed?.row
-  if (indexed === undefined || row?.envUses === undefined) return indexed && { ...indexed, row: undefined }
-  const { uses, useTotals } = row.envUses.find((one) => one.name === name) ?? {}
+  const own = row?.envUses?.find((one) => one.name === name)
+  if (indexed === undefined || row === undefined || own === undefined) return indexed && { ...indexed, row: undefined }
+  const { uses, useTotals } = own
   return { ...indexed, computed: undefined, row: { ...row, uses, useTotals, isNeeded: undefined } }
 }
 

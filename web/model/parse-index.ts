@@ -132,7 +132,7 @@ function rowOf(
   return isComplete ? row : undefined
 }
 
-function envUsesOf({ name, uses, useTotals }: Fields): NonNullable<IndexedEntry['envUses']> {
+function envUsesOf({ name, uses = [], useTotals }: Fields): NonNullable<IndexedEntry['envUses']> {
   if (typeof name !== 'string' || !Array.isArray(uses)) return []
   return [{ name, uses: usesOf(uses), useTotals: totalsOf(fieldsIn(useTotals)) }]
 }

@@ -30,3 +30,8 @@ export function isReservedDerivedName(name: string): boolean {
 export function isReservedName(name: string): boolean {
   return [...RESERVED, ...RESERVED_IF_LISTED].some((pattern) => pattern.test(name.toUpperCase()))
 }
+
+/** The C library and Python read these when a process starts, which is before Airflow gets its variables from Vault. */
+export function isReadAtStart(name: string): boolean {
+  return /^(?:TZ|TZDIR|LANG|LANGUAGE|LC_[A-Z]+|MALLOC_\w+)$/.test(name)
+}

@@ -2,7 +2,8 @@
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { plural } from '../../base/text/plural.ts'
-import { unsetHint } from '../../hub/external.ts'
+import { isEnvSecret } from '../../hub/env-secret.ts'
+import { setHint, unsetHint } from '../../hub/external.ts'
 import { type DeclaredEntry, fieldsOf, type Hub, splitFieldPath } from '../../hub/index.ts'
 import { lossOf, mayHaveField, readContent, readNames } from '../entries/content.ts'
 import { type Entry, isInSync, titleOf } from '../entries/entry.ts'
@@ -91,10 +92,18 @@ export async function checkRevokedValues({ session, states, values, readsValues 
     // A service secret's `user` or `region` is recorded too, and rightly stays the same.
     for (const field of fields.keys())
       if ((entry.kind !== 'secret' || isDistinctive(entry, fields, field)) && (await revoked.has(entry, fields, field)))
-        names.push(visible(field))
+        names.push(field)
     if (names.length === 0) return []
+    const { declared } = entry
+    if (declared !== undefined && isEnvSecret(declared) && declared.rotate === undefined) {
+      const listed = declared.envVars?.filter(({ field }) => names.includes(field)) ?? []
+      if (listed.length >= names.length)
+        return listed.map((one) =>
+          problem(`${one.name} has a revoked value`, setHint(session.hub, { ...one, entry: declared }), about(entry)),
+        )
+    }
     const hint = `replace it with \`plenum ${entry.declared?.rotate ? 'rotate' : 'edit'} ${nameOf(session, entry)}\``
-    return [problem(`${titleOf(entry)} has a revoked value (${names.join(', ')})`, hint, about(entry))]
+    return [problem(`${titleOf(entry)} has a revoked value (${visible(names.join(', '))})`, hint, about(entry))]
   })
   const findings = found.flat()
   if (unread + revoked.unchecked.size > 0)

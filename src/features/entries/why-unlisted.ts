@@ -1,6 +1,6 @@
 /** Explains a name that an env file sets, but that plenum.yaml does not list under `env_vars`. */
 import { shellQuote } from '../../airflow/index.ts'
-import { isReservedName } from '../../base/text/reserved-variables.ts'
+import { isReadAtStart, isReservedName } from '../../base/text/reserved-variables.ts'
 import { envFileWith } from '../../core/entries/outside-vault.ts'
 import { type OpenHub, shown } from '../../core/runtime/open-hub.ts'
 import { ENV_PREFIX, listEnvVars } from '../../hub/env-var-name.ts'
@@ -29,9 +29,10 @@ function howToMove({ hub, target }: OpenHub, name: string, file: string): string
   if (user !== undefined)
     return `plenum.yaml takes a value of ${user.kind} ${user.id} from it: run \`plenum show ${shellQuote(user.id)}\``
   if (isReservedName(name)) return 'leave it there: the name is reserved, so env_vars cannot list it'
+  if (isReadAtStart(name)) return 'leave it there: a process needs it from its start, before Vault is read'
   const copy = `\`plenum import env-file ${shellQuote(shown(file))} --names env --only ${name}\``
   // Other containers and compose lines may need the value, and only adopt looks for them.
   return target.airflowLocation?.compose === undefined
     ? `to copy it to Vault, run ${copy}`
-    : `run \`plenum adopt --all\`, which moves a secret or says why it stays. If adopt takes it for a setting, first run ${copy}`
+    : `run \`plenum adopt --all\`, which moves a secret or says why it stays. A setting may stay. If adopt takes this secret for one, first run ${copy} and commit`
 }

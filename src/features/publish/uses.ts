@@ -71,10 +71,9 @@ export async function findUses(open: OpenHub, { entries, hidden }: Survey): Prom
       return {
         ...boundUses(placesOf(one), possible.flatMap(placesOf)),
         isNeeded: (one?.state === 'missing' && isOnlySource) || undefined,
-        envUses: entry.declared?.envVars?.filter(isForAirflow).flatMap(({ name }) => {
-          const own = ofEnvVars.get(name)
-          return own === undefined ? [] : { name, ...boundUses(placesOf({ uses: own }), [], OF_ENV_VAR) }
-        }),
+        envUses: entry.declared?.envVars
+          ?.filter(isForAirflow)
+          .map(({ name }) => ({ name, ...boundUses(placesOf({ uses: ofEnvVars.get(name) ?? [] }), [], OF_ENV_VAR) })),
       }
     },
     headOf(project) {

@@ -89,7 +89,7 @@ export interface IndexedEntry extends Pick<DeclaredEntry, 'kind' | 'id' | 'path'
   /** True if DAG code requires this entry. `plenum uses` reports a required entry as missing when it has no value. */
   readonly isNeeded?: true | undefined
   /**
-   * The uses of the entry's names under `env_vars`. A name without uses is left out. Absent if the entry had no such
+   * The uses of the entry's names under `env_vars`. Absent if the entry had no such
    * names, or if an earlier release built the index.
    */
   readonly envUses?: readonly (Pick<IndexedEntry, 'uses' | 'useTotals'> & { readonly name: string })[] | undefined

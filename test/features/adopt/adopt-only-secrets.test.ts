@@ -52,6 +52,23 @@ it.each(["'${OTHER}'", "'Bearer {{ var.value.token }}'", "'$(cat /run/secrets/bu
   },
 )
 
+it('leaves the time zone and the locale in the file, even if plenum.yaml lists them', async () => {
+  const early = 'TZ=Europe/Berlin\nLANG=de_DE.UTF-8\n'
+  const names = ['TZ', 'LANG', 'ZONE'].map((name) => `${name}: { secret: airflow_env }`)
+  const { after } = await adopted({
+    '.env': `${BASE['.env']}ZONE=north\n${early}`,
+    'plenum.yaml': `version: 1
+hub: buoy
+airflow: { version: "3.3", provider: "4.8" }
+projects:
+  buoy:
+    secrets: { airflow_env: { external: true } }
+    env_vars: { ${names} }
+`,
+  })
+  expect(after['.env']).toBe(early)
+})
+
 it('leaves settings and Python as they are', async () => {
   const settings =
     'AIRFLOW_VAR_BUCKET=scratch\nAIRFLOW_CONN_AWS=aws://\nAIRFLOW_CONN_DB=postgres://airflow:airflow@db\n'

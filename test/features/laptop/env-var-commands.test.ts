@@ -30,7 +30,8 @@ it('revokes one variable, keeps its versions, and takes a new value without a li
   expect(await run('history TILL_KEY')).toMatch(/^VERSION.*\n3 .* revoke .*\n1 .*\n$/)
   expect(await run('status', '', 1)).toContain('TILL_KEY has no value')
   expect(await run('revoke TILL_KEY --lift --yes', '', 1)).toContain('`plenum set TILL_KEY`')
-  expect(await run('restore TILL_KEY 1 --dry-run')).toContain('previously revoked')
+  expect(await run('restore TILL_KEY 1 --yes')).toContain('previously revoked')
+  expect(await run('status', '', 1)).toMatch(/TILL_KEY has a revoked value\n.*`plenum set TILL_KEY`/)
 
   await run('set TILL_KEY --yes', 'planted-new')
   expect(await run('status')).toContain('no problems')

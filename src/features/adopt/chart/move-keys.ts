@@ -5,7 +5,7 @@
  * Invariant: only `--remove-old` takes a key out of the values, and only if the pods get that name from Vault already.
  */
 import type { Json, Sensitive } from '../../../base/sensitive/index.ts'
-import { isReservedName } from '../../../base/text/reserved-variables.ts'
+import { isReadAtStart, isReservedName } from '../../../base/text/reserved-variables.ts'
 import { deliversVariable } from '../../../core/kubernetes/generated-values.ts'
 import { envVarsOf, reachesAllTeams, TO_AIRFLOW } from '../../../hub/env-vars.ts'
 import { edited } from '../../../sources/clean-up/dotenv-edit.ts'
@@ -16,7 +16,7 @@ import { listedField, type PlacedMove, placeMoves, storedText } from '../env/mod
 import { type EnvPlan, projectChooser } from '../env/move-env.ts'
 import { chartValues } from '../model/chart/chart-files.ts'
 import { otherKeyUser } from '../model/chart/key-users.ts'
-import { AGAIN, type EnvMove, type HeldValue, planEnvMoves, type Reason } from '../model/env-moves.ts'
+import { AGAIN, type EnvMove, READ_AT_START, type HeldValue, planEnvMoves, type Reason } from '../model/env-moves.ts'
 import { isStock, variableParts } from '../model/file-secrets.ts'
 import type { Project } from '../project/project.ts'
 import type { Survey, SurveyOptions } from '../survey/survey.ts'
@@ -159,6 +159,7 @@ function copyObstacles(survey: Survey, options: KeyOptions): (move: EnvMove) => 
     const { name, value } = move
     if (packaging.reason !== undefined) return packaging.reason
     if (value.reveal().includes('$(')) return { why: 'Kubernetes builds it from other variables' }
+    if (isReadAtStart(name)) return READ_AT_START
     const listed = listedField(hub, move)
     if (listed !== undefined) {
       const stored = storedText(survey.stores.vault, listed)?.reveal()

@@ -1,7 +1,7 @@
 /** Finds the reasons for which a secret variable stays in its file. */
 import { posix } from 'node:path'
 import { getsEnvVars } from '../../../airflow/env-vars.ts'
-import { isReservedName } from '../../../base/text/reserved-variables.ts'
+import { isReadAtStart, isReservedName } from '../../../base/text/reserved-variables.ts'
 import { fitsFormat } from '../../../core/env-files/env-text.ts'
 import { containersOf, isForAirflow } from '../../../hub/env-vars.ts'
 import { caselessKey, readingCode } from '../../../sources/clean-up/index.ts'
@@ -17,7 +17,7 @@ import { hasOfficialEntryPoint, objection } from '../model/observed.ts'
 import { filesIn } from '../project/container-files.ts'
 import { hasModule } from './env-edits.ts'
 import { listedField, storedText } from './model/env-entries.ts'
-import { AGAIN, type EnvMove, type Reason } from '../model/env-moves.ts'
+import { AGAIN, type EnvMove, READ_AT_START, type Reason } from '../model/env-moves.ts'
 import { hasWord } from '../model/other-readers.ts'
 import type { Origins } from './origins.ts'
 import { airflowStartScripts } from './other-uses.ts'
@@ -74,6 +74,7 @@ function ofKind({ project, survey }: Context): Check {
       if (!project.hasContainers || !SECRET_OPTION.test(option)) return { why: 'Airflow needs it to start' }
       return custom && { why: `${custom.name} does not start with the official image's entry point` }
     }
+    if (isReadAtStart(name)) return READ_AT_START
     if (isReservedName(name) || !/^[A-Za-z_]\w*$/.test(name))
       return { why: 'its name affects how programs start, so Plenum does not set it' }
     if (keyFile !== undefined) return undefined

@@ -63,6 +63,8 @@ export interface EnvSituation {
   readonly reasonToStay: (move: EnvMove) => Reason | undefined
 }
 
+export const READ_AT_START: Reason = { why: 'a process needs it from its start, before Vault is read' }
+
 export const AGAIN = 'then run adopt again'
 
 export function planEnvMoves(situation: EnvSituation): { moves: EnvMove[]; held: HeldValue[] } {

@@ -11,6 +11,7 @@ import hashlib
 import json
 import os
 import sys
+import time
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -101,6 +102,7 @@ def read_vault() -> bool:
             continue
         values[name] = text
         os.environ[name] = key_files.write(name, text) if one["isFile"] else text
+    time.tzset()  # Python has already read TZ.
     return True
 
 
