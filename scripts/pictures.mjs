@@ -22,6 +22,8 @@ const options = { cwd, env: { PATH: process.env.PATH, HOME: home }, stdio: ['ign
 const plenum = join(root, 'bin/plenum.js')
 
 execFileSync(process.execPath, [plenum, 'up', '--detach', '--quiet'], options)
+const variable = { ...options, stdio: 'pipe', input: 'made-up-key' }
+execFileSync(process.execPath, [plenum, 'set', 'analytics/MAPS_API_KEY', '--yes'], variable)
 const ui = spawn(process.execPath, [plenum, 'ui', '--port', '0', '--print-link'], options)
 const browser = await startChromium()
 try {
@@ -30,7 +32,7 @@ try {
   await tab.goto(link)
   await tab.getByRole('button', { name: 'Sign out' }).waitFor()
   for (const [name, path, height] of [
-    ['entries', 'entries', 760],
+    ['entries', 'entries', 800],
     ['entry', 'dev/connections/project_analytics_warehouse', 760],
     ['overview', 'overview', 670],
   ]) {

@@ -66,7 +66,7 @@ export function newEnvVarsAmong(entry: Entry, fields: readonly string[]): string
 export function historyOfField(history: History, field: string): History | undefined {
   const versions = history.versions.flatMap((one, index, all): Version | [] => {
     if ((index === 0 && one.state !== 'there') || mayHaveChanged((one.origin ?? one).reported, field)) return one
-    return index === all.length - 1 && one.number > 1 ? { ...one, isOlder: true } : []
+    return index === all.length - 1 && one.number > 1 ? { ...one, by: undefined, origin: undefined, isOlder: true } : []
   })
   return versions[0] && { ...versions[0], versions, marks: history.marks }
 }
