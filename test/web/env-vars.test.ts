@@ -95,6 +95,7 @@ it('does not call a new variable unused before the DAGs were scanned for it', as
   await person.enter('Value', CANARY)
   await save()
   await person.inspects('Not known')
+  expect(await person.page.innerText('main')).not.toContain('No DAG')
 })
 
 it("adds a hub's first variable by its name, removes it, and adds another", async () => {
