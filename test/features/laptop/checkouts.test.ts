@@ -140,7 +140,9 @@ it("neither promotes another branch's variable, nor removes it from the target",
   await ok(promote)
   git('switch -q mail')
   expect(await ok('export dotenv -e stage')).toContain("TILL_KEY='planted-next'\nMAIL_KEY='planted-mail'")
-  expect((await plenum(place, [...promote.split(' '), 'MAIL_KEY'])).stderr).toContain('`plenum set MAIL_KEY -e stage`')
+  expect((await plenum(place, [...promote.split(' '), 'MAIL_KEY'])).stdout).toContain('stage has a different value')
+  await ok(`${promote} MAIL_KEY --overwrite`)
+  expect(await ok('export dotenv -e stage')).toContain("TILL_KEY='planted-next'\nMAIL_KEY='planted-later'")
 })
 
 it('says that an edit of .env has no effect', async () => {
