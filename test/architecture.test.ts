@@ -37,7 +37,7 @@ const TABLE = parseTable({
   'base/json': 'zod',
   'base/sensitive': 'base/json node:crypto',
   'base/system':
-    'base/findings base/sensitive node:child_process node:crypto node:fs node:net node:os node:path node:stream node:timers/promises node:v8 @peculiar/x509 reflect-metadata',
+    'base/findings base/sensitive node:child_process node:crypto node:fs node:http node:https node:net node:os node:path node:stream node:timers/promises node:v8 @peculiar/x509 reflect-metadata',
   'base/text': 'base/findings base/json base/sensitive node:fs',
   airflow: 'node:crypto',
   'airflow/db':
@@ -105,7 +105,7 @@ const TABLE = parseTable({
   'core/records': 'hub vault zod',
   'core/replaced': 'airflow airflow/detect core/apply core/plan hub vault node:crypto node:os zod',
   'core/rotation':
-    'base/system core/apply core/entries core/reconcile core/records core/runtime core/store hub vault node:crypto node:os zod',
+    'base/system core/apply core/entries core/reconcile core/records core/runtime core/store hub vault node:crypto node:os node:path zod',
   'core/runtime':
     'base/system core/apply core/docker core/env-files core/plan core/records core/store hub server server/hcl server/storage vault node:async_hooks node:child_process node:crypto node:fs node:net node:os node:path node:worker_threads zod',
   'core/schedule':

@@ -5,6 +5,7 @@
  * service. Requests never follow redirects, except to retry in the region that the response specifies. Only the code of
  * an error response is shown, because its text may echo the session token.
  */
+import { HttpError, type HttpRequest, type HttpResponse, sendRequest } from '../../base/system/http.ts'
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
@@ -57,7 +58,7 @@ export function s3Destination(address: string, options: S3Options): Destination 
     },
     async remove(name) {
       const { headers } = await send('DELETE', `${folder}${name}`)
-      return headers?.get('x-amz-delete-marker') === 'true' ? 'hidden' : 'deleted'
+      return headers?.['x-amz-delete-marker'] === 'true' ? 'hidden' : 'deleted'
     },
   }
 }
@@ -80,8 +81,8 @@ function senderTo(bucket: string, options: S3Options) {
       const signed = await new AwsV4Signer({ ...signing, region, method, url: `${base}/${rest}`, headers }).sign()
       const reply = await exchange(signed.url, maxBytes, {
         method,
-        headers: signed.headers,
-        body: body ?? null,
+        headers: Object.fromEntries(signed.headers),
+        body,
         signal,
       })
       const { status, why } = reply
@@ -108,11 +109,13 @@ function senderTo(bucket: string, options: S3Options) {
   }
 }
 
+const MAX_ERROR_BYTES = 65_536
+
 type Body = Buffer | 'too-large'
 
 interface Reply {
   readonly status?: number
-  readonly headers?: Headers
+  readonly headers?: HttpResponse['headers']
   readonly bytes?: Body
   /** Why the request failed. */
   readonly why?: string
@@ -120,40 +123,21 @@ interface Reply {
   readonly region?: string | undefined
 }
 
-async function exchange(url: URL, maxBytes: number, request: RequestInit): Promise<Reply> {
+async function exchange(url: URL, maxBytes: number, request: HttpRequest): Promise<Reply> {
   try {
-    const answer = await fetch(url, { ...request, redirect: 'manual' })
-    const { ok, status, headers } = answer
-    const bytes = await bodyOf(answer, ok ? maxBytes : MAX_FILE_SIZE)
-    if (ok) return { headers, bytes }
-    const xml = String(bytes)
+    const limit = Math.max(maxBytes, MAX_ERROR_BYTES)
+    const { ok, status, headers, body } = await sendRequest(url, { ...request, maxBytes: limit })
+    if (ok) return { headers, bytes: body === undefined || body.length > maxBytes ? 'too-large' : body }
+    const xml = String(body)
     const code = /<Code>([\w.:]{1,60})</.exec(xml)?.[1] ?? '(no S3 error code)'
-    const named = [headers.get('x-amz-bucket-region') ?? '', ...textsOf(xml, 'Region')]
+    const named = [String(headers['x-amz-bucket-region'] ?? ''), ...textsOf(xml, 'Region')]
     const region = [301, 307, 400].includes(status) ? named.find((one) => REGION.test(one)) : undefined
     return { status, why: `${status} ${code}`, region }
   } catch (error) {
-    if (!(error instanceof TypeError && error.cause instanceof Error)) throw error
-    return { why: error.cause.message || 'connection failed' }
+    request.signal.throwIfAborted()
+    if (!(error instanceof HttpError)) throw error
+    return { why: error.message }
   }
-}
-
-/**
- * Reads a response body, or returns 'too-large' if it exceeds `maxBytes`. Content-Length may be missing, so the size is
- * also checked while reading.
- */
-async function bodyOf({ headers, body }: Response, maxBytes: number): Promise<Body> {
-  if (Number(headers.get('content-length')) > maxBytes) {
-    await body?.cancel()
-    return 'too-large'
-  }
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-    size += chunk.length
-    if (size > maxBytes) return 'too-large'
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
 }
 
 /**

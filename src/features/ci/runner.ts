@@ -1,4 +1,6 @@
 /** Gives a CI job on GitHub or GitLab access to its branch, its OIDC token and its pull request's comments. */
+import { jsonOf } from '../../airflow/detect/index.ts'
+import { sendRequest } from '../../base/system/http.ts'
 import { readFileSync } from 'node:fs'
 import * as z from 'zod'
 import { type Sensitive, sensitive } from '../../base/sensitive/index.ts'
@@ -104,15 +106,14 @@ function createApiCaller(purpose: string, token: string, signal: AbortSignal) {
         hint: "check the job's permissions and its token, and run it again",
       })
     }
-    const response = await fetch(url, {
+    const response = await sendRequest(url, {
       method,
       headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-      body: body === undefined ? null : JSON.stringify({ body }),
-      redirect: 'manual',
+      body: body === undefined ? undefined : JSON.stringify({ body }),
       signal: AbortSignal.any([signal, AbortSignal.timeout(30_000)]),
     }).catch(() => fail('could not be reached'))
     if (!response.ok) fail(`responded with status ${response.status}`)
-    const answer: unknown = await response.json().catch(() => fail('did not respond with JSON'))
+    const answer = jsonOf(String(response.body)) ?? fail('did not respond with JSON')
     return form.safeParse(answer).data ?? fail('responded in an unexpected format')
   }
 }

@@ -1,4 +1,5 @@
 /** `plenum monitor join`: installs the maintenance service from an invitation, and watches its first jobs. */
+import { sendRequest } from '../../base/system/http.ts'
 import { existsSync } from 'node:fs'
 import { CommandError, describeFailure, ProblemsError } from '../../base/findings/failure.ts'
 import { fieldsIn, parseRecord } from '../../base/json/record.ts'
@@ -111,8 +112,8 @@ async function awaitStart(unit: string, delivery: Delivery, signal: AbortSignal)
 /** Returns undefined while the service does not listen. */
 async function fetchState({ listen: { host, port } }: Delivery): Promise<MaintenanceState | undefined> {
   const url = `http://${host.includes(':') ? `[${host}]` : host}:${port}/healthz`
-  const text = await fetch(url, { signal: AbortSignal.timeout(30_000) }).then(
-    (response) => response.text(),
+  const text = await sendRequest(url, { signal: AbortSignal.timeout(30_000) }).then(
+    ({ body }) => String(body),
     () => '',
   )
   const state = fieldsIn(parseRecord(text)?.['maintenance'])

@@ -1,4 +1,6 @@
 /** Fetches the health status of a running sync. */
+import { parseRecord } from '../../base/json/record.ts'
+import { HttpError, sendRequest } from '../../base/system/http.ts'
 import type { Health } from './model/index.ts'
 
 /** How long to wait for the response, in ms. */
@@ -10,11 +12,11 @@ const TIMEOUT_MS = 10_000
  */
 export async function fetchSyncHealth(url: string): Promise<Health | undefined> {
   try {
-    const answer = await fetch(`${url}/healthz`, { redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) })
-    const health: unknown = await answer.json()
-    const isHealth = typeof health === 'object' && health !== null && 'status' in health && 'lagSeconds' in health
-    return isHealth ? (health as Health) : undefined
-  } catch {
-    return undefined
+    const { body } = await sendRequest(`${url}/healthz`, { signal: AbortSignal.timeout(TIMEOUT_MS) })
+    const health = parseRecord(String(body)) ?? {}
+    return 'status' in health && 'lagSeconds' in health ? (health as unknown as Health) : undefined
+  } catch (error) {
+    if (error instanceof HttpError) return undefined
+    throw error
   }
 }

@@ -6,6 +6,7 @@
  * that key. The port alone proves nothing: a killed process leaves its state file behind, and any program may then take
  * the port. The running instance never issues tokens. The second `plenum ui` logs in to Vault itself.
  */
+import { HttpError, sendRequest } from '../../base/system/http.ts'
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -104,13 +105,12 @@ export async function findInstance(
 async function holdsKey({ origin, key }: { origin: string; key: string }): Promise<boolean> {
   const challenge = randomBytes(32).toString('hex')
   try {
-    const how = { method: 'POST', redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) } as const
-    const response = await fetch(`${origin}/ui/challenge/${challenge}`, how)
-    await response.body?.cancel()
-    return response.headers.get(SIGNATURE_HEADER) === signature(key, challenge)
+    const how = { method: 'POST', signal: AbortSignal.timeout(TIMEOUT_MS) }
+    const { headers } = await sendRequest(`${origin}/ui/challenge/${challenge}`, how)
+    return headers[SIGNATURE_HEADER] === signature(key, challenge)
   } catch (error) {
     // Nothing is listening, the listener is not an HTTP server, or the request timed out.
-    if (error instanceof TypeError || error instanceof DOMException) return false
+    if (error instanceof HttpError) return false
     throw error
   }
 }

@@ -1,9 +1,9 @@
 /** `by: snowflake` against the stand-in. test/connections/recipes.test.ts adds Airflow and Snowflake's driver. */
 import { createPrivateKey, createPublicKey } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { globalAgent } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Agent } from 'undici'
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { setUpRotationTimer } from '../../../src/features/rotate/timer.ts'
 import { abandonRotation, checkRotations, rotateDue, testConnections } from '../../../src/index.ts'
@@ -25,12 +25,10 @@ let user: SnowflakeUser
 
 beforeAll(async () => {
   await snowflake.start()
-  const dispatcher = new Agent({ connect: { ca: readFileSync(snowflake.env['SSL_CERT_FILE']) } })
-  const real = fetch
-  vi.stubGlobal('fetch', (url, init) => real(url, String(url).startsWith('https:') ? { ...init, dispatcher } : init))
+  globalAgent.options.ca = readFileSync(snowflake.env['SSL_CERT_FILE'])
 })
 afterAll(() => {
-  vi.unstubAllGlobals()
+  globalAgent.options.ca = undefined
   snowflake.stop()
   rmSync(folder, { recursive: true })
 })

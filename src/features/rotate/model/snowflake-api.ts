@@ -2,6 +2,7 @@
  * Runs one statement through Snowflake's SQL API, with a key pair. Only a short-lived signed token leaves this machine,
  * always over HTTPS, and redirects are not followed.
  */
+import { type HttpError, type HttpRequest, sendRequest } from '../../../base/system/http.ts'
 import { type KeyObject, sign } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as z from 'zod'
@@ -67,13 +68,11 @@ export async function runStatement(
   statement: string,
 ): Promise<Record<string, string | null | undefined>[]> {
   const request = {
-    redirect: 'manual',
     signal: AbortSignal.timeout(TIMEOUT_MS),
     headers: {
       accept: 'application/json',
       authorization: `Bearer ${tokenFor(login, key)}`,
       'content-type': 'application/json',
-      'user-agent': 'plenum',
       'x-snowflake-authorization-token-type': 'KEYPAIR_JWT',
     },
   } as const
@@ -99,18 +98,16 @@ function tokenFor({ account, login }: SnowflakeLogin, key: KeyObject): string {
   return `${signed}.${sign('sha256', Buffer.from(signed), key).toString('base64url')}`
 }
 
-async function send(url: string, request: RequestInit, [pause, ...later] = RETRY_PAUSES_MS): Promise<Answer> {
-  const response = await fetch(url, request).catch(unreachable)
-  const text = await response.text().catch(unreachable)
-  const { status } = response
+async function send(url: string, request: HttpRequest, [pause, ...later] = RETRY_PAUSES_MS): Promise<Answer> {
+  const { status, body = '' } = await sendRequest(url, request).catch(unreachable)
   if (pause === undefined || ![429, 500, 502, 503, 504].includes(status))
-    return { ...ANSWER.safeParse(parseRecord(text)).data, status }
+    return { ...ANSWER.safeParse(parseRecord(String(body))).data, status }
   await sleep(pause)
   return send(url, request, later)
 }
 
-function unreachable(error: Error): never {
-  const code = (error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.name
+function unreachable(error: HttpError): never {
+  const { code } = error
   const advice = /CERT|SIGNATURE/.test(code)
     ? 'to trust your own CA, set NODE_EXTRA_CA_CERTS'
     : 'this machine needs direct HTTPS access to the account'
