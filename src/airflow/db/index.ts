@@ -6,7 +6,15 @@
  * it read earlier. The write is rejected if the row no longer has those values.
  */
 export { EMPTIED_DESCRIPTION, emptiedColumns, isEmptied } from './emptied-row.ts'
-export type { AirflowDatabase, Columns, DatabaseIdentity, DatabaseOptions, RawRow, RowChange } from './database.ts'
+export type {
+  AirflowDatabase,
+  Columns,
+  DatabaseIdentity,
+  DatabaseOptions,
+  Dial,
+  RawRow,
+  RowChange,
+} from './database.ts'
 export { type DatabaseKind, type DatabaseTarget, parseDsn, readDsn, type ServerDsn } from './dsn.ts'
 export { connectionDsn } from './connection-dsn.ts'
 export type { ScramSalt, Session } from './engine.ts'
@@ -15,4 +23,4 @@ export { codeOf } from './failures.ts'
 export { airflowHomeSettings } from './home-settings.ts'
 export { NOTIFY_SQL } from './notify.ts'
 export { openAirflowDatabase } from './open.ts'
-export { onServer } from './statements.ts'
+export { onServer, type ServerLogin } from './statements.ts'

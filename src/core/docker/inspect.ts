@@ -28,6 +28,8 @@ export interface InspectedContainer extends Pick<Container, 'id' | 'isRunning'> 
   readonly variables: ReadonlyMap<string, Sensitive<string>>
   /** The bind mounts, without Docker Desktop's prefix. Under WSL, a source may say nothing about the host's path. */
   readonly mounts: readonly { readonly source: string; readonly target: string }[]
+  /** By network, the host names under which other containers find this one. */
+  readonly names: ReadonlyMap<string, readonly string[]>
   /** A digest that is equal for interchangeable replicas. */
   readonly configuration: string
 }
@@ -38,6 +40,7 @@ const LABEL = 'com.docker.compose.'
 const texts = z.array(z.string()).nullish()
 const INSPECTED = z.object({
   Id: z.string().regex(/^\w+$/),
+  Name: z.string().default(''),
   Image: z.string(),
   RestartCount: z.number().default(0),
   State: z.object({ Status: z.string(), StartedAt: z.string() }),
@@ -49,7 +52,7 @@ const INSPECTED = z.object({
     Labels: z.record(z.string(), z.string()),
   }),
   Mounts: z.array(z.object({ Type: z.string(), Source: z.string().default(''), Destination: z.string() })).nullish(),
-  NetworkSettings: z.object({ Networks: z.record(z.string(), z.unknown()).nullish() }),
+  NetworkSettings: z.object({ Networks: z.record(z.string(), z.object({ Aliases: texts }).nullable()).nullish() }),
 })
 
 export async function inspectContainers(docker: Docker): Promise<InspectedContainer[] | DockerProblem> {
@@ -73,7 +76,7 @@ export function isReplacedSince(path: string, startedAt: number): boolean {
 }
 
 function containerOf(inspected: z.infer<typeof INSPECTED>): InspectedContainer {
-  const { Id, Image, RestartCount, State, Config, Mounts, NetworkSettings } = inspected
+  const { Id, Name, Image, RestartCount, State, Config, Mounts, NetworkSettings } = inspected
   const isRestarting = State.Status === 'running' && mayBeCrashLooping(RestartCount, State.StartedAt, Date.now())
   const label = (name: string): string => Config.Labels[LABEL + name] ?? ''
   const project = projectOf((name) => Config.Labels[LABELS[name]] ?? '')
@@ -100,6 +103,7 @@ function containerOf(inspected: z.infer<typeof INSPECTED>): InspectedContainer {
     isAirflowImage: /(?:^|[/_-])airflow(?:[:@]|$)/.test(Config.Image) || 'org.apache.airflow.version' in Config.Labels,
     variables: new Map(variables.map(([name = '', ...value]) => [name, sensitive(value.join('='))])),
     mounts,
+    names: new Map(networks.map((one) => [one, [Name.slice(1), ...(NetworkSettings.Networks?.[one]?.Aliases ?? [])]])),
     configuration: createHash('sha256').update(JSON.stringify(configuration)).digest('hex'),
   }
 }

@@ -5,6 +5,7 @@ import { visible } from '../../base/sensitive/index.ts'
 import { ownFolder } from '../../hub/index.ts'
 import { capabilitiesOn } from '../apply/index.ts'
 import { nameOf, type Session } from '../entries/find.ts'
+import { unreachableRules } from '../rotation/compose-hosts.ts'
 import { expiringFix, orphanFix, retireFix, staleFix, untestedFix } from '../rotation/hints.ts'
 import type { Rotation } from '../rotation/list.ts'
 import type { CheckContext } from './context.ts'
@@ -20,6 +21,8 @@ export async function checkRotations(context: CheckContext): Promise<Outcome> {
   const all = await rotations()
   const assessed = await mapBounded(all, session.client.pace, (one) => assess(session, one))
   const findings = [...assessed.flatMap((one) => one.findings), ...(await findSharedUsers(context))]
+  for (const { entry, message, hint } of context.comparesValues === true ? await unreachableRules(session) : [])
+    findings.push(note(message, hint, { subject: `${entry.kind}:${entry.id}` }))
   const samples = assessed.flatMap((one) => one.samples)
   // A rule may have been removed in the middle of a rotation. Only listing the records finds such a rotation.
   const records = `${session.mount}/metadata/${ownFolder(session.hub)}/rotation/records/`

@@ -1,4 +1,4 @@
-/** Reports the due date and rotation state of each entry that has a rotation rule. Reads no values. */
+/** Reports the due date and rotation state of each entry that has a rotation rule. */
 import { mapBounded } from '../../base/concurrency/index.ts'
 import type { LoginState, RotationRule } from '../../hub/index.ts'
 import { readSecretVersions } from '../../vault/index.ts'
@@ -7,6 +7,8 @@ import { type EntryOptions, inSession, type Session } from '../entries/find.ts'
 import { firstWrite } from '../entries/writers.ts'
 import { warnOfExpiry } from '../reconcile/expiry.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
+import { warn } from '../runtime/observer.ts'
+import { unreachableRules } from './compose-hosts.ts'
 import { isHolderActive, isRunningHere, Journal } from './journal.ts'
 import { loginStateOf } from './login.ts'
 import { isoOrNull } from '../../base/text/time.ts'
@@ -53,6 +55,7 @@ export function listRotations(hub: OpenHub, options: EntryOptions): Promise<Rota
       return date === undefined ? [] : [[path, Date.parse(date)] as const]
     })
     warnOfExpiry(session.observer, session.hub, new Map(expiries))
+    for (const { message, hint } of await unreachableRules(session)) warn(session.observer, message, hint)
     return rotations
   })
 }

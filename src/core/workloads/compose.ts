@@ -4,10 +4,10 @@ import { realPath } from '../../base/system/programs.ts'
 import type { ComposeLocation } from '../../hub/index.ts'
 import { inspectContainers, type InspectedContainer } from '../docker/inspect.ts'
 import { isInCheckout } from '../docker/project.ts'
-import { type Docker, DOCKER_ERRORS, findDocker } from '../docker/run.ts'
+import { type Docker, DOCKER_ERRORS, type DockerProblem, findDocker } from '../docker/run.ts'
 import type { OpenHub } from '../runtime/open-hub.ts'
 import { containerPython, HIDDEN_SETTINGS } from './container-python.ts'
-import { chooseContainers, type ContainerSearch } from './containers.ts'
+import { type ChosenContainers, chooseContainers, type ContainerSearch } from './containers.ts'
 import { launchEnv } from './launch-env.ts'
 import { launchedWorkload } from './launcher.ts'
 import { deployedLocation } from './location.ts'
@@ -16,25 +16,46 @@ import type { FoundWorkloads, Workload } from './workload.ts'
 
 const STOPPED = /^Error.*(?:container \w+ is (?:not running|restarting|paused)|No such container)/im
 
+interface SearchOptions {
+  readonly project?: string | undefined
+  readonly signal: AbortSignal
+}
+
+interface FoundContainers extends ChosenContainers {
+  readonly docker: Docker
+  /** All of the engine's Compose containers. */
+  readonly containers: readonly InspectedContainer[]
+}
+
 export async function findComposeWorkloads(
   open: OpenHub,
   location: ComposeLocation,
-  { project, signal }: { readonly project?: string | undefined; readonly signal: AbortSignal },
+  options: SearchOptions,
 ): Promise<FoundWorkloads> {
+  const found = await chooseComposeContainers(open, location, options)
+  return 'cause' in found ? { workloads: [], obstacles: [found] } : workloadsOf(found)
+}
+
+export async function chooseComposeContainers(
+  open: OpenHub,
+  location: ComposeLocation,
+  { project, signal }: SearchOptions,
+): Promise<FoundContainers | DockerProblem> {
   const docker = findDocker(open.hub.folder, launchEnv(open), signal)
-  if ('cause' in docker) return { workloads: [], obstacles: [docker] }
+  if ('cause' in docker) return docker
   const containers = await inspectContainers(docker)
-  if (!Array.isArray(containers)) return { workloads: [], obstacles: [containers] }
+  if (!Array.isArray(containers)) return containers
   const others = [...open.hub.environments].flatMap(([name, target]) =>
     name === open.environment ? [] : (deployedLocation(target)?.compose ?? []),
   )
-  return chosenWorkloads(docker, containers, {
+  const chosen = chooseContainers(containers, {
     owner: ownerOf(open),
     location: withRealPaths(open, location),
     others: others.map((one) => withRealPaths(open, one)),
     isInCheckout: (folder) => isInCheckout(open.hub, folder),
     team: project,
   })
+  return { docker, containers, ...chosen }
 }
 
 export function chosenWorkloads(
@@ -42,7 +63,10 @@ export function chosenWorkloads(
   containers: readonly InspectedContainer[],
   search: ContainerSearch,
 ): FoundWorkloads {
-  const { chosen, obstacles } = chooseContainers(containers, search)
+  return workloadsOf({ docker, containers, ...chooseContainers(containers, search) })
+}
+
+function workloadsOf({ docker, containers, chosen, obstacles }: FoundContainers): FoundWorkloads {
   const starts = new Map(containers.map(({ id, entrypoint, command }) => [id, `${entrypoint} ${command}`]))
   const workloads = chosen.map(({ id, ...identity }) =>
     containerWorkload(docker, identity, {

@@ -21,6 +21,7 @@ import { findEntry, entryMissingError, nameOf, type Session } from '../../core/e
 import { withStoredCopies } from '../../core/entries/stored-copies.ts'
 import { firstMarks, mark } from '../../core/entries/write.ts'
 import { CommandError } from '../../base/findings/failure.ts'
+import { findDatabaseRelay } from '../../core/workloads/database-relay.ts'
 import { commandRotator } from './model/command.ts'
 import { type Connection, databaseRotator } from './model/database.ts'
 import { envVarRotationError } from './env-var.ts'
@@ -143,7 +144,8 @@ export async function rotatorOf(session: Session, { entry, rule, content }: Subj
     if (adminEntry && adminFields) requirePinnedTarget(adminEntry, adminFields)
   }
   if (by === 'snowflake') return snowflakeRotator(connection, adminFields, users[0])
-  return databaseRotator({ kind: by, connection, admin: adminFields, users })
+  const dial = await findDatabaseRelay(session, connection.get('host')?.reveal() ?? '', session.signal)
+  return databaseRotator({ kind: by, connection, admin: adminFields, users, dial })
 }
 
 export function holds({ current, content }: Subject, { login, value, others }: Credential): boolean {

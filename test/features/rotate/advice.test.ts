@@ -1,11 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { parse, parseDocument } from 'yaml'
+import { startTestServer } from '../../../src/testing/index.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()
 
+const RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'
 const HEAD = `version: 1
 hub: quay
 airflow: { version: "3.3", provider: "4.8" }
@@ -44,4 +46,30 @@ it('has `status` name a rotation whose old value still works', async () => {
   expect(await plenum(place, ['run', '--', 'true'])).toMatchObject({ status: 0 })
   await plenum(place, ['rotate', 'gate', '--yes'])
   expect((await plenum(place, ['status'])).stdout).toMatch(/^! .*gate is not retired/m)
+})
+
+it('warns that the maintenance service cannot reach a Compose service, whose name only Vault has', async () => {
+  const place = newPlace()
+  const server = await startTestServer({ mount: null, audit: false })
+  onTestFinished(() => server.close())
+  const env = { VAULT_ADDR: server.address, VAULT_TOKEN: server.rootToken.reveal() }
+  const run = (line, input) => plenum(place, [...line.split(' '), '-e', 'prod'], { input, env })
+  const prompts = 'conn_type: postgres, host: { prompt: a }, login: { prompt: b }, password: { prompt: c }'
+  const environments = `environments:
+  dev: { vault: embedded, airflow_location: { compose: { files: [compose.yaml] } } }
+  prod: { vault: { address: '${server.address}' }, maintenance: { backup: { to: /backups, recipients: [${RECIPIENT}] } } }`
+  const write = (fields) =>
+    writeFileSync(
+      join(place.hub, 'plenum.yaml'),
+      `${HEAD.replace(/environments.*/, environments)}projects: { cranes: { connections: { inner: ${fields}, outer: ${fields} } } }`,
+    )
+  writeFileSync(join(place.hub, 'compose.yaml'), 'services: { db: { image: postgres } }')
+  write('{ external: true }')
+  await run('apply --yes')
+  await run('add connection inner --yes', 'postgres://etl:made-up@db')
+  await run('add connection outer --yes', 'postgres://etl:made-up@db.example.com')
+  write(`{ ${prompts}, rotate: { every: 90d, by: postgres } }`)
+  expect(await run('apply --yes')).toMatchObject({ status: 0 })
+  for (const { stdout, stderr } of [await run('rotate'), await run('status')])
+    expect((stdout + stderr).match(/service cannot rotate \w+/g)).toEqual(['service cannot rotate inner'])
 })

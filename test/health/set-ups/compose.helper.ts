@@ -28,9 +28,7 @@ const COMMIT = 'git -c user.name=test -c user.email=test@example.com commit -qm'
 export const COMPOSE_WITH_SERVICE: SetUp = {
   name: 'Compose, OpenBao service',
   isLaptop: true,
-  notKept: {
-    rotated: 'a database that is a Compose service cannot be rotated',
-  },
+  notKept: {},
   async prepare(later) {
     const driver = await newProject(later)
     const { shell, databases } = driver

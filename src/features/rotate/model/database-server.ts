@@ -7,7 +7,7 @@ import {
   type Failure,
   onServer,
   type ScramSalt,
-  type ServerDsn,
+  type ServerLogin,
   type Session,
 } from '../../../airflow/db/index.ts'
 import type { Dialect } from './dialect.ts'
@@ -21,20 +21,20 @@ import type { Credential } from '../../../core/rotation/record.ts'
 const MAX_POOLED = 200
 
 const INNER_HOST =
-  "Rotation connects from this machine, so a name that works only inside Compose's or a cluster's network is not supported"
+  'A Compose service can be rotated only on the machine where it and Airflow are running, and a Kubernetes service only from inside the cluster'
 
 export class DatabaseServer {
   readonly dialect: Dialect
-  readonly admin: ServerDsn | undefined
-  readonly #own: ServerDsn
+  readonly admin: ServerLogin | undefined
+  readonly #own: ServerLogin
 
-  constructor(dialect: Dialect, own: ServerDsn, admin: ServerDsn | undefined) {
+  constructor(dialect: Dialect, own: ServerLogin, admin: ServerLogin | undefined) {
     this.dialect = dialect
     this.#own = own
     this.admin = admin
   }
 
-  as({ login, value }: Credential): ServerDsn {
+  as({ login, value }: Credential): ServerLogin {
     return { ...this.#own, user: login, password: value.reveal() }
   }
 
@@ -97,7 +97,7 @@ export function failureIn(error: unknown): Failure | undefined {
 }
 
 export async function run<T>(
-  dsn: ServerDsn & { readonly isAdmin?: boolean },
+  dsn: ServerLogin & { readonly isAdmin?: boolean },
   work: (session: Session) => Promise<T>,
 ): Promise<T> {
   try {

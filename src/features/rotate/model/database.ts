@@ -7,7 +7,7 @@
  * the users listed in the rotation rule.
  */
 import { randomBytes } from 'node:crypto'
-import { connectionDsn, type ServerDsn } from '../../../airflow/db/index.ts'
+import { connectionDsn, type Dial, type ServerDsn } from '../../../airflow/db/index.ts'
 import { type Sensitive, sensitive, visible } from '../../../base/sensitive/index.ts'
 import { abridged, plural } from '../../../base/text/plural.ts'
 import { changePassword, disablePassword } from './change-password.ts'
@@ -25,11 +25,12 @@ interface Database {
   readonly connection: Connection
   readonly admin: Connection | undefined
   readonly users: readonly string[]
+  readonly dial?: Dial | undefined
 }
 
-export function databaseRotator({ kind, connection, admin: adminConnection, users }: Database): Rotator {
-  const own = dsnOf(kind, connection)
-  const admin = adminConnection && { ...dsnOf(kind, adminConnection), isAdmin: true }
+export function databaseRotator({ kind, connection, admin: adminConnection, users, dial }: Database): Rotator {
+  const own = { ...dsnOf(kind, connection), dial }
+  const admin = adminConnection && { ...dsnOf(kind, adminConnection), dial, isAdmin: true }
   if (admin !== undefined) requireValidAdmin(admin, own, users)
   const server = new DatabaseServer(kind === 'postgres' ? POSTGRES : MYSQL, own, admin)
   const toEnd = ({ login }: Credential): string =>
