@@ -48,3 +48,12 @@ function secretsInText(text: string): string[] {
     ...(address !== undefined && (WEBHOOK.test(address) || isSecretHost(address)) ? [address] : []),
   ]
 }
+
+/** Whether a part of the value can change while a secret in it stays. A single PEM block cannot. */
+export function hasParts(text: string): boolean {
+  const value = text.trim()
+  if (/^-----BEGIN [^\n]+\n[^-]+-----END [^\n]+$/.test(value)) return false
+  const document = jsonOf(value)
+  const isDocument = typeof document === 'object' && document !== null
+  return isDocument || /:\/\/|\n|^<.*>$/.test(value) || [...value.matchAll(SETTING)].length > 1
+}

@@ -24,7 +24,7 @@ const withFields = (name: string, fields: readonly string[]): string =>
 export const acceptHint = (of: string): string => `to accept the risk instead, run ${revokeCall(of, '--accept')}`
 
 export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
-  const { of, tokens, entries, deleted, suspects, mayHaveShares, backupKeys } = remaining
+  const { of, tokens, entries, deleted, edited, suspects, mayHaveShares, backupKeys } = remaining
   const who = visible(of)
   const steps: NextStep[] = tokens.map(({ policy, expiresAt }) => {
     const role = policy.replace(namePrefix(hub.hub), '')
@@ -56,6 +56,12 @@ export function nextSteps(hub: OpenHub, remaining: Remaining): NextStep[] {
     steps.push({
       message: `${who} could read secrets that were deleted, and may still work: ${abridged(gone, MAX_NAMES)}`,
       hint: 'check that they are disabled on their own systems, then accept the risk',
+    })
+  const unproven = edited.map(({ entry, fields }) => withFields(titleOf(entry), fields))
+  if (unproven.length > 0)
+    steps.push({
+      message: `${who} could read values that were edited, and may still have an old secret inside: ${abridged(unproven, MAX_NAMES)}`,
+      hint: 'check that every secret in them was replaced on its own system, then accept the risk',
     })
   if (suspects.length > 0)
     steps.push({

@@ -15,7 +15,15 @@ import { Journal } from '../rotation/journal.ts'
 import { endOfAccess, endOfTokens, type Exposure, type LingeringTokens } from './exposure.ts'
 import { listAllSecretIds } from './held-secret-ids.ts'
 import { readReach } from './reach.ts'
-import { digestIn, digestOf, droppedFields, type FieldSecret, readSecretsAt, secretsIn } from './secrets.ts'
+import {
+  digestIn,
+  digestOf,
+  droppedFields,
+  type FieldSecret,
+  readSecretsAt,
+  secretsIn,
+  structuredFields,
+} from './secrets.ts'
 
 export interface ExposedEntry {
   readonly entry: Entry
@@ -24,12 +32,19 @@ export interface ExposedEntry {
   readonly needs: 'rotate' | 'retire' | 'set' | 'unread'
 }
 
+interface EntryFields {
+  readonly entry: Pick<Entry, 'kind' | 'id'>
+  readonly fields: readonly string[]
+}
+
 export interface Remaining {
   readonly of: string
   readonly tokens: readonly LingeringTokens[]
   readonly entries: readonly ExposedEntry[]
   /** The fields, or without fields the entries, that were deleted. Nothing shows whether their secrets were replaced first. */
-  readonly deleted: readonly { readonly entry: Pick<Entry, 'kind' | 'id'>; readonly fields: readonly string[] }[]
+  readonly deleted: readonly EntryFields[]
+  /** The structured values that were edited, but not rotated. They may still have a secret that Plenum does not recognise. */
+  readonly edited: readonly EntryFields[]
   readonly suspects: readonly HubSecretId[]
   readonly mayHaveShares: boolean
   /** The keys of former holders for which backups are still encrypted. */
@@ -46,13 +61,15 @@ export async function findRemaining(session: Session, exposure: Exposure, seen: 
   const { client, signal } = session
   const now = await serverTime(client, signal)
   const digests = await exposedDigests(session, exposure, seen)
-  const entries = await mapBounded(seen.live, client.pace, (entry) => assess(session, exposure, digests, seen, entry))
+  const entries = (
+    await mapBounded(seen.live, client.pace, (one) => assess(session, exposure, digests, seen, one))
+  ).flat()
   const secretIds = exposure.suspects.length === 0 ? [] : await listAllSecretIds(session)
   return {
     of: exposure.of,
     tokens: exposure.tokens.filter((one) => endOfTokens(one) > now),
-    entries: entries.flat(),
-    deleted: await findDeleted(session, exposure, seen),
+    entries,
+    ...(await findUnproven(session, exposure, seen, entries)),
     suspects: secretIds.filter((one) => exposure.suspects.includes(one.accessor) && isValid(one, now)),
     ...(await keysLeft(session, exposure)),
   }
@@ -124,22 +141,40 @@ async function assess(
   return old.length === 0 ? [] : [{ entry, fields: old, needs: 'retire' }]
 }
 
-async function findDeleted(session: Session, exposure: Exposure, seen: Seen): Promise<Remaining['deleted']> {
+/** Finds the changes that do not show whether a secret was replaced. `listed` are the entries that are known to be exposed. */
+async function findUnproven(
+  session: Session,
+  exposure: Exposure,
+  seen: Seen,
+  listed: readonly ExposedEntry[],
+): Promise<Pick<Remaining, 'deleted' | 'edited'>> {
   const { live, stored, values } = seen
   const byPath = new Map(live.map((one) => [one.path, one]))
   const byName = new Map(
     live.flatMap((one) => [one.stored?.customMetadata[RENAMED_FROM], one.id].map((id) => [`${one.kind}:${id}`, one])),
   )
+  const known = new Map(listed.map(({ entry, fields }) => [entry, fields]))
   const found = await mapBounded(Object.entries(exposure.secrets), session.client.pace, async ([path, traces]) => {
-    const deleted = await deletedAt(session, path, stored.get(path))
-    const entry = byPath.get(path) ?? (deleted && byName.get(`${deleted.kind}:${deleted.id}`))
-    if (entry === undefined) return deleted === undefined ? [] : [{ entry: deleted, fields: [] }]
-    if (values === undefined || entry.stored?.versions.every(({ createdAt }) => createdAt < exposure.at)) return []
+    const gone = await deletedAt(session, path, stored.get(path))
+    const entry = byPath.get(path) ?? (gone && byName.get(`${gone.kind}:${gone.id}`))
+    if (entry === undefined) return { deleted: gone && { entry: gone, fields: [] } }
+    if (values === undefined || entry.stored?.versions.every(({ createdAt }) => createdAt < exposure.at)) return {}
     const data = values.get(entry.path) ?? (await readContent(session, entry))?.data
-    const fields = data === undefined ? [] : droppedFields(traces, entry, data)
-    return fields.length === 0 ? [] : [{ entry, fields }]
+    if (data === undefined) return {}
+    const dropped = droppedFields(traces, entry, data)
+    const settled = [...dropped, ...(known.get(entry) ?? []), ...(await rotatedFields(session, exposure, entry))]
+    const edited = structuredFields(traces, entry, data).filter((field) => !settled.includes(field))
+    const some = (fields: string[]): EntryFields | undefined => (fields.length === 0 ? undefined : { entry, fields })
+    return { deleted: some(dropped), edited: some(edited) }
   })
-  return found.flat()
+  return { deleted: found.flatMap((one) => one.deleted ?? []), edited: found.flatMap((one) => one.edited ?? []) }
+}
+
+async function rotatedFields(session: Session, exposure: Exposure, entry: Entry): Promise<string[]> {
+  const rule = entry.declared?.rotate
+  if (rule === undefined) return []
+  const { rotatedAt } = (await Journal.read(session, entry)).record
+  return (rotatedAt ?? 0) > endOfAccess(exposure) ? [rule.field] : []
 }
 
 /** An entry whose metadata was deleted too is missing from the survey, like one that the survey did not cover. */

@@ -1,5 +1,5 @@
 /** Finds the secrets in an entry, so that a change to one of its settings does not count as replacing them. */
-import { isKeyAsLogin, isSecretHost } from '../../airflow/detect/index.ts'
+import { isKeyAsLogin, isSecretHost, isSecretName } from '../../airflow/detect/index.ts'
 import { groupBy } from '../../base/collections/groups.ts'
 import { fingerprint, sensitive } from '../../base/sensitive/index.ts'
 import { fieldsOf, splitFieldPath, textOf } from '../../hub/index.ts'
@@ -9,7 +9,7 @@ import type { Entry } from '../entries/entry.ts'
 import type { Session } from '../entries/find.ts'
 import { mayPublish, mayShow, typeOf } from '../entries/secrecy.ts'
 import { isDistinctive } from '../replaced/secrets.ts'
-import { innerSecrets, WEBHOOK } from './inner-secrets.ts'
+import { hasParts, innerSecrets, WEBHOOK } from './inner-secrets.ts'
 
 export interface FieldSecret {
   readonly field: string
@@ -30,7 +30,8 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
   return [...fields].flatMap(([field, value]): FieldSecret[] => {
     const text = textOf(value).reveal()
     if (isEmpty(text) || field === 'description') return []
-    const inside = innerSecrets(kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field), text)
+    const name = kind === 'variable' ? id : (splitFieldPath(field).at(-1) ?? field)
+    const inside = innerSecrets(name, text)
     if (inside.length > 0) return inside.map((one) => ({ field, value: sensitive(one), isInner: true }))
     // Airflow keeps a URI's path in `schema`.
     const url = field === 'schema' && /^https?$/.test(type) ? `${host}/${text}` : text
@@ -39,6 +40,7 @@ export function secretsIn(entry: Entry, data: SecretData): FieldSecret[] {
       declared?.fields.get(field)?.kind === 'generate' ||
       (kind !== 'secret' && !mayPublish(entry, type, field, value) && !mayShow(entry, type, field, value)) ||
       (field === 'login' && isKeyAsLogin(type, text)) ||
+      (isSecretName(name) && hasParts(text)) ||
       WEBHOOK.test(url) ||
       (url !== text && isSecretHost(url))
     return isSecret ? [{ field, value }] : []
@@ -74,5 +76,15 @@ export function droppedFields(traces: readonly string[], entry: Entry, data: Sec
     const before = traced.filter((one) => one[DIGEST_LENGTH] === '+').length
     const isGone = isEmpty(textOf(fields.get(field) ?? sensitive('')).reveal())
     return field !== '' && (isGone || inner.filter((one) => one.field === field).length < before) ? field : []
+  })
+}
+
+/** Returns the traced fields that had or have parts. Which part is the secret is a guess, so no edit shows that it is gone. */
+export function structuredFields(traces: readonly string[], entry: Entry, data: SecretData): string[] {
+  const fields = fieldsOf(entry, data)
+  return [...groupBy(traces, fieldIn)].flatMap(([field, traced]) => {
+    const value = fields.get(field)
+    if (value === undefined) return []
+    return traced.some((one) => one[DIGEST_LENGTH] === '+') || hasParts(textOf(value).reveal()) ? field : []
   })
 }

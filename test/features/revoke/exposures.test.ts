@@ -29,6 +29,8 @@ trading:
   connections:
     gate: { conn_type: http, password: { generate: {} }, rotate: { grace: 1s, by: command, command: [./service.sh] } }`
 
+const EDITED = 'could read values that were edited, and may still have an old secret inside:'
+
 const stored = (content: object) => ({ version: 1, json: JSON.stringify(content) })
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -113,9 +115,9 @@ it('fails until each secret is replaced after the last token has expired', async
 
   await c.put('connections/broker', { conn_type: 'http', password: 'canary-in-time' })
   await settings('canary-Hn4kRb62JdYs', 2)
-  expect(await c.problems()).toBe('')
+  expect(await c.problems()).toBe(`${EDITED} variable settings (value)`)
   await c.put('connections/open', { conn_type: 'http', password: 'canary-too-early' })
-  expect(await c.problems()).toBe('could read the secrets of open (password)')
+  expect(await c.problems()).toContain('could read the secrets of open (password)')
 })
 
 it('counts a token in the path of a URI, but no setting', async () => {
@@ -142,7 +144,30 @@ it('follows a password through edits of the URL or document around it', async ()
   await c.put('variables/settings', { value: JSON.stringify({ uri: dsn('canary-next') }) })
   await c.put('variables/api_key', { value: JSON.stringify({ key: 'canary-Hn4kRb62JdYs', size: 2 }) })
   await c.put('connections/db', { conn_type: 'postgres', password: 'canary-next' })
+  expect(await c.problems()).toBe(`${EDITED} variable api_key (value), variable settings (value)`)
+  await c.run(`revoke ${HOST} --accept --yes`)
   expect(await c.problems()).toBe('')
+})
+
+it.each([
+  ['a connection string', 'Server=db.test;Uid=etl;Phrase=canary-first;Timeout='],
+  ['a file of settings', 'user etl\nphrase canary-first\ntimeout '],
+  ['a URL', 'https://api.test/quotes?who=canary-first&page='],
+])('does not take an edit of %s for a new secret, although it finds none inside', async (_, text) => {
+  const c = await incident('trading: {}')
+  await c.put('variables/api_secret', { value: `${text}5` })
+  await c.run(`revoke ${HOST} --yes`)
+  await c.expireTokens()
+  await c.put('variables/api_secret', { value: `${text}9` })
+  expect(await c.problems()).toBe(`${EDITED} variable api_secret (value)`)
+})
+
+it('keeps an incident of 0.3.0 open after its document was edited', async () => {
+  const c = await incident(PLAIN)
+  const samples = JSON.parse(readFileSync(join(import.meta.dirname, 'exposure-1-document.json'), 'utf8'))
+  for (const [path, data] of Object.entries(samples)) await c.write(path, data)
+  await c.put('variables/settings', { value: JSON.stringify({ password: 'canary-next', phrase: 'canary-first' }) })
+  expect(await c.problems()).toBe(`${EDITED} variable settings (value)`)
 })
 
 it('counts neither quotes, an earlier version, nor an edit and a removal as a replacement', async () => {
@@ -174,7 +199,7 @@ it('does not count the removal of a field, or of a key in a document, as a repla
   )
   await c.put('connections/dealer', { conn_type: 'http', password: 'canary-fourth' })
   await settings({ user: 'report', password: 'canary-fifth', token: 'canary-third' })
-  expect(await c.problems()).toBe('')
+  expect(await c.problems()).toBe(`${EDITED} variable settings (value)`)
   await c.hub.target.request('DELETE', `${c.hub.name}/metadata/airflow/variables/settings`)
   expect(await c.problems()).toContain('may still work: variable settings')
 })
