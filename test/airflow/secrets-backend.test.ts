@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { appendFileSync, cpSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { createServer as createTcpServer } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -77,6 +78,15 @@ describe.each(AIRFLOW_LINES)('Airflow %s', (line) => {
     expect(error).toEqual(failure('raised ValueError'))
     expect(error).not.toContain('kanary')
     await hub.api('secret/metadata/airflow/connections/broken', undefined, 'DELETE')
+  })
+
+  it.for(['end', 'resetAndDestroy'])('calls a balancer without a node an outage, not a TLS error: %s', async (how) => {
+    const balancer = createTcpServer((socket) => socket.once('data', () => socket[how]())).listen(0, '127.0.0.1')
+    await once(balancer, 'listening')
+    onTestFinished(() => void balancer.close())
+    const kwargs = `url="https://127.0.0.1:${balancer.address().port}", auth_type="token", token="none"`
+    const backend = `sys.modules["plenum_airflow.backend"].VaultBackend(${kwargs})`
+    expect(await worker.ask(`${backend}.get_variable("mode")`)).toEqual(failure('is sealed or down'))
   })
 
   it("waits once for each outage, and keeps Airflow's keys", async () => {

@@ -167,6 +167,10 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   const count = (await observer.backups()).length
   await expect.poll(async () => (await observer.backups()).length, PATIENT).toBeGreaterThan(count)
   await Promise.all(nodes.map((node) => node.delete()))
+  const { stdout, stderr } = await airflow.asAirflow(
+    `AIRFLOW__PLENUM__RETRY_SECONDS=0 airflow variables get ${VARIABLE.id}`,
+  )
+  expect(stdout + stderr).toContain('is sealed or down')
   nodes = await site.start(NODE_HOSTS)
   await laptop.run('base64 --decode | tar --extract --directory ~', { stdin: safe })
   await laptop.run('cp -r /mnt/backups/plenum ~operator/backups; chown -R operator ~operator/backups', { user: 'root' })

@@ -74,10 +74,7 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       `the TLS handshake with ${vault} failed`,
       "check that the backend kwarg `verify` names Vault's CA, and that Vault's certificate is valid for this address",
     ],
-    sealed: [
-      `${vault} is sealed or unavailable (503)`,
-      'unseal Vault, or check the load balancer or agent in front of it',
-    ],
+    sealed: [`${vault} is sealed or unavailable`, 'unseal Vault, or check the load balancer or agent in front of it'],
     login: [
       `${vault} rejected the login (${error})`,
       `run \`plenum plan\` to check the role, and \`plenum credentials\` for a lockout. ${usualHint('renew')}`,

@@ -17,6 +17,7 @@ import requests
 from hvac import exceptions
 
 from . import lockout
+from .hang_up import HUNG_UP, is_hang_up
 from .retry import PasswordRejected, Unavailable
 
 T = TypeVar("T")
@@ -139,4 +140,6 @@ CAUSES = (
 
 
 def _describe(error: Exception) -> str:
+    if is_hang_up(error):
+        return HUNG_UP
     return next((text for kind, text in CAUSES if isinstance(error, kind)), f"cannot be read ({type(error).__name__})")

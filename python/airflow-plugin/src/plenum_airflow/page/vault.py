@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 import requests
 
+from plenum_airflow.hang_up import HUNG_UP, is_hang_up
 from plenum_airflow.page.settings import PageError
 
 REQUEST_SECONDS = 5
@@ -89,8 +90,8 @@ class Vault:
                 allow_redirects=False,
                 **more,
             )
-        except requests.exceptions.SSLError:
-            raise _unavailable("the TLS handshake failed") from None
+        except requests.exceptions.SSLError as error:
+            raise _unavailable(f"it {HUNG_UP}" if is_hang_up(error) else "the TLS handshake failed") from None
         except requests.exceptions.Timeout:
             raise _unavailable(f"no response within {REQUEST_SECONDS} seconds") from None
         except OSError:

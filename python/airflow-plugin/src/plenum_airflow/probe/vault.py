@@ -19,6 +19,9 @@ from .answer import say
 PROBE = "plenum_monitor"
 UNREACHABLE = {
     "ProxyError": "proxy",
+    # A load balancer closes the connection if every node is sealed or down.
+    "SSLEOFError": "sealed",
+    "SSLZeroReturnError": "sealed",
     "SSLError": "tls",
     "gaierror": "dns",
     "ConnectionRefusedError": "refused",
