@@ -78,7 +78,10 @@ export async function checkLastProbe(context: CheckContext): Promise<Outcome> {
   const ofRuns = hosts.some(({ hasReported, isRevoked }) => hasReported && !isRevoked)
     ? findingsOfRuns(runs, undefined).filter(({ state }) => state === 'problem')
     : findingsOfRuns(runs, await doubtOf(context, runs))
-  return { findings: [...ofHosts, ...ofRuns] }
+  const reported = hosts.flatMap(({ host, report, isRevoked }) =>
+    report === undefined || isRevoked ? [] : { host, reportedAt: new Date(report.at).toISOString() },
+  )
+  return { findings: [...ofHosts, ...ofRuns], hosts: reported }
 }
 
 /** Returns the `airflow` section to publish, or none if no probe has run. */

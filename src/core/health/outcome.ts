@@ -24,6 +24,8 @@ export interface Outcome extends Checked {
   /** Describes what passed. */
   readonly summary?: string | undefined
   readonly findings: readonly Finding[]
+  /** Airflow's hosts that have reported, each with the time of its last report in ISO 8601. */
+  readonly hosts?: readonly { readonly host: string; readonly reportedAt: string }[]
   /** Set if the check ended with an error, for which the monitor alerts. A check that may be denied handles that. */
   readonly failure?: { readonly error: unknown }
 }

@@ -48,6 +48,7 @@ interface StatusReport {
   readonly sections: StatusSection[]
   readonly checks: CheckResult[]
   readonly brief: Brief
+  readonly hosts: NonNullable<Outcome['hosts']>
 }
 
 export async function readStatus(hub: OpenHub, options: StatusOptions): Promise<StatusReport> {
@@ -152,6 +153,7 @@ function reportOf(hub: OpenHub, done: Outcomes, reason: string): StatusReport {
     sections: sectionsOf(filled(SECTIONS), Date.now()),
     checks: resultsOf(filled([...SECTIONS, ...IN_SESSION])),
     brief: briefOf(done, done.has('drift') ? undefined : reason, Date.now()),
+    hosts: done.get('airflow')?.hosts ?? [],
   }
 }
 

@@ -124,6 +124,7 @@ it('counts a report that only its host can write, until Vault is restored', asyn
   await wait(2000)
   await inSession(hub.open(), how, 'change', shareRestore)
   expect(await status()).toMatch(/on a has not read from Vault since the restore[^]*on b has not read/)
+  expect((await plenum(hub, 'status --trust')).stdout.match(/^.* last reported/gm)).toEqual(['a last reported'])
 })
 
 it('rejects bad input without repeating it', async () => {
