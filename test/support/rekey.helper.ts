@@ -174,7 +174,7 @@ export function rekeyCases(kind: 'plenum' | 'vault' | 'openbao', seal: 'shamir' 
     expect(await verdict()).toBe(FITS)
     expect(await verdict(operator)).not.toMatch(UNFIT)
     expect((await asAdmin((at) => readRecord(KEY_SET, at))).content?.replacedAt).toBeGreaterThan(Date.now() - 240_000)
-    expect((await plenum('status --json', 'any')).stdout.includes('no backup since the rekey')).toBe(seal === 'shamir')
+    expect((await plenum('status --json', 'any')).stdout).toContain('no backup since the rekey')
   })
 
   it("fails on a teammate's outdated folder, and does not reuse its holders", async () => {

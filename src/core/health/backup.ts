@@ -50,7 +50,7 @@ export async function checkBackup({ session, backup, isStopped }: CheckContext):
   if (failure !== undefined) findings.push(problem(`the restore test failed: ${failure}`, fix))
   if (last === undefined) findings.push(isRequired ? problem(`no backup: ${NONE}`, fix) : routine(NONE, fix, { gap }))
   else if (age.value > LIMITS.backupAge) findings.push(outdated('backup', age, fix))
-  else if (isRekeyed) findings.push(problem('no backup since the rekey, so the new shares open none', fix))
+  else if (isRekeyed) findings.push(problem('no backup since the rekey, so a restore brings the old shares back', fix))
   if (!isTestOff && (isUntested ? isRequired && last !== undefined : isTestOld))
     findings.push(outdated('restore test', testAge, pod ? keysHint(pod) : planned ? DRILL : BACK_UP))
   return {

@@ -102,9 +102,7 @@ export async function rekeyCluster(hub: OpenHub, options: RekeyOptions): Promise
     const [fingerprint, replacedAt] = [await readFingerprint(client), await serverTime(client)]
     const set = writeKeySet(folder, files, keys, { fingerprint, replacedAt, threshold: split.threshold })
     await changeRecord(KEY_SET, { client, hub: hub.hub }, () => set)
-    // A restore needs no recovery shares.
-    const isRekeyed = seal.type === 'shamir' || undefined
-    await changeBackupState(client, hub.hub, (state) => ({ ...state, fingerprint, isRekeyed }))
+    await changeBackupState(client, hub.hub, (state) => ({ ...state, fingerprint, isRekeyed: true }))
     rmSync(draft, { recursive: true })
     // A backup may have been taken while these were valid.
     for (const left of unfinishedRekeys(folder)) renameSync(left, left.replace(/new(?=-\w+$)/, 'interrupted'))
