@@ -18,7 +18,7 @@ import { compareWithVault } from '../../core/reconcile/compare.ts'
 import { warnOfWrittenExpiry } from '../../core/reconcile/expiry.ts'
 import { warnOfSamples } from '../../core/reconcile/hold-back.ts'
 import { RevokedValues } from '../../core/replaced/index.ts'
-import { type Entry, titleOf } from '../../core/entries/entry.ts'
+import { type Entry, isLive, titleOf } from '../../core/entries/entry.ts'
 import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { needsDeclaration } from '../../core/entries/summary.ts'
 import { parseName } from '../../core/entries/find.ts'
@@ -33,6 +33,7 @@ import { publishHub } from '../../core/reconcile/publish.ts'
 import { publishIndexes } from '../publish/index.ts'
 import { copyEntry } from './copy-entry.ts'
 import { copyEnvVars, namedVariable, planEnvVars } from './env-vars.ts'
+import { warnOfPeopleLeftBehind } from './left-behind.ts'
 import { pendingRenames } from './pending-renames.ts'
 import { planEntry, type PlannedEntry, type PromotionContext, type PromotionStep } from './plan-entry.ts'
 import { askTargetValues, type TargetPrompts, warnOfReused } from './reused-values.ts'
@@ -46,6 +47,8 @@ export interface PromoteOptions extends SideOptions {
   readonly skipsHidden?: boolean | undefined
   /** Copies only the latest version of each entry. Default false. */
   readonly newest?: boolean | undefined
+  /** Treats overridden fields like any other, to move an environment to another Vault. Asks for no values. Default false. */
+  readonly exact?: boolean | undefined
   /**
    * Also overwrites values that were set directly in the target. Values that were entered during a promotion are
    * overwritten only if `ids` names the entry. Default false.
@@ -85,16 +88,27 @@ export interface Promotion {
  * @throws {CommandError | VaultError}
  */
 export async function promote(from: OpenHub, to: OpenHub, options: PromoteOptions): Promise<Promotion> {
-  const { project, dryRun = false } = options
+  const { project, dryRun = false, exact = false } = options
   if (project !== undefined) requireProject(to.hub, project)
   const how = { ...options, all: [from, to] }
+  const seen = (side: Side): Side => (exact ? withoutOverrideMarks(side) : side)
   return withSide(from, { ...how, readOnly: true }, (source) =>
-    withSide(to, { ...how, readOnly: dryRun }, (target) => promoteBetween(source, target, options)),
+    withSide(to, { ...how, readOnly: dryRun }, (target) => promoteBetween(seen(source), seen(target), options)),
   )
 }
 
+/** Each entry keeps what its override declares, but no longer counts as its environment's own. */
+function withoutOverrideMarks(side: Side): Side {
+  const entries = [...side.entries].map(([path, entry]): [string, Entry] => {
+    if (entry.declared === undefined) return [path, entry]
+    const { override: _, ...declared } = entry.declared
+    return [path, { ...entry, declared }]
+  })
+  return { ...side, entries: new Map(entries) }
+}
+
 async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Promise<Promotion> {
-  const { project, ids = [], dryRun = false, approve, prompts } = options
+  const { project, ids = [], dryRun = false, exact = false, approve, prompts } = options
   const named = ids.map((id) => namedVariable(to, from, id, project))
   const entryIds = ids.filter((_, index) => named[index] === undefined)
   const isOnlyVariables = ids.length > 0 && entryIds.length === 0
@@ -106,7 +120,7 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
   )
   const settings = await planSetUp(to)
   let planned = await planEntries({ entries, variables }, from, to, options, new Map())
-  if (prompts !== undefined && !dryRun) {
+  if (prompts !== undefined && !dryRun && !exact) {
     const answers = await askTargetValues(planned, prompts, to.observer)
     // Plan all entries again, because others may refer to an entered value.
     if (answers.size > 0) planned = await planEntries({ entries, variables }, from, to, options, answers)
@@ -132,12 +146,14 @@ async function promoteBetween(from: Side, to: Side, options: PromoteOptions): Pr
         'merge the branch that declares the entry before the next apply',
       )
   }
-  if (!isDevelopment(to.environment)) warnOfReused(work, from.environment, to)
+  if (!isDevelopment(to.environment) && !exact) warnOfReused(work, from.environment, to)
   warnOfSamples(
     to.environment,
     work.flatMap(({ fromSamples = [] }) => fromSamples),
     to.observer,
   )
+  if (ids.length === 0 && ![...to.entries.values()].some(({ stored }) => isLive(stored)))
+    await warnOfPeopleLeftBehind(from, to)
   if (dryRun) return { ...nothing, status: 'planned' }
   if (!(await approve(plan))) return { ...nothing, status: 'declined' }
   // The set-up has its own lease, because a new Vault cannot store one until the mount exists.

@@ -155,6 +155,18 @@ projects:
     await expect(hub.promote({ ids: ['connection:v'] })).rejects.toMatchObject({ code: 'entry-unknown' })
   })
 
+  it('copies overridden secrets too if asked for an exact copy, which `apply` then keeps', async () => {
+    const [overrides] = /^[^]*(?=\nenv_files)/.exec(DIFFERING)
+    const moved = new TwoVaults(DIFFERING).put('prod.env', `API_PASSWORD=${CANARY}-prod`)
+    moved.put('plenum.yaml', moved.text().replace('\n  prod:', `${overrides}$&`))
+    await moved.apply('dev')
+    await moved.set('dev', 'db', 'extra.token', `${CANARY}-second`)
+    expect((await moved.promote({ exact: true })).status).toBe('done')
+    expect(await moved.versions('prod', 'connections/db')).toEqual(await moved.versions('dev', 'connections/db'))
+    expect((await moved.compare()).entries.flatMap(({ cells }) => cells)).toEqual(Array(10).fill(1))
+    expect(await moved.pending('prod')).toEqual([])
+  })
+
   it("keeps fields that the target overrides out of every version, and leaves the target's plan empty", async () => {
     const hub = await differing()
     await hub.set('dev', 'db', 'extra.token', `${CANARY}-second`)

@@ -55,7 +55,7 @@ function report({ plan, status, verified, failed, left }: Promotion, screen: Scr
 }
 
 export async function compareCommand(words: readonly string[], options: CompareFlags, screen: Screen): Promise<number> {
-  const { project, all = false } = options
+  const { project, all = false, equal = false } = options
   const first = openHub({ ...options, environment: words[0] ?? '' }, screen, 'unchecked')
   const names = words.slice(2).filter((word) => !first.hub.environments.has(word))
   const others = words.slice(1).filter((word, index) => index === 0 || first.hub.environments.has(word))
@@ -63,8 +63,9 @@ export async function compareCommand(words: readonly string[], options: CompareF
   const comparison = await interruptible((signal) =>
     compareEnvironments(hubs, { project, names, observer: screen, signal }),
   )
-  screen.print(comparisonText(comparison, screen.paint, all || names.length > 0))
+  screen.print(comparisonText(comparison, screen.paint, { all: all || names.length > 0, equal }))
   screen.document(comparison)
+  if (equal) return comparedRows(comparison).every(({ cells }) => cells.every((cell) => cell === 1)) ? 0 : 1
   const isMissing = comparedRows(comparison).some(({ cells }) => cells.includes('missing'))
   const isShared = comparison.sharedSecrets.length > 0
   if (isMissing)

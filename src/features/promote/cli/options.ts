@@ -8,6 +8,7 @@ export const PROMOTE_OPTIONS = {
   '--to <environment>': { help: 'the target environment', required: true },
   ...PROJECT,
   '--newest': 'copy only the latest version of each entry',
+  '--exact': 'also copy overridden secrets, to move an environment to another Vault',
   '--overwrite': 'also overwrite values that were set directly in the target',
   '--dry-run': 'only show the plan; exit with status 3 if there are changes',
   '--all': 'do not shorten a long plan',
@@ -15,5 +16,9 @@ export const PROMOTE_OPTIONS = {
 } as const
 export type PromoteFlags = Flags<typeof PROMOTE_OPTIONS>
 
-export const COMPARE_OPTIONS = { ...PROJECT, '--all': 'also show entries that are equal in all environments' } as const
+export const COMPARE_OPTIONS = {
+  ...PROJECT,
+  '--equal': 'check a copy: exit with status 1 only if an entry differs or is missing',
+  '--all': 'also show entries that are equal in all environments',
+} as const
 export type CompareFlags = Flags<typeof COMPARE_OPTIONS>

@@ -90,8 +90,14 @@ export function comparedRows({
   ]
 }
 
-export function comparisonText(comparison: EnvironmentComparison, paint: Paint, all: boolean): string {
-  const { environments, sharedSecrets } = comparison
+export function comparisonText(
+  comparison: EnvironmentComparison,
+  paint: Paint,
+  { all, equal }: { readonly all: boolean; readonly equal: boolean },
+): string {
+  const { environments } = comparison
+  const sharedSecrets = equal ? [] : comparison.sharedSecrets
+  const shared = equal ? '' : `; ${plural(sharedSecrets.length, 'secret')} shared`
   const entries = comparedRows(comparison)
   const unequal = entries.filter(({ cells }) => cells.some((cell) => cell !== 1))
   const rows = (all ? entries : unequal).map(({ kind, id, cells, differing }) => [
@@ -101,7 +107,7 @@ export function comparisonText(comparison: EnvironmentComparison, paint: Paint, 
     differing.join(', '),
   ])
   const missing = entries.filter(({ cells }) => cells.includes('missing')).length
-  const summary = `${plural(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing in some environments; ${plural(sharedSecrets.length, 'secret')} shared`
+  const summary = `${plural(entries.length, 'entry', 'entries')}: ${entries.length - unequal.length} equal, ${unequal.length - missing} different, ${missing} missing in some environments${shared}`
   const blocks = [
     rows.length === 0
       ? []
