@@ -228,7 +228,7 @@ const config: ViteUserConfig = defineConfig({
         : []),
       ...(['CLUSTER', 'EARLIER', 'YEAR', 'DRILL'].some((name) => process.env[`PLENUM_TEST_${name}`])
         ? [
-            pooled('hosts', ['test/containers/{cluster,cluster-routine,incidents,rekey,upgrade,year}.soak.ts'], {
+            pooled('hosts', ['test/containers/{cluster,cluster-routine,incidents,move,rekey,upgrade,year}.soak.ts'], {
               testTimeout: 1_500_000,
             }),
           ]

@@ -6,6 +6,8 @@ import { cache, root, run } from '../scripts/setup.mjs'
 
 /** The last commit whose guide installed the server by hand. */
 const EARLIER = '21710c75'
+/** The last release whose guide installed the built-in server. */
+const BUILT_IN = '3e5b0e95'
 
 export function production({ server, note, print }) {
   if (hasHosts('production', note) && passes('cluster', { PLENUM_TEST_CLUSTER: server }))
@@ -33,8 +35,13 @@ export function rekey({ note, print }) {
 }
 
 export function upgrade({ note, print }) {
-  if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildEarlier() }))
+  if (hasHosts('upgrade', note) && passes('upgrade', { PLENUM_TEST_EARLIER: buildCommit(EARLIER) }))
     print(`An installation by the guide of ${EARLIER} was upgraded without a change in Airflow.`)
+}
+
+export function move({ note, print }) {
+  if (hasHosts('move', note) && passes('move', { PLENUM_TEST_EARLIER: buildCommit(BUILT_IN) }))
+    print(`The built-in server of ${BUILT_IN} moved to OpenBao, and a task opened its database.`)
 }
 
 function atEngine(args, options) {
@@ -56,14 +63,14 @@ function passes(name, settings) {
   return hasPassed
 }
 
-/** Returns a built checkout of the earlier commit. Its build replaces the linked packages if it needs other versions. */
-function buildEarlier() {
-  const folder = join(cache, `commit-${EARLIER}`)
+/** Returns a built checkout of an earlier commit. Its build replaces the linked packages if it needs other versions. */
+function buildCommit(commit) {
+  const folder = join(cache, `commit-${commit}`)
   if (existsSync(folder)) return folder
   const fresh = `${folder}.part`
   rmSync(fresh, { recursive: true, force: true })
   mkdirSync(fresh)
-  run('tar', ['-xC', fresh], { input: execFileSync('git', ['archive', EARLIER], { cwd: root, maxBuffer: 2 ** 28 }) })
+  run('tar', ['-xC', fresh], { input: execFileSync('git', ['archive', commit], { cwd: root, maxBuffer: 2 ** 28 }) })
   run('cp', ['--archive', '--link', 'node_modules/.', join(fresh, 'node_modules')])
   run(process.execPath, ['scripts/build.mjs'], { cwd: fresh })
   renameSync(fresh, folder)

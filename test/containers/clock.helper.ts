@@ -1,9 +1,10 @@
 /**
  * Moves the date of test hosts forward, with libfaketime inside their containers. The monotonic clock stays real, so a
- * jump makes no timer fire. Go programs, and processes that ran before `fakeClock`, keep the real date.
+ * jump makes no timer fire. Processes that ran before `fakeClock` keep the real date, as does OpenBao between its start and the next jump.
  */
 import { uptime } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { shiftOpenBao } from './go-clock.helper.ts'
 import type { Host } from './hosts.helper.ts'
 
 export interface Clock {
@@ -43,6 +44,7 @@ export async function fakeClock(hosts: readonly Host[]): Promise<Clock> {
       await onAll(`echo +${offsetMs / 1000} >/etc/faketimerc.new
         mv /etc/faketimerc.new /etc/faketimerc
         echo '${uptime() + (offsetMs + CACHE_MS) / 1000} 0' >/run/uptime`)
+      for (const host of hosts) shiftOpenBao(host, offsetMs / 1000)
       await sleep(CACHE_MS)
     },
   }

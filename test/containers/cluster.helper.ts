@@ -7,11 +7,11 @@ import { firstLogin } from './production.helper.ts'
 const SERVER = process.env['PLENUM_TEST_CLUSTER'] === 'openbao' ? 'openbao' : 'vault'
 export const LIFETIME = '3m'
 
-/** Applies the guide's section on OpenBao. */
+/** Applies the guide's section on HashiCorp Vault. */
 export function forServer({ language, text }: Block): Block {
-  if (SERVER === 'vault') return { language, text }
-  const changed = text.replace('--server vault', '--server openbao').replaceAll(/vault-(?=\d)/g, 'bao-')
-  return { language, text: changed.replaceAll(/ --auto-unseal --identity \S+/g, '') }
+  if (SERVER === 'openbao') return { language, text }
+  const changed = text.replace('--server openbao', '--server vault').replaceAll(/bao-(?=\d)/g, 'vault-')
+  return { language, text: changed.replaceAll('monitor invite', '$& --auto-unseal --identity ~/plenum.key') }
 }
 
 export const PAGE = 'operate/cluster.md'

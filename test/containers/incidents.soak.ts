@@ -53,7 +53,7 @@ async function startHosts(more: Record<string, Role[]> = {}): Promise<Host[]> {
   typed = []
   const hosts = await site.start({
     laptop: ['operator'],
-    vault: [],
+    vault: ['openbao'],
     airflow: ['airflow'],
     db: ['postgres'],
     outside: [],
@@ -81,7 +81,7 @@ async function install(command?: (line: string) => string): Promise<void> {
   await declare(laptop, { version: 1, hub: HUB, airflow: { version: '3.4', provider: '4.8' }, projects })
   const settings = { environments: { prod: { maintenance: { interval: '5s' } } } }
   await follow(laptop, GUIDE, { settings, answer: prompted, ...(command && { command }) })
-  await outside.run('cat >ca.pem', { stdin: (await laptop.run('cat ca.pem')).stdout })
+  await outside.run('cat >ca.pem', { stdin: (await laptop.run('cat cluster/prod/ca.pem')).stdout })
   expect(await lookUpLogin(airflow, 'warehouse')).toEqual(FIRST_LOGIN)
 }
 
@@ -134,19 +134,15 @@ async function signingKey(): Promise<string> {
   return stdout.trim()
 }
 
-/** Seals the server to try the copy's share. If that fails, the server must unseal itself at its next start. */
-async function unsealsWithCopy(on: Host): Promise<boolean> {
+/** The attempt needs a token, so `on` lends its own. */
+async function makesRootTokenWithCopy(on: Host): Promise<boolean> {
   const decrypt = 'cd copy/home/operator; age --decrypt --identity plenum.key hub/cluster/prod/keys/share-1.age'
   const key = (await outside.run(decrypt)).stdout.trim()
   const { token } = JSON.parse((await on.run('cat ~/.config/plenum/sessions/*.json')).stdout)
-  const isSealed = async () => (await askVault(on, 'sys/seal-status', {})).sealed
-  await askVault(on, 'sys/seal', { token, body: {} })
-  expect(await isSealed()).toBe(true)
-  await askVault(outside, 'sys/unseal', { body: { key } })
-  if (!(await isSealed())) return true
-  await server.run('systemctl restart plenum')
-  await expect.poll(isSealed, PATIENT).toBe(false)
-  return false
+  const { nonce } = (await askVault(outside, 'sys/generate-root-token/attempt', { token, body: {} })).data
+  return (
+    (await askVault(outside, 'sys/generate-root-token/update', { token, body: { key, nonce } })).data?.complete === true
+  )
 }
 
 async function copyOpensLastBackup(): Promise<boolean> {
@@ -188,7 +184,8 @@ it('ends the access of a stolen Airflow host', async () => {
 it('ends the access of an administrator who had set up production with `plenum up`', async () => {
   const commands = commandsOf('incidents', 'Remove an administrator')
   const [rotate, status] = commands.splice(-2)
-  const [rekey, invite] = commandsOf('backup', 'Replace the key shares')
+  const [rekey] = commandsOf('backup', 'Replace the key shares')
+  const invite = commandsIn(GUIDE).find((line) => line.includes('monitor invite'))
   const asSecond = withPassword('canary-password-of-second')
   const [desk] = await startHosts({ desk: ['operator'] })
   const holder = (await desk.run('age-keygen -o ~/plenum.key; age-keygen -y ~/plenum.key')).stdout.trim()
@@ -202,7 +199,7 @@ it('ends the access of an administrator who had set up production with `plenum u
       .replace('--holder age1…', '--holder ~/holders'),
   )
   await laptop.type('plenum cluster harden -e prod --admin second', asSecond)
-  const { stdout: stdin } = await laptop.run('tar --create plenum.yaml ca.pem cluster | base64')
+  const { stdout: stdin } = await laptop.run('tar --create plenum.yaml cluster | base64')
   await desk.run('git init --quiet; base64 --decode | tar --extract', { stdin })
   await laptop.run('age --decrypt --identity ~/plenum.key --output ~/root-token cluster/prod/keys/root-token.age')
   const copy = await copyOf({ from: laptop, to: outside, database, paths: PATHS, passwords: { admin: ADMIN_PASSWORD } })
@@ -210,7 +207,7 @@ it('ends the access of an administrator who had set up production with `plenum u
   expect.soft(await copy.useInVault()).toEqual(expect.arrayContaining(held.map((name) => expect.stringMatching(name))))
   expect.soft(await copy.useInDatabase()).toEqual(['broker', 'etl_a', 'rotator'])
   expect.soft(copy.hasRead(await signingKey())).toBe(true)
-  expect([await unsealsWithCopy(laptop), await copyOpensLastBackup()]).toEqual([true, true])
+  expect([await makesRootTokenWithCopy(laptop), await copyOpensLastBackup()]).toEqual([true, true])
 
   await drill(desk, commands, asSecond)
   await expectRed(desk, /may have key shares/)
@@ -225,6 +222,6 @@ it('ends the access of an administrator who had set up production with `plenum u
   await expect.poll(backups, PATIENT).not.toBe(before)
   await replaceBrokerPassword(desk)
   await expectEnded(desk, status, copy)
-  expect.soft([await unsealsWithCopy(desk), await copyOpensLastBackup()]).toEqual([false, false])
+  expect.soft([await makesRootTokenWithCopy(desk), await copyOpensLastBackup()]).toEqual([false, false])
   expect((await desk.run('find ~ -name secret_id')).stdout).toBe('')
 })

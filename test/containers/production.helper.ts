@@ -100,3 +100,22 @@ export async function leaksInJournals(hosts: readonly Host[], more: readonly str
   const leaks = (line: string) => secrets.some((one) => line.includes(one)) || /\b(?:hv)?[sb]\.[\w-]{24}/.test(line)
   return journals.flatMap((journal) => journal.split('\n').filter(leaks))
 }
+
+const DAG = `from airflow.sdk import dag, task
+
+@dag
+def drill():
+    @task
+    def query():
+        from airflow.providers.postgres.hooks.postgres import PostgresHook
+        print("opened as", PostgresHook("shop_db").get_first("SELECT current_user")[0])
+    query()
+
+drill()
+`
+
+export async function expectTaskToConnect(airflow: Host): Promise<void> {
+  await airflow.run('mkdir -p airflow/dags; cat >airflow/dags/drill.py', { user: 'airflow', stdin: DAG })
+  const { status, stdout, stderr } = await airflow.asAirflow('airflow dags test drill')
+  expect([status, stdout + stderr]).toEqual([0, expect.stringMatching(/opened as etl_[ab]/)])
+}

@@ -33,7 +33,7 @@ async function expectGreen(): Promise<void> {
 it('takes at most ten commands until Airflow reads over TLS', async () => {
   expect(commandsIn(GUIDE).length).toBeLessThanOrEqual(10)
   site = newSite()
-  const hosts = await site.start({ laptop: ['operator'], vault: [], airflow: ['airflow'], db: ['postgres'] })
+  const hosts = await site.start({ laptop: ['operator'], vault: ['openbao'], airflow: ['airflow'], db: ['postgres'] })
   ;[laptop, server, airflow, database] = hosts
   await prepareHub(laptop, database, { every: '90d' })
   expect(await follow(laptop, GUIDE, { answer: firstLogin })).not.toMatch(/canary|plenum-invitation-/)
@@ -72,11 +72,12 @@ it("keeps the host's login, the keys and the backups from other users", async ()
   const own = (await readable(airflow, 'airflow', onAirflow)).stdout
   expect(own).toMatch(new RegExp(`^(?:/etc/${RENEWAL}/(?:secret_id|backend_kwargs\\.json)\\n)+$`))
 
-  const forRoot = ['/etc/plenum/cluster/ca.key', '/etc/plenum/unseal.shares']
+  const forRoot = ['/etc/plenum/cluster/ca.key', '/etc/plenum/cluster/seal.key']
   expect(onServer).toEqual(expect.arrayContaining(forRoot))
   expect((await readable(server, 'nobody', [...onServer, '/var/backups/plenum'])).stdout).toBe('')
-  expect((await readable(server, 'plenum', onServer)).stdout).toBe('/etc/plenum/server.key\n')
-  const notTheService = [...forRoot, '/etc/plenum/server.key', '/var/lib/plenum']
+  expect((await readable(server, 'openbao', onServer)).stdout).toMatch(/^(?:\/opt\/openbao\/\S+\n){2}$/)
+  // The service has its own copy of the seal key, for restore tests.
+  const notTheService = [...onServer.filter((file) => /^\/(?:etc|opt)\/.*\.key$/.test(file)), '/opt/openbao/data']
   expect((await readable(server, 'plenum-maintenance', notTheService)).stdout).toBe('')
 })
 
@@ -112,7 +113,7 @@ it('starts every unit and unseals itself after Node has moved and the server has
   const move = 'mv /opt/node/bin/node /usr/bin/node && rm /usr/local/bin/node'
   await Promise.all([server.run(move), airflow.run(move)])
   await server.reboot()
-  const serving = 'curl --fail --silent --cacert ca.pem https://vault.example.com:8200/v1/sys/health'
+  const serving = 'curl --fail --silent --cacert cluster/prod/ca.pem https://vault.example.com:8200/v1/sys/health'
   await expect.poll(async () => (await laptop.attempt(serving)).status, PATIENT).toBe(0)
   await server.run(`systemctl start plenum-certificate.service && systemctl is-active plenum-certificate.timer`)
   await server.run(`systemctl is-active ${MAINTENANCE}`)
@@ -122,13 +123,13 @@ it('starts every unit and unseals itself after Node has moved and the server has
   for (const host of [server, airflow]) expect((await host.run('systemctl --failed --no-legend')).stdout).toBe('')
 })
 
-it.for(['/var/lib/plenum', '/var/log/plenum', '/var/backups/plenum'])(
+it.for(['/opt/openbao/data', '/opt/openbao/logs', '/var/backups/plenum'])(
   'names a nearly full disk at %s until space is freed',
   async (folder) => {
-    await server.run(`systemctl stop ${MAINTENANCE} plenum
+    await server.run(`systemctl stop ${MAINTENANCE} openbao
     kept=$(mktemp -d) && cp -a ${folder}/. $kept
     mount -t tmpfs -o size=128m tmpfs ${folder} && cp -a $kept/. ${folder}
-    systemctl start plenum ${MAINTENANCE}`)
+    systemctl start openbao ${MAINTENANCE}`)
     const metrics = async () => (await server.attempt('curl --silent http://127.0.0.1:9466/metrics')).stdout
     const low = (count: number) => new RegExp(`^plenum_disks_low.*host="${server.name}"} ${count}$`, 'm')
     await expect.poll(metrics, PATIENT).toMatch(low(0))

@@ -22,7 +22,7 @@ beforeEach(({ skip }) => skip(UNABLE !== undefined, UNABLE))
 beforeAll(async () => {
   if (UNABLE !== undefined) return
   site = newSite()
-  const hosts = await site.start({ laptop: ['operator'], vault: [], airflow: ['airflow'], db: ['postgres'] })
+  const hosts = await site.start({ laptop: ['operator'], vault: ['openbao'], airflow: ['airflow'], db: ['postgres'] })
   ;[laptop, server, airflow, database] = hosts
   for (const host of hosts) {
     execFileSync('docker', ['cp', OFFLINE_WHEELS, `${host.container}:/wheels`])

@@ -39,7 +39,7 @@ const SETTINGS = {
   // A jump has one backup instead of 21, so each needs a restore test.
   environments: { prod: { maintenance: { interval: `${INTERVAL_SECONDS}s`, backup: { test_every: 1 } } } },
 }
-const AUDIT_FOLDER = '/var/log/plenum'
+const AUDIT_FOLDER = '/opt/openbao/logs'
 
 const site = newSite()
 let [laptop, server, airflow, runner, database]: Host[] = []
@@ -120,18 +120,18 @@ async function observe(): Promise<void> {
 }
 
 async function servedCertificate(): Promise<X509Certificate> {
-  const verify = `-CAfile ca.pem -verify_return_error -verify_hostname ${server.name}`
+  const verify = `-CAfile cluster/prod/ca.pem -verify_return_error -verify_hostname ${server.name}`
   return new X509Certificate((await laptop.run(`openssl s_client -connect ${server.name}:8200 ${verify}`)).stdout)
 }
 
 async function processes(): Promise<string[]> {
   const of = async (host: Host, unit: string) => (await host.run(`systemctl show ${unit} -p MainPID`)).stdout
-  return [await of(airflow, 'airflow'), await of(server, 'plenum')]
+  return [await of(airflow, 'airflow'), await of(server, 'openbao')]
 }
 
 /** Sends a request with curl, and returns the status. */
 async function request(path: string, options: string, body: object = {}): Promise<number> {
-  const curl = `curl --silent --show-error --cacert ca.pem --output /dev/null --write-out '%{http_code}' --data @-`
+  const curl = `curl --silent --show-error --cacert cluster/prod/ca.pem --output /dev/null --write-out '%{http_code}' --data @-`
   const script = `${curl} ${options} https://${server.name}:8200/v1/${path}`
   return Number((await laptop.run(script, { stdin: JSON.stringify(body) })).stdout)
 }
@@ -151,7 +151,7 @@ function changesOf(step: number): Record<string, unknown> {
 beforeAll(async () => {
   const hosts = await site.start({
     laptop: ['operator'],
-    vault: [],
+    vault: ['openbao'],
     airflow: ['airflow'],
     runner: [],
     db: ['postgres'],
@@ -205,7 +205,7 @@ it('replaced the certificate, every credential and the password, and the old one
   await expectQuiet()
 
   expect((await servedCertificate()).serialNumber).not.toBe(firstCertificate.serialNumber)
-  const old = await laptop.attempt('openssl verify -CAfile ca.pem', { stdin: firstCertificate.toString() })
+  const old = await laptop.attempt('openssl verify -CAfile cluster/prod/ca.pem', { stdin: firstCertificate.toString() })
   expect(old.stderr).toContain('certificate has expired')
 
   const held = await heldCredentials()

@@ -62,7 +62,8 @@ export async function checkServer(hub: OpenHub, signal: AbortSignal): Promise<Se
     service: found?.endpoint.kind === 'service' ? found.endpoint : undefined,
     samples: [
       sample('plenum_vault_serving', isServing, {}, notes),
-      sample('plenum_cluster_problems', problems.length, { kind: 'nodes' }, notes),
+      // The outage of an only node has its own alert.
+      sample('plenum_cluster_problems', nodes.length > 1 || isServing ? problems.length : 0, { kind: 'nodes' }, notes),
       ...nodes.map(({ address, state }) => sample('plenum_node_sealed', state === 'sealed', { node: address })),
     ],
   }

@@ -17,7 +17,7 @@ import { requireExistingStore } from './running-vault.ts'
 const NEXT = 'next, run `plenum login --admin`, `plenum cluster renew` and `plenum verify`, then take a new backup'
 const NEXT_WITH_PODS = 'next, run `plenum monitor manifests` and apply its folder, then run `plenum verify`'
 const NEXT_WITH_HOSTS =
-  "next, run `plenum login --admin NAME`, and repeat `plenum monitor invite --host NAME` for each new host, with --auto-unseal if it had that. If the CA is new, repeat `plenum credentials invite` for Airflow's hosts too"
+  "next, run `plenum login --admin NAME`, and repeat `plenum monitor invite --host NAME` for each new host. If the CA is new, repeat `plenum credentials invite` for Airflow's hosts too"
 
 export async function restoreBackup(hub: OpenHub, options: RestoreBackupOptions): Promise<BackupRestored> {
   if (options.entry === undefined) requireUnix('restoring a backup')

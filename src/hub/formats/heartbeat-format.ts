@@ -125,7 +125,7 @@ export function journalOn(host: string): string {
 function startOn(host: string): string {
   return host.includes('/')
     ? `check that its pod is running, and ${journalOn(host)}`
-    : `on ${host}, run \`systemctl start --all 'plenum-maintenance-*'\`; a new machine needs \`plenum monitor invite --host ${host}\`, with --auto-unseal if it had that`
+    : `on ${host}, run \`systemctl start --all 'plenum-maintenance-*'\`; a new machine needs \`plenum monitor invite --host ${host}\``
 }
 
 function silenceOf({ host, at, intervalMs, isStopped }: Heartbeat, now: number): StatusFinding[] {

@@ -41,7 +41,7 @@ export async function init(flags: InitFlags, screen: Screen): Promise<number> {
   )
   screen.document(done)
   screen.say(
-    `all nodes are serving; ${done.threshold} of ${done.shares} key shares are needed to ${done.kind === 'unseal' ? 'unseal a node or ' : ''}generate a root token`,
+    `Vault is serving; ${done.threshold} of ${done.shares} key shares are needed to ${done.kind === 'unseal' ? 'unseal a node or ' : ''}generate a root token`,
   )
   screen.say(
     `give each key holder their file, then run \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
@@ -59,7 +59,7 @@ function showKeys(files: readonly KeyFile[], screen: Screen): void {
     screen.fail(`${shown(file)} cannot be written: ${unwritten.why}`, hint, 'cluster-keys-unwritten')
     screen.sayAlways(unwritten.message)
   }
-  screen.say('initialised; waiting for every node to be unsealed and become a voter')
+  screen.say('initialised; waiting until Vault is unsealed and ready')
 }
 
 export async function unseal(flags: UnsealFlags, screen: Screen): Promise<number> {

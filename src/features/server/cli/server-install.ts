@@ -41,6 +41,6 @@ function nextStep({ server, address }: ServerPlan, { initialized, sealed, type }
       ? 'the server is sealed; unless it unseals itself, run `plenum cluster unseal` in your hub'
       : `the server has not unsealed itself; see \`journalctl -u ${server}\``
   if (server !== 'plenum')
-    return 'the node is empty. For a new cluster, install all nodes and run `plenum cluster init` in your hub; to recover a lost cluster, run `plenum backup restore` instead'
+    return 'the node is empty. Install any other nodes, and run `plenum cluster init` in your hub; to recover lost data, run `plenum backup restore` instead'
   return `the server is empty. Copy ${SINGLE_SERVER.ca} to your hub, add this environment to plenum.yaml, and run \`plenum cluster init\` (for a lost server, \`plenum backup restore\` instead):\n  vault: { address: "${address}", ca_cert: ca.pem }`
 }
