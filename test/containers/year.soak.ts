@@ -100,7 +100,9 @@ function reviewAccess(): Promise<Ran> {
 async function expectQuiet(hasReported = true): Promise<void> {
   const [alerts, { status, text }] = await Promise.all([alertsOn(server), statusOn(laptop, '--verbose')])
   expect.soft({ status, alerts }, [text, ...alerts].join('\n')).toEqual({ status: 0, alerts: [] })
-  expect.soft(text).toContain(hasReported ? `lookups succeeded on ${airflow.name}` : "since the hosts' last report")
+  expect
+    .soft(text.replaceAll(/\s+/g, ' '))
+    .toContain(hasReported ? `lookups succeeded on ${airflow.name}` : "since the hosts' last report")
 }
 
 async function expectNamed(problem: RegExp, alert: RegExp): Promise<void> {
