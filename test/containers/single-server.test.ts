@@ -116,6 +116,7 @@ it('starts every unit and unseals itself after Node has moved and the server has
   const serving = 'curl --fail --silent --cacert cluster/prod/ca.pem https://vault.example.com:8200/v1/sys/health'
   await expect.poll(async () => (await laptop.attempt(serving)).status, PATIENT).toBe(0)
   await server.run(`systemctl start plenum-certificate.service && systemctl is-active plenum-certificate.timer`)
+  await server.run('systemctl is-active plenum-audit.timer')
   await server.run(`systemctl is-active ${MAINTENANCE}`)
   await airflow.run(`systemctl start ${RENEWAL}.service && systemctl is-active ${RENEWAL}.timer`)
   expect(await lookUpLogin(airflow)).toEqual(rotated)

@@ -204,6 +204,7 @@ it('replaced the certificate, every credential and the password, and the old one
   // A secret ID that was replaced in the last step stays valid until its host's next renewal.
   await pass(HOUR_MS)
   await restartService()
+  await expect.poll(async () => (await statusOn(laptop)).text, PATIENT).not.toContain('no job runs')
   await expectQuiet()
 
   expect((await servedCertificate()).serialNumber).not.toBe(firstCertificate.serialNumber)

@@ -101,12 +101,25 @@ ExecStart=/usr/bin/env find ${unitWord(`${logs}/`).replaceAll('$', () => '$$')} 
       AUDIT_WATCH,
       `[Unit]
 Description=Let the group ${AUDIT_GROUP} read the audit log
+Wants=plenum-audit.timer
 
 [Path]
 PathChanged=${unitText(logs)}
 
 [Install]
 WantedBy=paths.target
+`,
+    ),
+    unitFile(
+      'plenum-audit.timer',
+      `[Unit]
+Description=Let the group ${AUDIT_GROUP} read the audit log
+PartOf=${AUDIT_WATCH}
+
+[Timer]
+# The path unit misses a change that happens while the service runs.
+OnActiveSec=60
+OnUnitInactiveSec=60
 `,
     ),
   ]
