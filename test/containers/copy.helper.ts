@@ -16,7 +16,7 @@ for file in pathlib.Path('copy').rglob('*'):
         logins[str(file)] = {'role_id': file.with_name('role_id').read_text().strip(), 'secret_id': text.strip()}
     elif role and secret:
         logins[str(file)] = {'role_id': role[1], 'secret_id': secret[1]}
-    for token in re.findall(r'\bhv[sb]\.[\w-]{24,}', text):
+    for token in re.findall(r'\b(?:hv)?[sb]\.[\w-]{24,}', text):
         tokens[token] = str(file)
 print(json.dumps({'logins': logins, 'tokens': tokens}))
 END`
@@ -26,8 +26,9 @@ export async function askVault(from: Host, path: string, { token = '', body }: {
   const options = [`header = "X-Vault-Token: ${token}"`, body ? `data = ${JSON.stringify(JSON.stringify(body))}` : '']
   const curl = `curl --silent --show-error --cacert ca.pem --config - --write-out '%{http_code}'`
   const { stdout } = await from.run(`${curl} https://vault.example.com:8200/v1/${path}`, { stdin: options.join('\n') })
-  // A sealed or broken server must not count as a refusal.
-  expect(Number(stdout.slice(-3)), path).toBeOneOf([200, 204, 400, 403])
+  // A sealed or broken server must not count as a refusal, but OpenBao answers a wrong share with 500.
+  const isWrongShare = stdout.includes('recovery key does not match')
+  if (!isWrongShare) expect(Number(stdout.slice(-3)), `${path}: ${stdout}`).toBeOneOf([200, 204, 400, 403])
   return JSON.parse(stdout.slice(0, -3) || '{}')
 }
 
