@@ -195,7 +195,7 @@ export {
   type PeopleHub,
 } from './access/people-policies.ts'
 export type { PersonRole } from './access/people-roles.ts'
-export { ADMINISTRATORS, oidcRole, personPolicy, SESSION } from './access/sign-in.ts'
+export { ADMINISTRATORS, DEFAULT_ADMIN, oidcRole, personPolicy, SESSION } from './access/sign-in.ts'
 export type { UiHub } from './formats/ui-format.ts'
 export { AUTH_MOUNT } from './access/access-policies.ts'
 export { type PolicyRule, policyText } from './access/policy-text.ts'

@@ -223,6 +223,25 @@ it("connects a clone's compose file, and its timer keeps the invited projects' e
   expect((await host.run('plenum credentials')).stdout).not.toMatch(/^project-shop .* host:/m)
 })
 
+it("keeps the values of an Airflow under systemd in a new hub, with the administrator's password", async ({ skip }) => {
+  skip(NO_HOSTS !== undefined, NO_HOSTS)
+  const site = newSite()
+  onTestFinished(site.remove)
+  const [host] = await site.start({ airflow: ['airflow'] })
+  await host.run(`${SET_UP}
+    plenum logout
+    mkdir /srv/hub; sed '/^  shop:/,$c\\  shop: {}' plenum.yaml >/srv/hub/plenum.yaml`)
+  await host.asAirflow('airflow variables set tide low')
+  const answers = [
+    [/Username/, 'admin\r'],
+    [/Password/, 'made-up-admin-password\r'],
+    [/Store this host/, 'y\r'],
+  ]
+  const answer = (shown: string) => (answers[0]?.[0].test(shown) ? answers.shift()[1] : undefined)
+  expect(await host.type('cd /srv/hub; plenum adopt --trust', answer)).toMatch(/1 value was copied/)
+  expect((await host.attempt('cd /srv/hub; plenum whoami')).stderr).toContain('not logged in')
+})
+
 it("asks the clone's running container as the clone's user, who then keeps its values", async ({ skip }) => {
   skip(NO_HOSTS !== undefined, NO_HOSTS)
   const site = newSite()

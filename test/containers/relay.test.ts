@@ -30,6 +30,16 @@ it('notices a wrong password, although the image trusts loopback', async () => {
   expect(await failure('plenum rotate --check --trust')).toContain('stock is stale')
 })
 
+it("names a copy of the password in another container, but not the database's own", async () => {
+  const copies =
+    '{ db: { environment: { OWN_PASSWORD: kanary-first } }, report: { image: postgres:16, command: sleep infinity, init: true, environment: { REPORT_PASSWORD: kanary-first } } }'
+  await user.run(
+    `echo 'services: ${copies}' >more.yaml; docker compose -f compose.yaml -f more.yaml up -d --wait db report`,
+  )
+  expect(await failure('plenum rotate stock --dry-run')).toContain('this password in REPORT_PASSWORD, which')
+  await user.run('docker compose -f compose.yaml -f more.yaml rm -fsv report')
+})
+
 it('replaces the password, and leaves no process behind', async () => {
   await sql("ALTER USER clerk PASSWORD 'kanary-first'")
   const login = 'docker compose exec -T -e PGPASSWORD db psql -h db -U clerk postgres -c select'

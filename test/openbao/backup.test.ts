@@ -158,7 +158,7 @@ it(
     const shares = join(work, 'shares')
     writeFileSync(shares, keys.map((key) => key.reveal()).join('\n'))
     expect(await preview(`restore --from ${how.place} --identity ${identity} --shares ${shares}`)).toMatch(
-      /into the new nodes\nwould reapply this change.*role:airflow/,
+      /into the empty Vault\nwould reapply this change.*role:airflow/,
     )
     expect((await vault.sealStatus(root)).initialized).toBe(false)
     const wrong = ['01', '02'].map((byte) => sensitive(byte.repeat(33)))

@@ -67,7 +67,7 @@ export async function restoreInto(hub: OpenHub, fetched: Fetched, given: Restore
   const options = backup.seal.type === 'shamir' ? { ...given, shares: await sharesOf(hub, fetched, given) } : given
   if (isInUse) return replace(cluster, fetched, options)
   const notes = [OLD_CREDENTIALS, ...(await warnOfActiveEngines(fetched, undefined, options))]
-  if (!(await options.approve([`restore everything from ${name} into the new nodes`], cluster.endpoint.address)))
+  if (!(await options.approve([`restore everything from ${name} into the empty Vault`], cluster.endpoint.address)))
     return { outcome: 'declined', name, notes: [] }
   const { restore } = await beginRestore(hub, backup, options)
   const first = begun ?? (await initialiseFor(cluster, backup))

@@ -18,6 +18,7 @@ export const SESSION = { token_ttl: 3600, token_max_ttl: 28_800, token_type: 'se
  * could take over their accounts.
  */
 export const ADMINISTRATORS = { mount: 'userpass', policy: 'cluster-admin' } as const
+export const DEFAULT_ADMIN = 'admin'
 
 export function oidcRole({ name }: Pick<Hub, 'name'>): string {
   return `plenum-${name}`

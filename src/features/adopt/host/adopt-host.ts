@@ -18,13 +18,11 @@ import {
 } from '../../../core/switch-over/compare.ts'
 import type { Question } from '../../../core/switch-over/ask-airflow.ts'
 import { readHubValues } from '../../../core/switch-over/vault-values.ts'
-import { isSystemdHost } from '../../../core/systemd/host.ts'
 import { blocked } from '../../../core/workloads/launcher.ts'
 import { findLocalWorkloads } from '../../../core/workloads/local.ts'
 import type { FoundWorkloads } from '../../../core/workloads/workload.ts'
 import { readingCode } from '../../../sources/clean-up/index.ts'
 import type { FoundEntry } from '../../../sources/read/index.ts'
-import { runningServices } from '../../credentials/index.ts'
 import { gatherFacts, projectFiles } from '../../doctor/index.ts'
 import { type ImportHub, openImportHub, requireContainerConsent, selectWith } from '../../import/index.ts'
 import { teamsOf } from '../model/teams.ts'
@@ -33,7 +31,7 @@ import { type EnvLines, envLinesOf } from './env-lines.ts'
 import { findToday } from './find-today.ts'
 import { entriesOf, keptValues, type LeftValue, type Write } from './model/kept-values.ts'
 import { type Lines, overrideLines } from './model/override-lines.ts'
-import type { Unconnected } from './recognise.ts'
+import { systemdAirflow, type Unconnected } from './recognise.ts'
 import { planWrites, type Session, writeValues } from './write-values.ts'
 
 export interface HostOptions extends EnvironmentOptions, OperationOptions {
@@ -137,9 +135,8 @@ function readHost(clone: Unconnected, open: OpenHub, question: Question, options
   })
 }
 
-/** Only root can ask systemd for a service's settings. */
 async function findProcesses(open: OpenHub): Promise<FoundWorkloads> {
-  const services = process.getuid?.() === 0 && isSystemdHost() ? await runningServices() : []
+  const services = await systemdAirflow()
   if (services.length > 0) return { workloads: services, obstacles: [] }
   const python = findAirflowPython(open.env.all())
   const found = python === undefined ? undefined : await findLocalWorkloads(open, python, undefined)

@@ -5,9 +5,12 @@ import { type OperationOptions, silent } from '../../../core/runtime/observer.ts
 import { type EnvironmentOptions, HUB_FILE, openHub } from '../../../core/runtime/open-hub.ts'
 import { VAULT_SERVICE } from '../../../core/runtime/service/names.ts'
 import type { Gap } from '../../../core/switch-over/compare.ts'
+import { isSystemdHost } from '../../../core/systemd/host.ts'
 import { hostUnitName } from '../../../core/systemd/unit-name.ts'
 import { componentOf, roleFoldersOf } from '../../../core/workloads/containers.ts'
+import type { Workload } from '../../../core/workloads/workload.ts'
 import { ImportError } from '../../../sources/read/index.ts'
+import { runningServices } from '../../credentials/index.ts'
 import type { Stack } from '../../import/index.ts'
 import { stackOf } from '../survey/database.ts'
 import { findInPlace } from '../survey/find-in-place.ts'
@@ -50,6 +53,11 @@ export async function unconnectedCompose(
 
 export type Host = Unconnected | { readonly project: Project; readonly isConnected: true }
 
+/** Only root can ask systemd for a service's settings. */
+export async function systemdAirflow(): Promise<Workload[]> {
+  return process.getuid?.() === 0 && isSystemdHost() ? runningServices() : []
+}
+
 /** Returns undefined if `plenum adopt` should adopt the project in the usual way. @throws {CommandError} */
 export async function hostToAdopt(
   path: string,
@@ -68,7 +76,7 @@ export async function hostToAdopt(
   const names = [...hub.environments.keys()]
   if (!project.hasContainers) {
     // The folder in which a project was adopted, or has been used, has logins.
-    if (names.some(hasLogins) || hub.entries.length === 0) return undefined
+    if (names.some(hasLogins) || (hub.entries.length === 0 && (await systemdAirflow()).length === 0)) return undefined
     const hasJoined = existsSync(`/etc/${hostUnitName('airflow', hub.name, environment)}`)
     return hasJoined ? { project, isConnected: true } : { project, stack: undefined }
   }

@@ -6,7 +6,7 @@ import type { KeyFile } from '../keys/key-files.ts'
 import type { NodesOptions } from '../../../core/cluster/nodes.ts'
 import { firstRootToken, newRootToken, previewNewRootToken } from '../keys/root-token.ts'
 import { rekeyCluster } from '../keys/rekey.ts'
-import { DEFAULT_ADMIN } from '../keys/administrator.ts'
+import { DEFAULT_ADMIN } from '../../../hub/index.ts'
 import { previewUnseal, unsealCluster } from '../keys/unseal.ts'
 import { usageError } from '../../../base/findings/failure.ts'
 import { type OpenHub, openHub, shown } from '../../../core/runtime/open-hub.ts'
@@ -44,7 +44,7 @@ export async function init(flags: InitFlags, screen: Screen): Promise<number> {
     `Vault is serving; ${done.threshold} of ${done.shares} key shares are needed to ${done.kind === 'unseal' ? 'unseal a node or ' : ''}generate a root token`,
   )
   screen.say(
-    `give each key holder their file, then run \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
+    `${done.shares > 1 ? 'give each key holder their file, then' : 'now'} run \`plenum cluster harden${done.files.length > done.shares ? ' --identity FILE' : ''}\``,
   )
   return done.files.some(({ unwritten }) => unwritten !== undefined) ? 1 : 0
 }
@@ -105,7 +105,7 @@ export async function harden(flags: HardenFlags, screen: Screen): Promise<number
     screen.say(
       `the root token was revoked. You are logged in as ${admin}; to log in again later, run \`plenum login --admin ${admin}\``,
     )
-    screen.say('to get a new root token, run `plenum cluster root-token --generate` with a quorum of key shares')
+    screen.say("to get a new root token, run `plenum cluster root-token --generate` with the holders' keys")
     warnOfToken(screen)
   }
   return done.outcome === 'declined' ? 1 : 0

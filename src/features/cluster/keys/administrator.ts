@@ -4,7 +4,7 @@
  * Invariant: the root token is revoked only after the administrator has logged in and passed a permission check. The
  * administrator must be able to write policies, enable auth methods and generate a new root token.
  */
-import { ADMINISTRATORS, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
+import { ADMINISTRATORS, DEFAULT_ADMIN, hasDenial, personPolicy, SESSION } from '../../../hub/index.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import {
   capabilitiesSelf,
@@ -45,8 +45,6 @@ export interface AdministratorOptions {
    */
   readonly password: (isNew: boolean) => Promise<Sensitive<string>>
 }
-
-export const DEFAULT_ADMIN = 'admin'
 
 export function administrator(name: string = DEFAULT_ADMIN): UserPlace {
   return { mount: ADMINISTRATORS.mount, name: loginName(name) }

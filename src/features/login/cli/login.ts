@@ -1,11 +1,11 @@
 /** `plenum login`: selects the login method, prompts for credentials and reports who is logged in. */
-import { usageError } from '../../../base/findings/failure.ts'
+import { CommandError, usageError } from '../../../base/findings/failure.ts'
 import { type Sensitive, sensitive } from '../../../base/sensitive/index.ts'
 import { describeHolder } from '../../../core/runtime/identity.ts'
 import { openHub } from '../../../core/runtime/open-hub.ts'
 import type { LoginMethod, SavedSession } from '../../../core/runtime/saved-session.ts'
 import { type LoginTarget, passwordSession } from '../../../core/runtime/new-session.ts'
-import { ADMINISTRATORS, type Hub, oidcRole, peopleMount } from '../../../hub/index.ts'
+import { ADMINISTRATORS, DEFAULT_ADMIN, type Hub, oidcRole, peopleMount } from '../../../hub/index.ts'
 import { openBrowser } from '../../../terminal/browser.ts'
 import { readValueFile } from '../../../terminal/input.ts'
 import { interruptible } from '../../../terminal/interrupt.ts'
@@ -61,7 +61,8 @@ async function authenticate(
   screen: Screen,
 ): Promise<SavedSession> {
   const { address } = at.endpoint
-  const method = chooseMethod(at.hub.hub, flags, previous) ?? (await askUser(at, flags, screen))
+  const chosen = chooseMethod(at.hub.hub, flags, previous)
+  const method = chosen ?? (await askUser(at, flags, screen))
   switch (method.kind) {
     case 'token':
       return tokenSession(at, (await readSecret('token', `Token for ${address}`, at, screen)).map(trim))
@@ -79,7 +80,13 @@ async function authenticate(
     }
     case 'password': {
       const question = `Password for ${method.name} at ${address}`
-      return passwordSession(at, method, await readSecret('password', question, at, screen, flags.passwordFile))
+      const password = await readSecret('password', question, at, screen, flags.passwordFile)
+      return passwordSession(at, method, password).catch((error: unknown) => {
+        // After `cluster harden`, the only account is this administrator.
+        const mayBeAdmin = (chosen ?? flags.mount) === undefined && method.name === DEFAULT_ADMIN
+        if (!(mayBeAdmin && error instanceof CommandError && error.code === 'login-refused')) throw error
+        return passwordSession(at, { ...method, mount: ADMINISTRATORS.mount }, password)
+      })
     }
   }
 }
