@@ -5,7 +5,7 @@ import { sensitive } from '../../../base/sensitive/index.ts'
 import { run } from './database-server.ts'
 
 it.each([
-  ['warehouse', /unknown host.*not supported/],
+  ['warehouse', /unknown host.*only on the machine/],
   ['db.invalid', /unknown host$/],
 ])('says whether the unknown host %s may be a service in Compose', async (host, message) => {
   const unknown = Object.assign(new Error(host), { code: 'ENOTFOUND' })
