@@ -27,6 +27,9 @@ const SETTINGS = {
   maintenance: { interval: '10s', rotate_every: '20s', retire_after: '20s', backup: { every: '2m', test_every: 1 } },
 }
 
+const WITH_PLENUMS_BACKEND =
+  'AIRFLOW__SECRETS__BACKEND=plenum_airflow.backend.VaultBackend AIRFLOW__PLENUM__RETRY_SECONDS=0 PYTHONPATH=/usr/local/lib/node_modules/plenum/python/airflow-plugin/src'
+
 const site = newSite()
 let [laptop, balancer, airflow, database]: Host[] = []
 let nodes: Host[] = []
@@ -167,9 +170,7 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   const count = (await observer.backups()).length
   await expect.poll(async () => (await observer.backups()).length, PATIENT).toBeGreaterThan(count)
   await Promise.all(nodes.map((node) => node.delete()))
-  const { stdout, stderr } = await airflow.asAirflow(
-    `AIRFLOW__PLENUM__RETRY_SECONDS=0 airflow variables get ${VARIABLE.id}`,
-  )
+  const { stdout, stderr } = await airflow.asAirflow(`${WITH_PLENUMS_BACKEND} airflow variables get ${VARIABLE.id}`)
   expect(stdout + stderr).toContain('is sealed or down')
   nodes = await site.start(NODE_HOSTS)
   await laptop.run('base64 --decode | tar --extract --directory ~', { stdin: safe })
