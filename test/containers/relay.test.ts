@@ -32,11 +32,13 @@ it('notices a wrong password, although the image trusts loopback', async () => {
 
 it("names a copy of the password in another container, but not the database's own", async () => {
   const copies =
-    '{ db: { environment: { OWN_PASSWORD: kanary-first } }, report: { image: postgres:16, command: sleep infinity, init: true, environment: { REPORT_PASSWORD: kanary-first } } }'
+    '{ db: { environment: { OWN_PASSWORD: kanary-first } }, report: { image: postgres:16, command: sleep infinity, init: true, environment: { REPORT_PASSWORD: kanary-first, REPORT_URL: postgres://clerk:kanary-first@db } } }'
   await user.run(
     `echo 'services: ${copies}' >more.yaml; docker compose -f compose.yaml -f more.yaml up -d --wait db report`,
   )
-  expect(await failure('plenum rotate stock --dry-run')).toContain('this password in REPORT_PASSWORD, which')
+  expect(await failure('plenum rotate stock --dry-run')).toContain(
+    'this password in REPORT_PASSWORD, REPORT_URL, which',
+  )
   await user.run('docker compose -f compose.yaml -f more.yaml rm -fsv report')
 })
 

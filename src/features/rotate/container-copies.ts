@@ -3,6 +3,7 @@ import { isSecretName } from '../../airflow/detect/index.ts'
 import { visible } from '../../base/sensitive/index.ts'
 import { abridged } from '../../base/text/plural.ts'
 import type { Session } from '../../core/entries/find.ts'
+import { innerSecrets } from '../../core/incidents/inner-secrets.ts'
 import { warn } from '../../core/runtime/observer.ts'
 import { findCheckoutContainers } from '../../core/workloads/checkout-containers.ts'
 import { locationOf } from '../../core/workloads/location.ts'
@@ -21,15 +22,17 @@ export async function warnOfContainerCopies(
   const host = asConnection(entry.kind, textsOf(content)).get('host')?.reveal() ?? ''
   // The database's own variable only creates the user at its first start.
   const clients = containers.filter(({ isRunning, names }) => isRunning && ![...names.values()].flat().includes(host))
+  const password = current.value.reveal()
+  const hasPassword = (name: string, text: string): boolean =>
+    text === password ? isSecretName(name) : text.includes(`@${host}`) && innerSecrets(name, text).includes(password)
   const copies = clients
     .flatMap(({ variables }) => [...variables])
-    .filter(([name, value]) => isSecretName(name) && !filled.has(name) && value.reveal() === current.value.reveal())
+    .filter(([name, value]) => !filled.has(name) && hasPassword(name, value.reveal()))
     .map(([name]) => name)
-  const [first] = copies
-  if (first === undefined) return
+  if (copies.length === 0) return
   warn(
     session.observer,
     `containers also have this password in ${visible(abridged([...new Set(copies)], 5))}, which will keep the old one`,
-    `if code logs in with it, first add \`${visible(first)}: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars, and run \`plenum up\``,
+    `if code logs in with one, first let it use the ${entry.kind}, or add \`NAME: { ${entry.kind}: ${visible(entry.id)}, field: ${rule.field} }\` under env_vars and run \`plenum up\``,
   )
 }
