@@ -2,8 +2,11 @@
  * Follows docs/operate/cluster.md with short lifetimes, deletes the operator's machine, and watches the cluster run
  * itself. `npm run soak -- production` runs this file. The tests must run in order.
  */
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, it } from 'vitest'
+import { root } from '../../scripts/setup.mjs'
 import { CLUSTER_HOSTS, forServer, GUIDE, installCluster, NODE_HOSTS, PAGE, withLifetimes } from './cluster.helper.ts'
 import { agree, type Block, blocksIn, commandsIn, follow, pagePart } from './guide.helper.ts'
 import { type Host, newSite } from './hosts.helper.ts'
@@ -28,7 +31,7 @@ const SETTINGS = {
 }
 
 const WITH_PLENUMS_BACKEND =
-  'AIRFLOW__SECRETS__BACKEND=plenum_airflow.backend.VaultBackend AIRFLOW__PLENUM__RETRY_SECONDS=0 PYTHONPATH=/usr/local/lib/node_modules/plenum/python/airflow-plugin/src'
+  'AIRFLOW__SECRETS__BACKEND=plenum_airflow.backend.VaultBackend AIRFLOW__PLENUM__RETRY_SECONDS=0 PYTHONPATH=/opt/backend'
 
 const site = newSite()
 let [laptop, balancer, airflow, database]: Host[] = []
@@ -170,6 +173,7 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   const count = (await observer.backups()).length
   await expect.poll(async () => (await observer.backups()).length, PATIENT).toBeGreaterThan(count)
   await Promise.all(nodes.map((node) => node.delete()))
+  execFileSync('docker', ['cp', join(root, 'python/airflow-plugin/src'), `${airflow.container}:/opt/backend`])
   const { stdout, stderr } = await airflow.asAirflow(`${WITH_PLENUMS_BACKEND} airflow variables get ${VARIABLE.id}`)
   expect(stdout + stderr).toContain('is sealed or down')
   nodes = await site.start(NODE_HOSTS)
