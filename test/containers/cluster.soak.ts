@@ -174,8 +174,9 @@ it('recovers from the loss of all nodes, and Airflow keeps its settings', async 
   await expect.poll(async () => (await observer.backups()).length, PATIENT).toBeGreaterThan(count)
   await Promise.all(nodes.map((node) => node.delete()))
   execFileSync('docker', ['cp', join(root, 'python/airflow-plugin/src'), `${airflow.container}:/opt/backend`])
-  const { stdout, stderr } = await airflow.asAirflow(`${WITH_PLENUMS_BACKEND} airflow variables get ${VARIABLE.id}`)
-  expect(stdout + stderr).toContain('is sealed or down')
+  const lookUp = async () =>
+    (await airflow.asAirflow(`${WITH_PLENUMS_BACKEND} airflow variables get ${VARIABLE.id} 2>&1`)).stdout
+  await expect.poll(lookUp, PATIENT).toContain('is sealed or down')
   nodes = await site.start(NODE_HOSTS)
   await laptop.run('base64 --decode | tar --extract --directory ~', { stdin: safe })
   await laptop.run('cp -r /mnt/backups/plenum ~operator/backups; chown -R operator ~operator/backups', { user: 'root' })
