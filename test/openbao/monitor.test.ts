@@ -4,7 +4,8 @@
  * fire the same alerts as `--once` did.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { parseDocument } from 'yaml'
 import { findEntry, inSession } from '../../src/core/entries/find.ts'
@@ -63,8 +64,8 @@ const backups = () => ({
   recipient: [c.at('a.pub')],
 })
 const apply = () => plenum.applyHub(hub, { ...c.how(), overwrite: true, approve: async () => true })
-const watch = (more: Partial<MonitorOptions> = {}) =>
-  new Monitor(hub, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
+const watch = (more: Partial<MonitorOptions> = {}, watched = hub) =>
+  new Monitor(watched, { interval: 1000, fullEvery: 1000, window: DAY, signal: new AbortController().signal, ...more })
 
 const watchSync = () =>
   watch({ skip: MONITOR_CHECKS.filter((name) => name !== 'sync'), syncUrl: `http://127.0.0.1:${syncPort}` })
@@ -399,6 +400,20 @@ it('detects a restore that has not reapplied the revocations', async () => {
   expect(await look()).toEqual(['RestoreUnfinished'])
 })
 
+it('calls a cluster degraded if one of its nodes is down', async () => {
+  const before = readFileSync(c.at('plenum.yaml'), 'utf8')
+  onTestFinished(() => writeFileSync(c.at('plenum.yaml'), before))
+  // Without its description, plenum.yaml names the nodes.
+  const description = join(c.nodes.folder.path, 'cluster.json')
+  renameSync(description, `${description}.away`)
+  onTestFinished(() => renameSync(`${description}.away`, description))
+  const larger = parseDocument(before)
+  larger.setIn(['environments', 'prod', 'vault', 'other_addresses'], [`https://127.0.0.1:${await freePort()}`])
+  writeFileSync(c.at('plenum.yaml'), String(larger))
+  const reopened = plenum.openHub({ hub: c.hub.hub.file, environment: 'prod' }, plenum.silent)
+  expect(await look(watch({ skip: ['audit'] }, reopened))).toContain('ClusterDegraded nodes')
+})
+
 it('detects a failed restore test, and keeps that alert while the node is sealed or down', async () => {
   vi.stubEnv('PLENUM_OPENBAO', c.at('plenum.yaml'))
   await expect(plenum.proveBackup(hub, backups())).rejects.toThrow('failed to start')
@@ -406,9 +421,9 @@ it('detects a failed restore test, and keeps that alert while the node is sealed
   expect(await look(monitor)).toEqual(['BackupProofFailed', 'BackupUnproven'])
   vi.stubEnv('VAULT_MAX_RETRIES', '0')
   await c.nodes.kill('bao-1')
-  expect(await look(monitor)).toEqual(
-    expect.arrayContaining(['VaultDown', 'BackupProofFailed', 'CheckFailed backup', 'ClusterDegraded nodes']),
-  )
+  const firing = await look(monitor)
+  expect(firing).toEqual(expect.arrayContaining(['VaultDown', 'BackupProofFailed', 'CheckFailed backup']))
+  expect(firing).not.toContain('ClusterDegraded nodes')
   await c.nodes.start('bao-1')
   expect(await look(monitor)).toContain(`Sealed ${c.nodes.folder.nodes[0]?.address}`)
 })

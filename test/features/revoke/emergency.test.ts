@@ -37,6 +37,7 @@ it('runs the commands on the page, and ends with a working hub', async () => {
   }
   await run([...UP, '--detach'])
   await run(['people', 'add', 'analyst', '--right', 'edit', '--project', 'trading', '--yes'])
+  expect((await plenum(place, ['add', 'env', 'STRIPE_API_KEY', '--yes'], { input: `${LEAKED}-key` })).status).toBe(0)
   expect((await plenum(place, ['revoke', 'broker'])).status).toBe(2)
 
   const said: Record<string, string> = {}
@@ -58,7 +59,7 @@ it('runs the commands on the page, and ends with a working hub', async () => {
   expect(said['revoke trading --drill']).toContain('drill: nothing was changed')
   // Revoking the project revoked its values too.
   expect((await plenum(place, ['verify'])).status).toBe(1)
-  for (const call of ['set broker password', 'set project_trading_key'])
+  for (const call of ['set broker password', 'set project_trading_key', 'set STRIPE_API_KEY'])
     expect((await plenum(place, argsOf(call), { input: `${NEW}-again` })).status).toBe(0)
   await run(['verify'])
 })
