@@ -3,12 +3,11 @@ import { derived } from '../base/collections/derived.ts'
 import { groupBy } from '../base/collections/groups.ts'
 import type { DeclaredEntry } from './hub.ts'
 
-type Grouped = Pick<DeclaredEntry, 'project' | 'sharedWith' | 'envVars'>
+type Grouped = Pick<DeclaredEntry, 'project' | 'sharedWith'>
 
 const groupsOf = derived((entries: readonly Grouped[]) => ({
   byProject: groupBy(entries, ({ project }) => project),
   shared: entries.filter(({ sharedWith }) => sharedWith !== undefined),
-  listed: entries.filter(({ envVars }) => envVars !== undefined),
 }))
 
 export function entriesOfProject<Entry extends Grouped>(entries: readonly Entry[], project: string): readonly Entry[] {
@@ -17,8 +16,4 @@ export function entriesOfProject<Entry extends Grouped>(entries: readonly Entry[
 
 export function sharedEntries<Entry extends Grouped>(entries: readonly Entry[]): readonly Entry[] {
   return groupsOf(entries).shared as Entry[]
-}
-
-export function entriesWithEnvVars<Entry extends Grouped>(entries: readonly Entry[]): readonly Entry[] {
-  return groupsOf(entries).listed as Entry[]
 }

@@ -44,12 +44,3 @@ export function splitEnvVarName(given: string): { readonly project: string | und
 export function isEnvVarLike(name: string): boolean {
   return name.startsWith(ENV_PREFIX) || /^(?:[\w.-]+\/)?[A-Z_][A-Z\d_]*$/.test(name)
 }
-
-/** Returns the shortest name that means only this variable, for a suggested command line. */
-export function envVarName(
-  entries: readonly (Listing & { readonly id: string })[],
-  { name, entry }: Pick<ListedEnvVar<Listing>, 'name' | 'entry'>,
-): string {
-  const unique = findEnvVars(entries, name).length > 1 ? `${entry.project}/${name}` : name
-  return entries.some(({ id }) => id === unique) ? ENV_PREFIX + unique : unique
-}

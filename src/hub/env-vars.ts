@@ -9,7 +9,7 @@ import type { DeclaredEntry, EnvVar, Hub } from './hub.ts'
 import { findProject } from './layout.ts'
 import { isRoleInUse, pathForReader } from './access/readers.ts'
 import type { RolePurpose } from './access/role.ts'
-import { entriesWithEnvVars } from './entry-groups.ts'
+import { entriesWith } from './pages.ts'
 
 export interface DeliveredVar extends EnvVar {
   readonly entry: DeclaredEntry
@@ -19,7 +19,7 @@ export interface DeliveredVar extends EnvVar {
 
 /** Returns the variables for Airflow's processes with this role, or for a project's services. */
 export function envVarsOf(hub: Hub, purpose: RolePurpose): DeliveredVar[] {
-  return entriesWithEnvVars(hub.entries).flatMap((entry) => {
+  return entriesWith(hub, 'envVars').flatMap((entry) => {
     if (entry.envVars === undefined || !reaches(hub, entry, purpose)) return []
     const path = purpose.kind === 'project' ? entry.path : pathForReader(hub, purpose, entry)
     return entry.envVars

@@ -4,10 +4,11 @@
  */
 import { shellQuote } from '../airflow/index.ts'
 import { isEnvSecret } from './env-secret.ts'
-import { envVarName, findEnvVars, type ListedEnvVar, listEnvVars } from './env-var-name.ts'
+import { type ListedEnvVar, listEnvVars } from './env-var-name.ts'
 import type { DeclaredEntry, Hub, Shape } from './hub.ts'
 import { isDevelopment } from './local-vault.ts'
 import { fieldList } from './edit/shape-comment.ts'
+import { envVarName, envVarsNamed } from './pages.ts'
 
 const FILL = 'or run `plenum up --from SOURCE` with an env file, another checkout or a development environment'
 
@@ -29,8 +30,8 @@ export function describeShape({ type, fields }: Shape): string {
   return [type ?? '', fieldList(fields)].filter((part) => part !== '').join(': ')
 }
 
-export function setHint({ entries }: Pick<Hub, 'entries'>, variable: ListedEnvVar<DeclaredEntry>): string {
-  return `run \`plenum set ${envVarName(entries, variable)}${variable.isFile ? ' --from-file FILE' : ''}\``
+export function setHint(hub: Pick<Hub, 'entries'>, variable: ListedEnvVar<DeclaredEntry>): string {
+  return `run \`plenum set ${envVarName(hub, variable)}${variable.isFile ? ' --from-file FILE' : ''}\``
 }
 
 /** Like `setHint`, for a caller that knows only the name, and the project or path of its entry. */
@@ -38,7 +39,7 @@ export function unsetHint(
   hub: Hub,
   { name, project, path }: { readonly name: string; readonly project?: string; readonly path?: string },
 ): string {
-  const variable = findEnvVars(hub.entries, name).find(({ entry }) => entry.project === project || entry.path === path)
+  const variable = envVarsNamed(hub, name).find(({ entry }) => entry.project === project || entry.path === path)
   return variable === undefined ? `run \`plenum set ${name}\`` : setHint(hub, variable)
 }
 

@@ -1,57 +1,92 @@
 /** Splits a hub's entries into pages, so that a command that needs one entry loads only one page. Pure. */
+import { derived } from '../base/collections/derived.ts'
+import { ENV_PREFIX, findEnvVars, type ListedEnvVar, splitEnvVarName } from './env-var-name.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
 
 const PAGE_SIZE = 250
 
 type Entries = readonly DeclaredEntry[]
+type Paged = Pick<Hub, 'entries'>
 
 export interface PagedHub extends Omit<Hub, 'entries'> {
-  /** A hash of each entry's ID, in the order of the entries. */
-  readonly ids: Uint32Array
+  /** For each page, the hashes of its entries' keys. */
+  readonly keys: readonly Uint32Array[]
 }
 
-const candidatesIn = new WeakMap<Hub, (id: string) => Entries>()
+const pagesWithKey = new WeakMap<Paged, (key: string) => Entries[]>()
+
+/** The properties that commands look for in all entries, although few entries have them. */
+const TRAITS = ['envVars', 'isCaseInsensitive'] as const
+
+const byTrait = derived((page: Entries) => new Map(TRAITS.map((trait) => [trait, page.filter((one) => one[trait])])))
+
+function keysOf(entry: DeclaredEntry): string[] {
+  const { id, envVars = [] } = entry
+  return [id, ...envVars.map(({ name }) => ENV_PREFIX + name), ...TRAITS.filter((trait) => entry[trait])]
+}
+
+function pagesWith(hub: Paged, key: string): Entries[] {
+  return pagesWithKey.get(hub)?.(key) ?? [hub.entries]
+}
 
 /** Returns the entries of any kind that have this ID. */
-export function entriesWithId(hub: Hub, id: string): DeclaredEntry[] {
-  return (candidatesIn.get(hub)?.(id) ?? hub.entries).filter((one) => one.id === id)
+export function entriesWithId(hub: Paged, id: string): DeclaredEntry[] {
+  return pagesWith(hub, id).flatMap((page) => page.filter((one) => one.id === id))
 }
 
-export function withoutEntries({ entries, ...rest }: Hub): PagedHub {
-  return { ...rest, ids: Uint32Array.from(entries, ({ id }) => hashOf(id)) }
+/** Like `findEnvVars`, for a whole hub. */
+export function envVarsNamed(hub: Paged, name: string): ListedEnvVar<DeclaredEntry>[] {
+  return pagesWith(hub, ENV_PREFIX + splitEnvVarName(name).name).flatMap((page) => findEnvVars(page, name))
+}
+
+/** Returns the shortest name that means only this variable, for a suggested command line. */
+export function envVarName(hub: Paged, { name, entry }: Pick<ListedEnvVar<DeclaredEntry>, 'name' | 'entry'>): string {
+  const unique = envVarsNamed(hub, name).length > 1 ? `${entry.project}/${name}` : name
+  return entriesWithId(hub, unique).length > 0 ? ENV_PREFIX + unique : unique
+}
+
+export function entriesWith(hub: Paged, trait: (typeof TRAITS)[number]): DeclaredEntry[] {
+  return pagesWith(hub, trait).flatMap((page) => byTrait(page).get(trait) ?? [])
+}
+
+/** Like `{ ...hub, ...settings }`, which would load every page. */
+export function withSettings(hub: Hub, settings: Partial<Omit<Hub, 'entries'>>): Hub {
+  const copy: Hub = Object.create(Object.prototype, Object.getOwnPropertyDescriptors(hub))
+  pagesWithKey.set(copy, (key) => pagesWith(hub, key))
+  return Object.assign(copy, settings)
+}
+
+export function withoutEntries(hub: Hub): PagedHub {
+  const { entries: _, ...rest } = hub
+  return { ...rest, keys: pagesOf(hub).map((page) => Uint32Array.from(page.flatMap(keysOf), hashOf)) }
 }
 
 export function pagesOf({ entries }: Hub): Entries[] {
-  return pageNumbers(entries.length).map((page) => entries.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE))
+  const length = Math.ceil(entries.length / PAGE_SIZE)
+  return Array.from({ length }, (_, page) => entries.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE))
 }
 
 /** Returns a complete hub that loads each page when it is first needed. */
-export function hubOfPages({ ids, ...rest }: PagedHub, load: (page: number) => Entries): Hub {
+export function hubOfPages({ keys, ...rest }: PagedHub, load: (page: number) => Entries): Hub {
   const pages: Entries[] = []
   const pageAt = (page: number): Entries => (pages[page] ??= load(page))
   let all: Entries | undefined
   const hub = {
     ...rest,
     get entries(): Entries {
-      return (all ??= pageNumbers(ids.length).flatMap(pageAt))
+      return (all ??= keys.flatMap((_, page) => pageAt(page)))
     },
   }
-  candidatesIn.set(hub, (id) => {
-    const hash = hashOf(id)
-    const found = new Set<number>()
-    for (let at = ids.indexOf(hash); at !== -1; at = ids.indexOf(hash, at + 1)) found.add(Math.floor(at / PAGE_SIZE))
-    return [...found].flatMap(pageAt)
+  pagesWithKey.set(hub, (key) => {
+    const hash = hashOf(key)
+    return keys.flatMap((hashes, page) => (hashes.includes(hash) ? [pageAt(page)] : []))
   })
   return hub
 }
 
-function pageNumbers(entries: number): number[] {
-  return Array.from({ length: Math.ceil(entries / PAGE_SIZE) }, (_, page) => page)
-}
-
 /** FNV-1a. A collision only loads one more page. */
-function hashOf(id: string): number {
+function hashOf(key: string): number {
   let hash = 0x81_1c_9d_c5
-  for (let at = 0; at < id.length; at += 1) hash = Math.imul(hash ^ id.charCodeAt(at), 0x01_00_01_93)
+  for (let at = 0; at < key.length; at += 1) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01_00_01_93)
   return hash >>> 0
 }

@@ -2,6 +2,7 @@
 import { wantsPlenumBackend } from '../airflow/settings.ts'
 import { derived } from '../base/collections/derived.ts'
 import type { DeclaredEntry, Hub } from './hub.ts'
+import { entriesWith } from './pages.ts'
 
 export interface Named {
   readonly kind: string
@@ -9,8 +10,8 @@ export interface Named {
 }
 
 /** Empty with the provider's class, which knows only exact IDs. */
-export function caseInsensitiveEntries({ airflow, entries }: Hub): DeclaredEntry[] {
-  return wantsPlenumBackend(airflow) ? entries.filter(({ isCaseInsensitive }) => isCaseInsensitive) : []
+export function caseInsensitiveEntries(hub: Hub): DeclaredEntry[] {
+  return wantsPlenumBackend(hub.airflow) ? entriesWith(hub, 'isCaseInsensitive') : []
 }
 
 const keyOf = ({ kind, id }: Named): string => `${kind}:${id}`

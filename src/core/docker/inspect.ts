@@ -86,7 +86,7 @@ function containerOf(inspected: z.infer<typeof INSPECTED>): InspectedContainer {
   const mounts = (Mounts ?? [])
     .filter(({ Type }) => Type === 'bind')
     .map(({ Source, Destination }) => ({ source: Source.replace(/^\/host_mnt\//, '/'), target: Destination }))
-    .sort((a, b) => a.target.localeCompare(b.target))
+    .sort((a, b) => (a.target < b.target ? -1 : 1))
   const replaced = mounts.map(({ source }) => isReplacedSince(source, startedAt))
   const networks = Object.keys(NetworkSettings.Networks ?? {}).sort()
   const configuration = [label('config-hash'), Image, variables, mounts, replaced, networks]

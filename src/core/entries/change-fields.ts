@@ -3,7 +3,6 @@
  */
 import { randomBytes } from 'node:crypto'
 import { normalizeConnType } from '../../airflow/index.ts'
-import { envVarName } from '../../hub/env-var-name.ts'
 import { entryData, entryFoldersOf, withReadableSources } from '../apply/index.ts'
 import {
   assembleData,
@@ -54,6 +53,7 @@ import { copySteps, finishCopies, firstMarks, outdatedCopies, withFieldNames, ty
 import { inHookForm } from '../../hub/hook-form.ts'
 import { PROJECT } from '../../hub/formats/marks.ts'
 import { restartNotes } from './restart-notes.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 interface FieldChanges {
   readonly entry: Entry
@@ -208,7 +208,7 @@ function undoOf(session: Session, { entry, content, variable, listing }: FieldCh
   if (variable === undefined)
     return content === undefined || how.kind === 'none' ? null : restore(nameOf(session, entry))
   const isRemoval = listing?.action === 'remove'
-  const name = envVarName((isRemoval ? session : (listing?.edits.result() ?? session)).hub.entries, variable)
+  const name = envVarName((isRemoval ? session : (listing?.edits.result() ?? session)).hub, variable)
   if (content?.fields.has(variable.field) === true && (isRemoval || how.kind !== 'none')) return restore(name)
   return !isRemoval && listing?.edits.changesDeclarations === true ? `plenum remove ${name}` : null
 }

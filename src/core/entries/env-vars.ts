@@ -4,7 +4,7 @@ import { type Json, visible } from '../../base/sensitive/index.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
 import { setValues } from '../../hub/edit/yaml-edit.ts'
 import { hasEnvSecretName, isEnvSecret } from '../../hub/env-secret.ts'
-import { ENV_PREFIX, envVarName, findEnvVars, type ListedEnvVar } from '../../hub/env-var-name.ts'
+import { ENV_PREFIX, type ListedEnvVar } from '../../hub/env-var-name.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
 import { type DeclaredEntry, type Hub, setValue } from '../../hub/index.ts'
@@ -15,6 +15,7 @@ import { type Entry, isLive, titleOf } from './entry.ts'
 import { type FileEdits, notEditable } from './file-edits.ts'
 import { type CopyFallback, entryNamed, findEntry, nameOf, type Session, unknownEntryError } from './find.ts'
 import { declarationIn } from './sources.ts'
+import { envVarName, envVarsNamed } from '../../hub/pages.ts'
 
 export type NamedEnvVar = ListedEnvVar<DeclaredEntry>
 
@@ -25,12 +26,12 @@ export interface ResolvedName {
 }
 
 /** @throws {CommandError} if several projects list the name */
-export function envVarNamed({ entries }: Pick<Hub, 'entries'>, name: string): NamedEnvVar | undefined {
-  const found = findEnvVars(entries, name)
+export function envVarNamed(hub: Pick<Hub, 'entries'>, name: string): NamedEnvVar | undefined {
+  const found = envVarsNamed(hub, name)
   if (found.length < 2) return found[0]
   throw usageError(
     `${found.length} projects list this environment variable`,
-    `specify ${found.map((one) => envVarName(entries, one)).join(' or ')}`,
+    `specify ${found.map((one) => envVarName(hub, one)).join(' or ')}`,
   )
 }
 
@@ -42,7 +43,7 @@ export async function resolveName(
 ): Promise<ResolvedName | undefined> {
   const entry = await entryNamed(session, name, wanted)
   if (entry !== undefined && (entry.declared !== undefined || isLive(entry.stored))) {
-    if (findEnvVars(session.hub.entries, name).some((one) => one.entry !== entry.declared))
+    if (envVarsNamed(session.hub, name).some((one) => one.entry !== entry.declared))
       warn(session.observer, `using ${titleOf(entry)}`, `for the environment variable, specify ${ENV_PREFIX}${name}`)
     return { entry }
   }

@@ -1,6 +1,6 @@
 /** Finds an entry by name, first in plenum.yaml and then in the hub's folders in Vault. No values are read. */
 import { checkConnectionId, checkVariableKey, nearestWord } from '../../airflow/index.ts'
-import { findEnvVars, listEnvVars } from '../../hub/env-var-name.ts'
+import { listEnvVars } from '../../hub/env-var-name.ts'
 import { enableKvMount, unlessDenied } from '../apply/index.ts'
 import { mapBounded } from '../../base/concurrency/index.ts'
 import { entryName, objectPath, optionKey, restoreHint, teamFolders } from '../../hub/index.ts'
@@ -17,7 +17,7 @@ import { declaredEntry, type Entry, isLive, type Kind, KINDS, titleOf, undeclare
 import { readInventory } from './inventory.ts'
 import { denied, requireCurrentCheckout } from './refusals.ts'
 import { visibleCopy } from './team-copies.ts'
-import { entriesWithId } from '../../hub/pages.ts'
+import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
 import { addHint } from '../../hub/external.ts'
 
 export interface EntryOptions extends OperationOptions {
@@ -106,7 +106,7 @@ export async function findEntry(session: Session, name: string, wanted?: CopyFal
 }
 
 export async function unknownEntryError(session: Session, name: string): Promise<CommandError> {
-  const [variable] = findEnvVars(session.hub.entries, name)
+  const [variable] = envVarsNamed(session.hub, name)
   if (variable !== undefined)
     return new CommandError('entry-unknown', `${visible(name)} is an environment variable, not an entry`, {
       hint: `use \`plenum set\` or \`show\` with it. Its value is the field ${variable.field} of ${nameOf(session, variable.entry)}`,

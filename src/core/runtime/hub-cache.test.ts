@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { memoryCache } from '../../base/system/cache.helper.ts'
 import { loadHub } from '../../hub/index.ts'
-import { entriesWithId } from '../../hub/pages.ts'
+import { entriesWith, entriesWithId, envVarName, envVarsNamed, withSettings } from '../../hub/pages.ts'
 import { loadCachedHub } from './hub-cache.ts'
 
 const HUB = `version: 1
@@ -69,6 +69,25 @@ it('loads only the pages that have an ID', () => {
   expect(entriesWithId(hub, 'v599').map(({ kind }) => kind)).toEqual(['connection', 'variable'])
   expect(entriesWithId(hub, 'unknown')).toEqual([])
   expect(world.reads).toBe(2)
+})
+
+it('finds environment variables on several pages, also in a copy with other settings', () => {
+  const world = cachedHub()
+  world.text += '    env_vars: { TOKEN: { variable: v599 }, v0: { variable: v598 } }\n'
+  world.files['/hub/one.yaml'] += '\nenv_vars: { TOKEN: { variable: one_a } }'
+  expect(world.load().errors).toBeUndefined()
+  const hub = withSettings(world.load('unchecked').hub, { store: 'other' })
+  world.reads = 0
+  const found = ['env:TOKEN', 'one/TOKEN', 'v0', 'UNKNOWN'].map((name) => envVarsNamed(hub, name))
+  expect(found.map((all) => all.map((one) => envVarName(hub, one)))).toEqual([
+    ['one/TOKEN', 'two/TOKEN'],
+    ['one/TOKEN'],
+    ['env:v0'],
+    [],
+  ])
+  expect(entriesWith(hub, 'envVars').map(({ id }) => id)).toEqual(['one_a', 'v598', 'v599'])
+  expect(world.reads).toBe(2)
+  expect(hub).toStrictEqual({ ...loadHub(world.options('unchecked')).hub, store: 'other' })
 })
 
 it.each(

@@ -9,6 +9,7 @@ import { listEnvVars } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
 import { type EnvLayers, readEnvLayers } from '../../hub/env-layers.ts'
 import { isDevelopment } from '../../hub/local-vault.ts'
+import { entriesWith } from '../../hub/pages.ts'
 import { type OpenHub, shown } from './open-hub.ts'
 
 export type DotenvCheck = (
@@ -20,7 +21,9 @@ export type DotenvCheck = (
 export function dotenvCheckOf(open: OpenHub): DotenvCheck {
   const { hub, environment, files } = open
   const file = join(hub.folder, '.env')
-  const listed = isDevelopment(environment) ? listEnvVars(hub.entries.filter(({ external }) => external)) : []
+  const listed = isDevelopment(environment)
+    ? listEnvVars(entriesWith(hub, 'envVars').filter(({ external }) => external))
+    : []
   const byName = groupBy(listed, ({ name }) => name)
   let inCompose: ReadonlySet<string> | undefined
   let lines: EnvLayers | undefined

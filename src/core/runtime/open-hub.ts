@@ -39,6 +39,7 @@ import { serviceRecords } from './service/store.ts'
 import { findServed, type Served, serving, withWriterOutside } from './served.ts'
 import { loadCachedHub } from './hub-cache.ts'
 import { errorMessage } from '../../base/findings/coded-error.ts'
+import { withSettings } from '../../hub/pages.ts'
 
 export * from './find-hub.ts'
 
@@ -173,7 +174,7 @@ function withDev(hub: Hub, observer: Observer): Hub {
     `${DECLARE_DEV}, or choose another environment with -e`,
     'environment-undeclared',
   )
-  return { ...hub, environments: new Map([['dev', { kind: 'embedded' }], ...hub.environments]) }
+  return withSettings(hub, { environments: new Map([['dev', { kind: 'embedded' }], ...hub.environments]) })
 }
 
 const DECLARE_DEV = 'add  dev: { vault: embedded }  under environments'

@@ -15,6 +15,7 @@ import { realPath } from '../../base/system/programs.ts'
 import { credentialFiles, WRITER } from './credential-files.ts'
 import { type RunFolder, runPath } from './run-folder.ts'
 import { findServiceStore } from './service/store.ts'
+import { withSettings } from '../../hub/pages.ts'
 
 /** What `credentials join --compose` leaves in the host's folder under /etc. */
 export interface JoinedHost {
@@ -143,7 +144,7 @@ export function serving<Open extends Selected>(open: Open, host?: JoinedHost): O
   const { hub, environment } = open
   const target = { ...open.target, containers: true as const }
   const environments = new Map(hub.environments).set(environment, target)
-  return { ...open, hub: { ...hub, environments }, target, served: { environment, host } }
+  return { ...open, hub: withSettings(hub, { environments }), target, served: { environment, host } }
 }
 
 /** Returns the error for a command that would start a development Vault where the containers read an external one. */

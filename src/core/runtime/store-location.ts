@@ -21,6 +21,7 @@ import type { ConfigFolder } from './config-folder.ts'
 import { type ConsentRecord, isRecorded, readConsents, recordConsent } from './consent-records.ts'
 import type { ConsentRequest } from './consent.ts'
 import { prepareRunFolder, type RunFolder, runPath } from './run-folder.ts'
+import { withSettings } from '../../hub/pages.ts'
 
 export interface StoreOwner {
   readonly hub: Pick<Hub, 'folder' | 'store'>
@@ -72,7 +73,7 @@ function separateName({ folder, store }: StoreOwner['hub']): string {
 
 export function withSeparateStore(hub: Hub, config: ConfigFolder): Hub {
   const store = hub.store && separateName(hub)
-  return store && existsSync(join(config.namedStores, store)) ? { ...hub, store } : hub
+  return store && existsSync(join(config.namedStores, store)) ? withSettings(hub, { store }) : hub
 }
 
 /** Gives this folder an empty store of its own, and returns its path. */

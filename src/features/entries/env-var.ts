@@ -22,7 +22,7 @@ import { isPrivateStore } from '../../core/reconcile/private-store.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
 import { envSecretChooser, isEnvSecret } from '../../hub/env-secret.ts'
-import { envVarName, splitEnvVarName } from '../../hub/env-var-name.ts'
+import { splitEnvVarName } from '../../hub/env-var-name.ts'
 import { looksLikeSetting } from '../../hub/env-var-values.ts'
 import type { WrittenEnvVar } from '../../hub/schema/env-vars-schema.ts'
 import { setHint } from '../../hub/external.ts'
@@ -34,6 +34,7 @@ import { deliverySteps } from './deliver-name.ts'
 import { otherBranchWith } from './other-branch.ts'
 import { readSavedDeclaration, saveDeclaration } from './saved-declarations.ts'
 import { served } from './serve-added.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 export interface NewEnvVar extends Pick<WrittenEnvVar, 'as' | 'to' | 'setting'> {
   /** `[env:][PROJECT/]NAME` */
@@ -67,7 +68,7 @@ export async function addEnvVarIn(session: Session, asked: NewEnvVar, options: C
   if (content === undefined && entry.kind === 'connection') throw entryMissingError(session, entry)
   const value = typeof asked.value === 'function' ? await asked.value(`value of ${name}`, true) : asked.value
   const changes = new Map([[variable.field, value]])
-  const notes = listed === undefined ? notesOnNew(session, envVarName(edits.result().hub.entries, variable)) : []
+  const notes = listed === undefined ? notesOnNew(session, envVarName(edits.result().hub, variable)) : []
   if (listed === undefined && !setting && !as && looksLikeSetting(name, value))
     notes.push(
       'this looks like a setting, but Airflow masks its value wherever it appears in a log: to stop that, add `setting: true` to its line in plenum.yaml',

@@ -10,10 +10,10 @@ import type { Session } from '../../core/entries/find.ts'
 import { restartNotes } from '../../core/entries/restart-notes.ts'
 import { type ChangeOptions, type EntryChanged, propose, requireChangeable } from '../../core/entries/review.ts'
 import { envVarPath } from '../../hub/edit/declaration-path.ts'
-import { envVarName } from '../../hub/env-var-name.ts'
 import { renameKey, setValue, splitFieldPath, writtenAt } from '../../hub/index.ts'
 import { requireUsableName, withDelivery } from './env-var.ts'
 import { served } from './serve-added.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 /** @throws {CommandError | ProblemsError | VaultError} */
 export async function renameEnvVar(
@@ -58,7 +58,7 @@ export async function renameEnvVar(
         `in every environment, code that reads ${name} will no longer get it: \`plenum uses ${name}\` lists the DAGs`,
       ],
       afterwards: restartNotes(after, { ...renamed.entry, envVars: [renamed] }, [renamed.field], 'added'),
-      undo: `plenum rename ${envVarName(after.hub.entries, renamed)} ${name}`,
+      undo: `plenum rename ${envVarName(after.hub, renamed)} ${name}`,
       save: async () => versionOf(entry),
       finish: () => [],
     },

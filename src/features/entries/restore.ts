@@ -1,7 +1,6 @@
 /** Restores an older version of an entry as a new version, and updates the files that define its fields. */
 import { unlessDenied } from '../../core/apply/index.ts'
 import { type ResolvedName, resolveName } from '../../core/entries/env-vars.ts'
-import { envVarName } from '../../hub/env-var-name.ts'
 import { readSecret } from '../../vault/index.ts'
 import { CommandError } from '../../base/findings/failure.ts'
 import { warn } from '../../core/runtime/observer.ts'
@@ -22,6 +21,7 @@ import { withStore } from '../../core/entries/write.ts'
 import { undelete as undeleteStored } from '../../core/store/index.ts'
 import { denied } from '../../core/entries/refusals.ts'
 import { served } from './serve-added.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 export interface EntryRestored extends EntryChanged {
   /**
@@ -88,7 +88,7 @@ async function restoreVersion(
     const value = fieldsOf(entry, old.data).get(variable.field)
     if (value === undefined)
       throw new CommandError('entry-version', `${variable.name} had no value in version ${version}`, {
-        hint: `run \`plenum history ${envVarName(hub.entries, variable)}\` to list its versions`,
+        hint: `run \`plenum history ${envVarName(hub, variable)}\` to list its versions`,
       })
     const listing = { action: 'restore', edits, notes: [] } as const
     const change = { entry, content, variable, listing, changes: new Map([[variable.field, value]]) }

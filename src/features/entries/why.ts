@@ -19,7 +19,7 @@ import { notChecked } from '../../core/probe/verdict.ts'
 import { type OpenHub, requireProject } from '../../core/runtime/open-hub.ts'
 import { checkServing } from '../../core/workloads/serving.ts'
 import { type CheckResult, lookupsPass, THIS_MACHINE, VERDICT } from '../../hub/formats/check-result.ts'
-import { ENV_PREFIX, findEnvVars } from '../../hub/env-var-name.ts'
+import { ENV_PREFIX } from '../../hub/env-var-name.ts'
 import { containersOf, type DeliveredVar, envVarDefining, isForAirflow } from '../../hub/env-vars.ts'
 import {
   accessOf,
@@ -38,6 +38,7 @@ import { roleReaderFor } from './as-airflow.ts'
 import { fails, type LookupRequest, type LookupStep, storedKind, traceLookup, type Verdict } from './why-trace.ts'
 import { explainUnlisted } from './why-unlisted.ts'
 import { hasValue, sourcesOf, verdictHere, verdictOf, type WorkloadSource } from './why-verdict.ts'
+import { entriesWithId, envVarsNamed } from '../../hub/pages.ts'
 
 export interface ExplainedLookUp extends Verdict {
   readonly ok: boolean
@@ -88,7 +89,7 @@ const RATE_LIMITED: Verdict = {
 export async function explainLookUp(hub: OpenHub, name: string, options: LookupOptions): Promise<ExplainedLookUp> {
   if (options.project !== undefined) requireProject(hub.hub, options.project)
   const { kind: given, id } = parseName(name)
-  const declared = given ?? hub.hub.entries.find((one) => one.id === id)?.kind
+  const declared = given ?? entriesWithId(hub.hub, id)[0]?.kind
   if (declared === 'secret')
     throw usageError(
       'Airflow does not look up service secrets',
@@ -98,7 +99,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
   const evidence = await inSession(hub, options, 'look', async (session) =>
     examine(session, await requestOf(session, name, options.project), options),
   ).catch((error: unknown) =>
-    evidenceOfError(hub, error, declared ?? (findEnvVars(hub.hub.entries, name).length > 0 ? 'env' : 'connection')),
+    evidenceOfError(hub, error, declared ?? (envVarsNamed(hub.hub, name).length > 0 ? 'env' : 'connection')),
   )
   const { kind, here, steps, workloads } = evidence
   const isUndefined =
@@ -109,7 +110,7 @@ export async function explainLookUp(hub: OpenHub, name: string, options: LookupO
     return { ok: false, kind: 'env', ...unmanaged, message: null, steps: [], workloads: [], checks }
   }
   const verdict = verdictOf(here, evidence.checks)
-  const isAlias = kind === 'env' && findEnvVars(hub.hub.entries, name).length === 0
+  const isAlias = kind === 'env' && envVarsNamed(hub.hub, name).length === 0
   const found = (isAlias && listedFor(hub.hub, name)?.name) || id
   const checks = [checkOf(here, `${kind}:${found}`), ...evidence.checks]
   const message = kind === 'connection' ? `The conn_id \`${id}\` isn't defined` : `Variable ${id} does not exist`

@@ -5,7 +5,7 @@ import { unlessDenied } from '../../core/apply/index.ts'
 import { isLive } from '../../core/entries/entry.ts'
 import type { NamedEnvVar } from '../../core/entries/env-vars.ts'
 import { entryNamed, type Session } from '../../core/entries/find.ts'
-import { envVarName, findEnvVars, listEnvVars } from '../../hub/env-var-name.ts'
+import { findEnvVars, listEnvVars } from '../../hub/env-var-name.ts'
 import { isForAirflow } from '../../hub/env-vars.ts'
 import { setHint } from '../../hub/external.ts'
 import { splitFieldPath } from '../../hub/index.ts'
@@ -13,6 +13,7 @@ import { readSecret } from '../../vault/index.ts'
 import { textAtKeys } from '../../vault/listed-variables.ts'
 import type { Item, LeftOut } from './formats.ts'
 import type { Scope } from './select.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 /** Without names, these are Airflow's: the file replaces Vault for Airflow, which must not get other services' secrets. */
 export async function selectEnvVars(
@@ -43,7 +44,7 @@ export async function readEnvVarItems(
       if (read === 'hidden') return { ...named, reason: 'your token is not allowed to read it', hint: undefined }
       const value = read.kind === 'found' ? textAtKeys(read.data, splitFieldPath(one.field)) : undefined
       if (value === undefined) return { ...named, reason: 'it has no value in Vault', hint: setHint(hub, one) }
-      const hint = `\`plenum show ${envVarName(hub.entries, one)} --reveal\` prints the file`
+      const hint = `\`plenum show ${envVarName(hub, one)} --reveal\` prints the file`
       return one.isFile ? { ...named, reason: 'its value is a file', hint } : { ...named, value }
     })
   })

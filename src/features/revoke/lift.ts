@@ -4,7 +4,6 @@
  * been revoked.
  */
 import { shellQuote } from '../../airflow/index.ts'
-import { findEnvVars } from '../../hub/env-var-name.ts'
 import { setHint } from '../../hub/external.ts'
 import { isConfined, withoutDenials } from '../../hub/index.ts'
 import { readUserPolicies, serverTime } from '../../vault/index.ts'
@@ -29,6 +28,7 @@ import { blocksIn, type DenyBlock, forgetBlocks, isSameBlock } from '../../core/
 import { liftHint } from '../../core/credentials/revocation-guards.ts'
 import { markBlocked } from '../../core/incidents/exposure.ts'
 import { withLease } from '../../core/lease/lease.ts'
+import { envVarsNamed } from '../../hub/pages.ts'
 
 /** An active revocation. Times are in Unix ms, by Vault's clock. */
 export interface Revocation {
@@ -120,7 +120,7 @@ export function liftRevocation(hub: OpenHub, name: string, options: LiftOptions)
     const found = (await revocationsOf(session, read)).filter(({ of }) => isCalled(session, of, name))
     requireUnambiguous(found.map(({ of }) => of))
     const [revocation] = found
-    const [variable] = findEnvVars(session.hub.entries, name)
+    const [variable] = envVarsNamed(session.hub, name)
     if (revocation === undefined)
       throw new CommandError('revocation-unknown', 'no revocation found with this name', {
         hint: variable

@@ -4,13 +4,13 @@ import { type NamedEnvVar, servedFromError } from '../../core/entries/env-vars.t
 import type { OpenHub } from '../../core/runtime/open-hub.ts'
 import { inlineYaml } from '../../hub/edit/yaml-edit.ts'
 import { isEnvSecret } from '../../hub/env-secret.ts'
-import { envVarName } from '../../hub/env-var-name.ts'
+import { envVarName } from '../../hub/pages.ts'
 
 export function envVarRotationError(open: OpenHub, variable: NamedEnvVar): CommandError {
   const { name, entry, isFile, to } = variable
   if (!isEnvSecret(entry))
     return servedFromError(open, variable, (id) => `run \`plenum rotate ${id}\` to rotate that entry`)
-  const [given, secret] = [envVarName(open.hub.entries, variable), name.toLowerCase()]
+  const [given, secret] = [envVarName(open.hub, variable), name.toLowerCase()]
   const id = `${entry.project}/${secret}`
   const item = inlineYaml({ secret, field: 'value', ...(isFile && { as: 'file' }), ...(to && { to: [...to] }) })
   const everywhere = open.hub.environments.size > 1 ? ', in each environment' : ''

@@ -381,7 +381,7 @@ path "kv/data/airflow/variables/*" {
 
   it('reject a path with a wildcard, a quote or a template', () => {
     for (const name of ['a*', 'a"b', 'a+ b', '{{x}}']) {
-      expect(() => accessOf({ ...HUB, vault: { ...HUB.vault, connections: name } })).toThrow(TypeError)
+      expect(() => accessOf({ ...HUB, vault: { ...HUB.vault, connections: name } }).policies).toThrow(TypeError)
     }
   })
 })

@@ -118,16 +118,27 @@ export function accessOf(hub: Hub, target?: VaultTarget): HubAccess {
     mounts.includes(mount) ? [] : mount,
   )
   const confinedTo = isConfined(target) ? ownPaths(hub, [...roles, ...pipelineRoles]) : undefined
-  const policies = new Map(
-    roles.map(({ name, purpose }) => [name, textOf(hub, purpose, mounts, pipelineMounts, confinedTo, target)] as const),
-  )
-  for (const one of pipelines) {
-    policies.set(
+  const texts = (): [string, string][] => [
+    ...roles.map(({ name, purpose }): [string, string] => [
+      name,
+      textOf(hub, purpose, mounts, pipelineMounts, confinedTo, target),
+    ]),
+    ...pipelines.map((one): [string, string] => [
       pipelineRole(hub, one, 'plan').name,
       markedPolicy(hub, branchHeading(one), branchRules(hub, one.project)),
-    )
+    ]),
+  ]
+  let policies: HubAccess['policies'] | undefined
+  return {
+    authMount: AUTH_MOUNT,
+    // Most callers want only a role, and the policies depend on every entry.
+    get policies() {
+      return (policies ??= new Map(texts()))
+    },
+    roles,
+    pipelineRoles,
+    ...(confinedTo && { confinedTo }),
   }
-  return { authMount: AUTH_MOUNT, policies, roles, pipelineRoles, ...(confinedTo && { confinedTo }) }
 }
 
 export function withoutCopies(hub: Hub, paths: readonly string[]): Hub {

@@ -7,7 +7,6 @@
  * nowhere else.
  */
 import { warnOfComposeUses } from '../../../core/entries/outside-vault.ts'
-import { findEnvVars } from '../../../hub/env-var-name.ts'
 import { containerEnvsOf } from '../../../hub/env-vars.ts'
 import { addEntry } from '../add.ts'
 import { draftEntry, type EntryDraft, saveDraft } from '../draft.ts'
@@ -40,6 +39,7 @@ import type {
 } from './options.ts'
 import { withAliases } from '../../../terminal/aliases.ts'
 import type { Shape } from '../../../hub/hub.ts'
+import { envVarsNamed } from '../../../hub/pages.ts'
 
 /** State that is preserved across retries. */
 interface RetryState {
@@ -164,7 +164,7 @@ async function followInCompose(before: OpenHub, name: string, screen: Screen): P
   const open = reopenHub(before, 'unchecked')
   const { warnOfBuiltValues, warnOfUnwiredServices, wireServices } = await import('../../adopt/index.ts')
   warnOfBuiltValues(open, name, screen)
-  if (findEnvVars(open.hub.entries, name).some(({ entry }) => entry.external)) warnOfComposeUses(open, [name], screen)
+  if (envVarsNamed(open.hub, name).some(({ entry }) => entry.external)) warnOfComposeUses(open, [name], screen)
   // A compose service needs an `env_file` line from its first variable to its last.
   const added = containerEnvsOf(open.hub).length - containerEnvsOf(before.hub).length
   if (added === 0) return
