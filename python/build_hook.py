@@ -63,6 +63,10 @@ def package_files(root: Path, work: Path, target: str) -> dict[str, Path]:
         return subprocess.check_output(command.split(), cwd=folder, env=env)
 
     run(root, "node scripts/build.mjs")
+    # dist/ may have the bytecode of another Node, and bytecode is valid only on the platform that compiled it.
+    bundle = work / "plenum.bundle"
+    options = [] if target == this_platform() else ["--no-bytecode"]
+    subprocess.check_call(["node", "scripts/copy-bundle.mjs", bundle, *options], cwd=root, env=env)
     [packed] = json.loads(run(root, "npm pack --dry-run --json --ignore-scripts"))
     for name in (".npmrc", "package.json", "package-lock.json"):
         shutil.copy(root / name, work)
@@ -73,4 +77,5 @@ def package_files(root: Path, work: Path, target: str) -> dict[str, Path]:
         if not (work / "node_modules" / name).is_dir():
             sys.exit(f"npm could not install {name}")
     installed = {str(path.relative_to(work)): path for path in work.glob("node_modules/**/*") if path.is_file()}
-    return {file["path"]: root / file["path"] for file in packed["files"]} | installed
+    own = {file["path"]: root / file["path"] for file in packed["files"]}
+    return own | {"dist/cli/plenum.bundle": bundle} | installed

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 
 /** A change to one of these can change the result of any test. */
 const GLOBAL =
-  /^(?:package(?:-lock)?\.json|tsconfig.*|vitest\.config\.ts|bin\/.*|scripts\/(?:setup|build.*)\.mjs|test\/(?:build|cpu-time|restore|seed)\.helper\.ts)$/
+  /^(?:package(?:-lock)?\.json|tsconfig.*|vitest\.config\.ts|bin\/.*|scripts\/(?:setup|build.*|write-bundle)\.mjs|test\/(?:build|cpu-time|restore|seed)\.helper\.ts)$/
 
 /** A quoted path: in an import, or of a script, fixture or folder that the file opens. */
 const PATH = /'(\.\.?\/[^'\n]*[^'./\n]|[\w-][\w./-]*\.(?:py|mjs|sh|json|md))\/?'/g

@@ -5,7 +5,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, isAbsolute, join, posix, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { build } from 'rolldown'
+import { writeBundle } from './write-bundle.mjs'
 
 const dist = process.argv[2]
 const folder = join(dist, 'cli')
@@ -55,8 +57,12 @@ function isEntry({ facadeModuleId }) {
 }
 const indexes = new Map(chunks.map(({ fileName }, index) => [fileName, index]))
 
-function sourceOf({ fileName, code }) {
-  const linked = code
+/** Plenum's code loads Node's modules on first use too, unless `__toESM` is about to list their exports. */
+const withLazyBuiltins = (code) =>
+  code.replaceAll(/^(let (\w+) = require\("node:[^"]+")\);$(?!\n\2 = )/gm, '$1, true);')
+
+function sourceOf({ fileName, code, facadeModuleId }) {
+  const linked = (facadeModuleId?.startsWith(dist) ? withLazyBuiltins(code) : code)
     .replaceAll(/\brequire\("(\.[^"]+)"\)/g, (_, path) => `require(${indexes.get(posix.join(fileName, '..', path))})`)
     .replaceAll(/\bimport\("/g, '$host.import("')
     // A re-export must not run the module that it comes from.
@@ -64,17 +70,15 @@ function sourceOf({ fileName, code }) {
       /^exports\.(\w+) = (require_[\w$]+\.\w+);$/gm,
       'Object.defineProperty(exports, "$1", { enumerable: true, get: () => $2 });',
     )
-  return Buffer.from(`(function (exports, require, $host) { 'use strict'; ${linked}\n})\n`)
+  return `(function (exports, require, $host) { 'use strict'; ${linked}\n})\n`
 }
 
-const sources = chunks.map(sourceOf)
-let offset = 0
-const modules = chunks.map(({ fileName }, index) => [
-  fileName.replace(/^.*?(?:dist|node_modules)\//, ''),
-  offset,
-  (offset += sources[index].length),
-])
-writeFileSync(join(folder, 'plenum.bundle'), Buffer.concat([Buffer.from(`${JSON.stringify(modules)}\n`), ...sources]))
+const modules = chunks.map((chunk) => ({
+  name: chunk.fileName.replace(/^.*?(?:dist|node_modules)\//, ''),
+  source: sourceOf(chunk),
+}))
+const { RUNTIME } = await import(pathToFileURL(join(folder, 'bundle.js')))
+writeBundle(join(folder, 'plenum.bundle'), modules, RUNTIME)
 
 // The launcher is CommonJS, because Node then does not start its loader for ES modules.
 await build({

@@ -138,6 +138,7 @@ function compile() {
     'package-lock.json',
     'scripts/build-web.mjs',
     'scripts/build-command.mjs',
+    'scripts/write-bundle.mjs',
   ]
   for (const file of [...sources, ...settings.map((name) => join(root, name))]) {
     digest.update(file.slice(root.length)).update(readFileSync(file))

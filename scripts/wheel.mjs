@@ -14,12 +14,12 @@ export async function buildWheel(folder, { source = '.', platform = '' } = {}) {
 }
 
 /** Builds the wheel into an empty folder, and installs it in a virtual environment there. */
-export async function installWheel(folder, ...otherPackages) {
-  await buildWheel(folder)
+export async function installWheel(folder, { source, pipArgs = [] } = {}) {
+  await buildWheel(folder, { source })
   const [wheel] = readdirSync(folder).map((name) => join(folder, name))
   const venv = join(folder, 'venv')
   await runUv(['venv', venv])
-  await runUv(['pip', 'install', '--python', venv, '-r', NODE_PIN, wheel, ...otherPackages])
+  await runUv(['pip', 'install', '--python', venv, '-r', NODE_PIN, wheel, ...pipArgs])
   return { wheel, venv, program: join(venv, 'bin/plenum') }
 }
 

@@ -5,7 +5,7 @@
  * Node sets close-on-exec on every descriptor, so the flag cannot identify inherited descriptors. Instead, this file
  * lists all open descriptors and excludes Node's own.
  *
- * `process.ts` uses this file first. At that point, Node has opened descriptors only for its event loops. These are
+ * The entry points load this file first. At that point, Node has opened descriptors only for its event loops. These are
  * anonymous inodes, and pipes with both ends in this process.
  */
 import { existsSync, readdirSync, readlinkSync } from 'node:fs'

@@ -1,11 +1,8 @@
 /** The `plenum` process: runs one command line and sets the exit status. */
-import { INHERITED_DESCRIPTORS } from './inherited-descriptors.ts'
 import type { Io } from '../terminal/io.ts'
 import { watchOutput } from '../terminal/output-failures.ts'
 
-export async function runProcess(): Promise<void> {
-  // List the inherited descriptors before anything opens a stream, which would otherwise appear in that list.
-  const descriptors = INHERITED_DESCRIPTORS
+export async function runProcess(descriptors: readonly number[]): Promise<void> {
   const { run } = await import('./run.ts')
   const io: Io = {
     env: process.env,

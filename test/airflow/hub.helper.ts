@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { appRoleToken, VaultClient } from '../../src/vault/index.ts'
-import { NODE_FLAGS, PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
+import { PLENUM_MAIN, runPlenum } from '../support/plenum.helper.ts'
 import type { Ran } from './airflow.helper.ts'
 
 export interface HubFolder {
@@ -28,7 +28,7 @@ export function hubFolder(folder: string): HubFolder {
   const home = join(folder, 'home')
   const env = { HOME: home, XDG_CONFIG_HOME: join(home, '.config') }
   mkdirSync(env.XDG_CONFIG_HOME, { recursive: true })
-  const command = (args: readonly string[]): readonly string[] => [...NODE_FLAGS, PLENUM_MAIN, ...args, '--hub', folder]
+  const command = (args: readonly string[]): readonly string[] => [PLENUM_MAIN, ...args, '--hub', folder]
   const plenum: HubFolder['plenum'] = async (args, more = {}) => {
     const { status, stdout, stderr } = await runPlenum([...args, '--hub', folder], { env: { ...env, ...more } })
     return { status, out: stdout, errors: stderr }

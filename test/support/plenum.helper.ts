@@ -12,15 +12,13 @@ import { join } from 'node:path'
 export const PLENUM_MAIN: string = join(import.meta.dirname, '../../dist/cli/main.js')
 
 /**
- * Stops V8 from optimising undici's HTTP parser, a WebAssembly module, after the first few requests. That optimisation
- * takes a fifth of the CPU time of a short command.
+ * Stops V8 from optimising undici's HTTP parser, a WebAssembly module, in workers and reused processes. A command's own
+ * process gets no flags, because V8 would then reject the bytecode that users run.
  */
 export const NODE_FLAGS: string[] = ['--liftoff-only']
 
 /** The command that starts `plenum`, quoted for use in a shell script. */
-export const PLENUM_IN_SHELL: string = [process.execPath, ...NODE_FLAGS, PLENUM_MAIN]
-  .map((word) => `"${word}"`)
-  .join(' ')
+export const PLENUM_IN_SHELL: string = [process.execPath, PLENUM_MAIN].map((word) => `"${word}"`).join(' ')
 
 export interface Ran {
   /** The exit status, or `null` if a signal killed the process. */
@@ -63,7 +61,7 @@ function environmentOf(env: RunOptions['env']): Record<string, string> {
 /** Starts `plenum` in a new process. */
 export function startPlenum(args: readonly string[], options: StartOptions = {}): Started {
   const { cwd, env, input, through = [], node = [], stdio } = options
-  const [program = '', ...words] = [...through, process.execPath, ...NODE_FLAGS, ...node, PLENUM_MAIN, ...args]
+  const [program = '', ...words] = [...through, process.execPath, ...node, PLENUM_MAIN, ...args]
   const child = spawn(program, words, {
     cwd,
     env: environmentOf(env),
