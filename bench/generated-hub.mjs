@@ -7,6 +7,10 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 
 export const PLENUM = join(import.meta.dirname, '../bin/plenum.js')
+/** The name and `bin/plenum.js` of each build to measure. */
+export const BUILDS = Object.entries({ this: PLENUM, other: process.env.PLENUM_BENCH_BASELINE }).filter(
+  ([, file]) => file,
+)
 const USAGE = join(import.meta.dirname, 'usage.mjs')
 
 /**

@@ -9,7 +9,7 @@ import { openHub } from '../dist/core/runtime/open-hub.js'
 import { COMPOSE_SERVICE_FILE, VAULT_SERVICE } from '../dist/core/runtime/service/names.js'
 import { OPENBAO_IMAGE } from '../dist/vault/server-hcl.js'
 import { withClient } from '../dist/vault/with-client.js'
-import { generatedHub, mediansInTurn, ms, PLENUM } from './generated-hub.mjs'
+import { BUILDS, generatedHub, mediansInTurn, ms } from './generated-hub.mjs'
 
 const ENTRIES = 50
 const ROUNDS = 31
@@ -30,7 +30,6 @@ export async function service({ quick, print, note }) {
   const name = basename(dirname(hub.folder)).toLowerCase()
   const vault = { extends: { file: `.plenum/compose/${COMPOSE_SERVICE_FILE}`, service: VAULT_SERVICE } }
   writeFileSync(join(hub.folder, 'compose.yaml'), JSON.stringify({ name, services: { [VAULT_SERVICE]: vault } }))
-  const builds = Object.entries({ this: PLENUM, other: process.env.PLENUM_BENCH_BASELINE }).filter(([, file]) => file)
   try {
     note(`commands on ${ENTRIES} entries in the OpenBao service ...`)
     await hub.plenum('up', '--yes')
@@ -41,9 +40,9 @@ export async function service({ quick, print, note }) {
       // Each build has its own cache, because they would replace each other's entries.
       const run = ([build, file]) =>
         hub.runWith({ XDG_CACHE_HOME: join(hub.env.HOME, build) }, process.execPath, file, ...args)
-      const [peer, ...times] = await mediansInTurn(quick ? 5 : ROUNDS, [get, ...builds.map((one) => () => run(one))])
+      const [peer, ...times] = await mediansInTurn(quick ? 5 : ROUNDS, [get, ...BUILDS.map((one) => () => run(one))])
       for (const [at, own] of times.entries())
-        print(`| \`${args[0]}\` | ${builds[at][0]} | ${ms(own)} | ${ms(peer)} | ${(own / peer).toFixed(2)} |`)
+        print(`| \`${args[0]}\` | ${BUILDS[at][0]} | ${ms(own)} | ${ms(peer)} | ${(own / peer).toFixed(2)} |`)
     }
   } finally {
     await hub.run('docker', 'compose', '--project-name', name, 'down')

@@ -82,6 +82,7 @@ export const MAIN_PATHS = {
 
 /** The integration tests of a plain `npm test`. */
 export const MAIN = [
+  'test/cli/costs.test.ts',
   'test/cli/transcripts.test.ts',
   'test/core/store.test.ts',
   'test/core/environment.test.ts',
