@@ -77,9 +77,13 @@ export function hubOfPages({ keys, ...rest }: PagedHub, load: (page: number) => 
       return (all ??= keys.flatMap((_, page) => pageAt(page)))
     },
   }
+  // Some callers ask for the same trait once for each ID, and a search takes time in proportion to the hub.
+  const searched = new Map<number, Entries[]>()
   pagesWithKey.set(hub, (key) => {
     const hash = hashOf(key)
-    return keys.flatMap((hashes, page) => (hashes.includes(hash) ? [pageAt(page)] : []))
+    const found = searched.get(hash) ?? keys.flatMap((hashes, page) => (hashes.includes(hash) ? [pageAt(page)] : []))
+    searched.set(hash, found)
+    return found
   })
   return hub
 }

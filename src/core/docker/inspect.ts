@@ -86,6 +86,7 @@ function containerOf(inspected: z.infer<typeof INSPECTED>): InspectedContainer {
   const mounts = (Mounts ?? [])
     .filter(({ Type }) => Type === 'bind')
     .map(({ Source, Destination }) => ({ source: Source.replace(/^\/host_mnt\//, '/'), target: Destination }))
+    // The first `localeCompare` in a process takes 10 ms.
     .sort((a, b) => (a.target < b.target ? -1 : 1))
   const replaced = mounts.map(({ source }) => isReplacedSince(source, startedAt))
   const networks = Object.keys(NetworkSettings.Networks ?? {}).sort()

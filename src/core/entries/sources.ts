@@ -39,6 +39,7 @@ import { mayPublish } from './secrecy.ts'
 import { sourceOf } from './summary.ts'
 import { fieldsKeptByRule } from '../../hub/rotation-methods.ts'
 import { resolveOneField } from '../../hub/resolve.ts'
+import { entriesWithId } from '../../hub/pages.ts'
 
 export interface SourceChange {
   readonly open: OpenHub
@@ -80,7 +81,7 @@ export function changeSources(change: SourceChange, changes: Changes): Map<strin
 }
 
 export function declarationIn({ hub }: OpenHub, { kind, id }: Pick<Entry, 'kind' | 'id'>): DeclaredEntry | undefined {
-  return hub.entries.find((one) => one.kind === kind && one.id === id)
+  return entriesWithId(hub, id).find((one) => one.kind === kind)
 }
 
 /**

@@ -15,6 +15,7 @@ import { LIMITS, type MetricName, notesOf, type Sample, sample, secondsUntil } f
 import { spanText } from '../../base/text/span.ts'
 import { denied, type Finding, note, type Outcome, problem, routine } from './outcome.ts'
 import { findSharedUsers } from './shared-users.ts'
+import { entriesWithId } from '../../hub/pages.ts'
 
 export async function checkRotations(context: CheckContext): Promise<Outcome> {
   const { session, rotations } = context
@@ -69,7 +70,7 @@ async function assess(session: Session, rotation: Rotation): Promise<{ findings:
   const labels = { project, entry: `${kind}:${id}` }
   const about = { subject: labels.entry }
   const name = nameOf(session, rotation)
-  const declared = session.hub.entries.find((one) => one.kind === kind && one.id === id)
+  const declared = entriesWithId(session.hub, id).find((one) => one.kind === kind)
   const admin = declared?.rotate?.admin
   const holders = declared === undefined ? [] : await oldEnvironments(session, declared, rotation)
   const findings: Finding[] = []

@@ -26,6 +26,7 @@ import { isTestedByHand, movesToKey, readSubject, type Subject, testAtProvider }
 import { BlockedError, ProviderError, RejectedError, UnchangedError } from './model/rotator.ts'
 import { rotatedFields } from './new-value.ts'
 import { warnOfPasswordReaders } from './password-readers.ts'
+import { entriesWithId } from '../../hub/pages.ts'
 
 const UNCHANGED: RotationHalt = { status: 'unchanged', notes: [] }
 const ABANDONED: RotationHalt = {
@@ -51,7 +52,7 @@ async function withPublishedState(
   work: () => Promise<Rotated>,
 ): Promise<Rotated> {
   const { kind, id } = parseName(name)
-  const named = session.hub.entries.filter((one) => one.id === id && one.kind === (kind ?? one.kind))
+  const named = entriesWithId(session.hub, id).filter((one) => one.kind === (kind ?? one.kind))
   let isReachable = true
   try {
     return await work()
