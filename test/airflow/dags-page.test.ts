@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { RunningDatabase } from '../support/database-process.helper.ts'
 import { startPostgres } from '../support/postgres.helper.ts'
 import { AIRFLOW_LINES, type AirflowLine, pythonOf, type Ran, run } from './airflow.helper.ts'
@@ -20,8 +20,8 @@ const page = readFileSync(join(root, 'docs/guides/dags.md'), 'utf8')
 const blocks = (info: string): string[] =>
   [...page.matchAll(/^```([^\n]*)\n([^]*?)^```$/gm)].flatMap(([, mark, text = '']) => (mark === info ? [text] : []))
 
-const [tasks = '', dag = ''] = blocks('python')
-const [onYourMachine = '', whoAsks = ''] = blocks('sh')
+const [helloDag = '', tasks = '', dag = ''] = blocks('python')
+const [runHello = '', onYourMachine = '', whoAsks = '', uses = ''] = blocks('sh')
 const importsOf = (line: AirflowLine): string => blocks(`python ${line}`).join('')
 
 /** The rows of the page's table: code to avoid outside a task, and its replacement. */
@@ -132,6 +132,23 @@ describe.each(AIRFLOW_LINES)('docs/guides/dags.md with Airflow %s', (line) => {
 })
 
 describe('docs/guides/dags.md', () => {
+  it('shows what `plenum uses` prints for its DAG', async () => {
+    writeFileSync(join(work, 'dags/shop.py'), [importsOf('3.4'), tasks, dag].join('\n\n'))
+    const { status, out, errors } = await shell('3.4', uses)
+    expect(status, errors).toBe(0)
+    expect(blocks('text')).toContain(out)
+  })
+
+  it('runs its first example', async () => {
+    const file = join(work, 'dags/hello.py')
+    writeFileSync(file, helloDag)
+    onTestFinished(() => rmSync(file))
+    const { status, out, errors } = await shell('3.4', runHello)
+    const log = `${out}${errors}`
+    expect(status, log.slice(-4000)).toBe(0)
+    expect(log).toContain('Returned value was: Hello from eu')
+  })
+
   it('uses the replacements that the table recommends in its examples', () => {
     expect(table).toHaveLength(3)
     for (const { wrong, right = wrong } of table) expect(`${tasks}${dag}`).toContain(right)

@@ -64,8 +64,7 @@ function writeInputs(pem: string): void {
 
 function declare(address: object): void {
   const hub = parse(read('plenum.yaml'))
-  // The optional admin is a service secret, and the recipe's commands do not use it.
-  const { analytics, snow_admin: _admin, ...connections } = parse(blocks('yaml').join(''))
+  const { analytics, ...connections } = parse(blocks('yaml').join(''))
   for (const [id, one] of Object.entries(connections)) {
     if (one.conn_type === 'snowflake') Object.assign(one.extra, address)
     hub.projects[one.conn_type === 'snowflake' ? 'analytics' : 'trading'].connections[id] = one
