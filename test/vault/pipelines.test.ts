@@ -21,7 +21,8 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 const page = ['guides/environments-and-ci.md', 'reference/pipelines.md']
   .map((name) => readFileSync(join(import.meta.dirname, '../../docs', name), 'utf8'))
   .join('\n')
-const [install, github, gitlab, offline, team, , , approle] = [...page.matchAll(/```sh\n([^`]+)```/g)].map(
+const pipelines = page.slice(page.indexOf('## Set up a pipeline'))
+const [install, github, gitlab, offline, team, , , approle] = [...pipelines.matchAll(/```sh\n([^`]+)```/g)].map(
   ([, commands = '']) => commands.replace(/oidc_discovery_url=\S+/, `jwt_validation_pubkeys=@${work}/issuer.pem`),
 )
 const VALUES = { TRADING_KEY: 'planted-first', RISK_KEY: 'planted-risk' }
