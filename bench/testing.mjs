@@ -4,7 +4,7 @@
  */
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { startTestServer } from '../dist/testing/index.js'
+import { startTestServer } from '../dist/api/testing.js'
 
 const hub = join(import.meta.dirname, '../examples/hub')
 

@@ -27,7 +27,7 @@ export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 export const cache = join(root, '.cache')
 
 const PYTHON_SOURCE = 'python/airflow-plugin/src'
-const isSource = (path) => !/\.test\.ts$|\/__pycache__\b/.test(path)
+const isSource = (path) => !/\.test\.ts$|\/README\.md$|\/__pycache__\b/.test(path)
 
 const OLDEST_NODE = [20, 19]
 

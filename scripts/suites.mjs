@@ -1,4 +1,4 @@
-/** Which test files belong to which part of `npm test`. CONTRIBUTING.md describes the parts. */
+/** Which test files belong to which part of `npm test`. docs/contributing/test-suites.md describes the parts. */
 import { availableParallelism } from 'node:os'
 
 export const SUITES = ['integration', 'vault', 'openbao', 'interop', 'airflow', 'python', 'web', 'connections']
@@ -87,6 +87,7 @@ export const MAIN = [
   'test/core/store.test.ts',
   'test/core/environment.test.ts',
   'test/core/lease.test.ts',
+  'test/package/api.test.ts',
   'test/package/released.test.ts',
   'test/server/vault-api.test.ts',
   ...Object.values(MAIN_PATHS).flatMap((names) => names.map((name) => `test/features/${name}.test.ts`)),

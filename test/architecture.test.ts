@@ -2,7 +2,7 @@
  * Enforces the import rules of ARCHITECTURE.md. Fails on any import that the table does not allow, and on any table
  * entry that no import uses.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
@@ -15,8 +15,19 @@ const LAYERS = [
   ['core'],
   ['terminal', 'testing'],
   ['features'],
-  ['cli'],
+  ['cli', 'api'],
 ]
+
+/** The folders of `core`, lowest layer first. A folder may import from its own layer and from earlier ones. */
+const CORE_LAYERS = {
+  state: 'store records plan apply replaced access env-files',
+  session: 'runtime lease docker',
+  servers: 'cluster backups audit-log systemd',
+  logins: 'credentials hosts admin people',
+  deployments: 'kubernetes workloads probe verify switch-over',
+  entries: 'reconcile entries entry-index rotation',
+  health: 'health incidents schedule',
+}
 
 /** The folders of `features/adopt`, lowest first. The empty name stands for the files beside them. */
 const ADOPT_LAYERS = [
@@ -178,7 +189,7 @@ const BELOW_TERMINAL = ['base*', 'airflow*', 'vault', 'server*', 'hub', 'sources
 /** Returns the imports that a part is allowed without a table entry. A trailing `*` is a wildcard. */
 function defaultsOf(part) {
   const [top, name, kind] = part.split('/')
-  if (part === '' || part === 'features') return ['*']
+  if (top === 'api') return [...BELOW_TERMINAL, 'testing', 'features/*']
   if (top === 'base') return []
   if (top === 'cli') return [...BELOW_TERMINAL, 'terminal', 'features/*', 'node:*', 'commander', '@bomb.sh/tab']
   if (top === 'terminal') return [...BELOW_TERMINAL, 'node:*', ...TERMINAL_PACKAGES]
@@ -271,10 +282,14 @@ function cyclesIn(edges) {
 const internal = IMPORTS.filter(({ file }) => file !== undefined)
 const filesMatching = (pattern) => [...TEXTS].filter(([, text]) => pattern.test(text)).map(([file]) => file)
 
+const foldersIn = (parent) =>
+  readdirSync(join(src, parent), { withFileTypes: true })
+    .flatMap((entry) => (entry.isDirectory() ? join(parent, entry.name) : []))
+    .sort()
+
 describe('the import rules', () => {
   it('cover every folder of src', () => {
-    const folders = readdirSync(src, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-    expect(folders.map(({ name }) => name).sort()).toEqual(LAYERS.flat().sort())
+    expect(foldersIn('')).toEqual(LAYERS.flat().sort())
   })
 
   it('hold for every import', () => {
@@ -290,6 +305,13 @@ describe('the import rules', () => {
       ({ from, file }) => layerOf(from) >= 0 && topOf(from) !== topOf(file) && layerOf(file) >= layerOf(from),
     )
     expect(upwards).toEqual([])
+  })
+
+  it('let a folder of core import only from its own layer and lower ones', () => {
+    const layers = Object.values(CORE_LAYERS).map((names) => names.split(' ').map((name) => `core/${name}`))
+    const layerOf = (file) => layers.findIndex((layer) => layer.includes(partOf(file)))
+    expect(layers.flat().sort()).toEqual(foldersIn('core'))
+    expect(internal.filter(({ from, file }) => layerOf(from) >= 0 && layerOf(file) > layerOf(from))).toEqual([])
   })
 
   it("give adopt's folders one direction", () => {
@@ -358,6 +380,19 @@ describe('the import rules', () => {
         ['c', 'b'],
       ]),
     ).toEqual(['b > c > b'])
+  })
+})
+
+describe('the introductions', () => {
+  it('show the same layers of core in ARCHITECTURE.md', () => {
+    const rows = [...readFileSync(join(src, '../ARCHITECTURE.md'), 'utf8').matchAll(/^\| \d\. (\w+) \| (.+?) \|/gm)]
+    const shown = rows.map(([, name, folders]) => [name, folders.match(/(?<=`)[\w-]+(?=`)/g).join(' ')])
+    expect(shown).toEqual(Object.entries(CORE_LAYERS))
+  })
+
+  it('exist for each folder of core and features, as README.md', () => {
+    const folders = ['core', 'features'].flatMap(foldersIn)
+    expect(folders.filter((folder) => !existsSync(join(src, folder, 'README.md')))).toEqual([])
   })
 })
 

@@ -1,5 +1,5 @@
 /**
- * A typed client for HashiCorp Vault, OpenBao and Plenum's embedded server. Published as `plenum/client`.
+ * A typed client for HashiCorp Vault, OpenBao and Plenum's embedded server. `api/client.ts` publishes a part of it.
  *
  * ```ts
  * const client = new VaultClient({ address: 'https://vault.example.com:8200', roleId, secretId })

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { makeKey } from '../support/airflow-tables.helper.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 import { AIRFLOW_LINES, environmentOf, inTurn, MIGRATE, pythonOf, run } from './airflow.helper.ts'

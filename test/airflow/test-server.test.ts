@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { AIRFLOW_LINES, environmentOf, pythonOf, run } from './airflow.helper.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'plenum-test-server-'))

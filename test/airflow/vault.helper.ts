@@ -20,7 +20,7 @@ export async function openTestVault(): Promise<TestVault> {
   const { PLENUM_TEST_VAULT_ADDR: address, PLENUM_TEST_VAULT_TOKEN: clear } = process.env
   if (address === undefined || clear === undefined) {
     // Imported lazily, because the embedded server is not needed when an external Vault is specified.
-    const { startTestServer } = await import('../../src/testing/index.ts')
+    const { startTestServer } = await import('../../src/api/testing.ts')
     const server = await startTestServer({ mount })
     const { rootToken, client } = server
     return {

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { programsOnPath } from '../../src/base/system/programs.ts'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 
 usePlaces()

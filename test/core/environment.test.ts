@@ -2,7 +2,7 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { startBetween } from '../support/between.helper.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 import { field, openTarget } from '../support/target.helper.ts'

@@ -1,7 +1,7 @@
 /** Checks that a generated or prompted value comes back when its entry or field is declared again. */
 import { describe, expect, it } from 'vitest'
 import { accessOf } from '../../src/hub/index.ts'
-import * as plenum from '../../src/index.ts'
+import * as plenum from '../../src/api/index.ts'
 import { CANARY } from '../support/entries.helper.ts'
 import { runPlenum } from '../support/plenum.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../support/two-vaults.helper.ts'

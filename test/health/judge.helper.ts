@@ -5,7 +5,7 @@
 import { expect } from 'vitest'
 import { ACTIONS } from '../../src/features/ui/actions.ts'
 import type { StatusSection } from '../../src/hub/formats/status-format.ts'
-import { openHub, silent } from '../../src/index.ts'
+import { openHub, silent } from '../../src/api/index.ts'
 import { type RunOptions, runPlenum } from '../support/plenum.helper.ts'
 
 export const PASSWORD = 'canary-current-password'

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { run } from '../airflow/airflow.helper.ts'
 import { CACHE, PREPARE, type Prepared, shell } from './programs.helper.ts'
 

@@ -1,6 +1,6 @@
 /** Starts an API server, and a hardened Vault that accepts its service accounts. */
 import { readFileSync } from 'node:fs'
-import { hardenCluster, initCluster } from '../../src/features/index.ts'
+import { hardenCluster, initCluster } from '../../src/api/index.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { type Cluster, startCluster } from './cluster.helper.ts'
 

@@ -7,7 +7,7 @@ import { waitUntil } from '../../src/base/system/wait-until.ts'
 import { openKubectl } from '../../src/core/kubernetes/kubectl.ts'
 import { findPodWorkloads } from '../../src/core/workloads/pods.ts'
 import { taskPodWorkload } from '../../src/core/workloads/task-pod.ts'
-import { openHub, silent } from '../../src/index.ts'
+import { openHub, silent } from '../../src/api/index.ts'
 import { newPlace, type Place, usePlaces } from '../support/hub-place.helper.ts'
 import { type Cluster, NO_CLUSTER, startCluster } from './cluster.helper.ts'
 

@@ -18,7 +18,7 @@ import {
   listCredentials,
   renewCredentials,
   unsealCluster,
-} from '../../src/features/index.ts'
+} from '../../src/api/index.ts'
 import { issueCertificate } from '../../src/base/system/issue-certificate.ts'
 import { decryptWith } from '../../src/base/encryption/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'

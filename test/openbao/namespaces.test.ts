@@ -1,7 +1,7 @@
 /** Tests a hub in a namespace of a Vault that writes one audit log for all namespaces. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { liftRevocation, reviewAccess, revoke } from '../../src/index.ts'
+import { liftRevocation, reviewAccess, revoke } from '../../src/api/index.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
 import { enableAuditDevice } from '../../src/vault/index.ts'
 import { agreeing } from '../support/people.helper.ts'

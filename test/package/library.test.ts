@@ -26,8 +26,8 @@ import {
   undeleteSynced,
   undoCleanUp,
   verifyOpenHub,
-} from '../../src/index.ts'
-import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+} from '../../src/api/index.ts'
+import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { useDatabasePlaces, variable, wasmPlace } from '../support/airflow-places.helper.ts'
 import { createTables, insert } from '../support/airflow-tables.helper.ts'
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
-import { type FailureOptions, sensitive, startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { type FailureOptions, sensitive, startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { readMetadata, readSecret, type VaultClient, VaultError, writeSecret } from '../../src/vault/index.ts'
 import { freePort } from '../ports.helper.ts'
 

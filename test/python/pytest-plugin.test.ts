@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { AIRFLOW_LINES, pythonOf, run, type RunOptions } from '../airflow/airflow.helper.ts'
 import { PLENUM_IN_SHELL } from '../support/plenum.helper.ts'
 import { type RunningDatabase, startPostgres } from '../support/postgres.helper.ts'

@@ -7,7 +7,7 @@ import { Duplex } from 'node:stream'
 import { queryObjects } from 'node:v8'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startServer } from '../../src/server/index.ts'
-import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 
 let server: TestServer
 let port: number

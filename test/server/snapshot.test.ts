@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { forged, pack, unpack } from '../../src/server/snapshot/archive.helper.ts'
-import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 
 const SNAPSHOT = 'sys/storage/raft/snapshot'
 const root = mkdtempSync(join(tmpdir(), 'plenum-snapshot-'))

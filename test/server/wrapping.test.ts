@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { field, openTarget, type RawAnswer, type Target } from '../support/target.helper.ts'
 
 let vault: Target

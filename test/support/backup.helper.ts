@@ -10,7 +10,7 @@ import {
   type OperationEvent,
   type RestoreBackupOptions,
   silent,
-} from '../../src/features/index.ts'
+} from '../../src/api/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
 import { listAllSecrets, readSecret, readSecretVersions, type VaultClient, writeSecret } from '../../src/vault/index.ts'
 import type { Place } from './hub-place.helper.ts'

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import * as plenum from '../../src/index.ts'
+import * as plenum from '../../src/api/index.ts'
 import { field } from './target.helper.ts'
 import { TeamsHub } from './teams.helper.ts'
 

@@ -1,7 +1,7 @@
 /** Shared helpers for the tests of `plenum people` and `plenum ui`. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { AccessOptions, Sensitive } from '../../src/index.ts'
+import type { AccessOptions, Sensitive } from '../../src/api/index.ts'
 import { field, type RawAnswer } from './target.helper.ts'
 import type { TeamsHub } from './teams.helper.ts'
 

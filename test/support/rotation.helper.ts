@@ -5,7 +5,7 @@
 import { createConnection } from 'mysql2/promise'
 import { Client } from 'pg'
 import { expect } from 'vitest'
-import { type Rotated, type RotateOptions, rotateEntry, sensitive } from '../../src/index.ts'
+import { type Rotated, type RotateOptions, rotateEntry, sensitive } from '../../src/api/index.ts'
 import { CANARY, EntriesHub } from './entries.helper.ts'
 import { startMariadb } from './mariadb.helper.ts'
 import { type RunningDatabase, startPostgres } from './postgres.helper.ts'

@@ -4,7 +4,7 @@
  * roles under unique names, and removes them afterwards.
  */
 import { randomBytes } from 'node:crypto'
-import { startTestServer } from '../../src/testing/index.ts'
+import { startTestServer } from '../../src/api/testing.ts'
 import { sensitive, staticToken, VaultClient } from '../../src/vault/index.ts'
 
 export interface Target {

@@ -14,8 +14,8 @@ import {
   planHub,
   silent,
   verifyOpenHub,
-} from '../../src/index.ts'
-import type { Applied, OpenHub, Plan, PlanHubOptions, VerifyReport } from '../../src/index.ts'
+} from '../../src/api/index.ts'
+import type { Applied, OpenHub, Plan, PlanHubOptions, VerifyReport } from '../../src/api/index.ts'
 import { field, openTarget, type Target } from './target.helper.ts'
 
 export const PROJECTS: string = `

@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readHubLogs } from '../../src/core/audit-log/find.ts'
-import * as plenum from '../../src/features/index.ts'
+import * as plenum from '../../src/api/index.ts'
 import { auditCheck } from '../../src/features/monitor/audit.ts'
 import { type KeyedCluster, keyedCluster } from '../support/cluster-hub.helper.ts'
 import { freeNodes } from '../support/nodes.helper.ts'

@@ -1,6 +1,6 @@
 /** Access for OIDC groups, with sign-ins through a local issuer. */
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type AccessChange, changeGroup, listEntries, listPeople } from '../../src/index.ts'
+import { type AccessChange, changeGroup, listEntries, listPeople } from '../../src/api/index.ts'
 import {
   createGroup,
   createGroupAlias,

@@ -2,7 +2,7 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { openHub, silent } from '../../src/features/index.ts'
+import { openHub, silent } from '../../src/api/index.ts'
 import { Monitor } from '../../src/features/monitor/monitor.ts'
 import { MONITOR_CHECKS } from '../../src/hub/formats/monitor-checks.ts'
 import { certify } from '../support/certificate.helper.ts'

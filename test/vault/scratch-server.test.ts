@@ -18,7 +18,7 @@ import { activeParts } from '../../src/features/backup/model/snapshot-keys.ts'
 import { readRaftSnapshot } from '../../src/core/backups/raft-snapshot.ts'
 import { withScratch } from '../../src/features/backup/scratch.ts'
 import { asBackup } from '../../src/features/backup/snapshot.ts'
-import { applyHub, openHub, proveBackup, restoreBackup, takeBackup } from '../../src/features/index.ts'
+import { applyHub, openHub, proveBackup, restoreBackup, takeBackup } from '../../src/api/index.ts'
 import {
   enableAuditDevice,
   initialize,

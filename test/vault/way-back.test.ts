@@ -1,7 +1,7 @@
 /** Regaining a root token on HashiCorp Vault 2, which requires a token before it generates a root token. */
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/features/index.ts'
+import { clusterStatus, hardenCluster, initCluster, unsealCluster } from '../../src/api/index.ts'
 import { logOut } from '../../src/features/login/login.ts'
 import { lookupSelf, sealStatus, sensitive, staticToken } from '../../src/vault/index.ts'
 import { keyedCluster, PASSWORD } from '../support/cluster-hub.helper.ts'

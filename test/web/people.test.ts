@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readVaultLog } from '../../src/core/backups/vault-log.ts'
 import { withVault } from '../../src/core/runtime/with-vault.ts'
-import { changePerson, listPeople, type PersonChange, type ServedUi, takeBackup } from '../../src/index.ts'
+import { changePerson, listPeople, type PersonChange, type ServedUi, takeBackup } from '../../src/api/index.ts'
 import { backupsOf } from '../support/backup.helper.ts'
 import { newPlace, plenum, usePlaces } from '../support/hub-place.helper.ts'
 import { embeddedOnly, field, isEmbeddedRun } from '../support/target.helper.ts'

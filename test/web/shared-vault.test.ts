@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { openHub, silent } from '../../src/index.ts'
+import { openHub, silent } from '../../src/api/index.ts'
 import { newPlace, usePlaces } from '../support/hub-place.helper.ts'
 import { SharedVaultHub } from '../support/shared-vault.helper.ts'
 import { openTarget } from '../support/target.helper.ts'

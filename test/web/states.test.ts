@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { applyHub, openHub, silent } from '../../src/index.ts'
-import { startTestServer, type TestServer } from '../../src/testing/index.ts'
+import { applyHub, openHub, silent } from '../../src/api/index.ts'
+import { startTestServer, type TestServer } from '../../src/api/testing.ts'
 import { AGREEING, CANARY, serve, useBrowser, visit } from './visitor.helper.ts'
 
 useBrowser()

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer, type TestServer } from '../../testing/index.ts'
+import { startTestServer, type TestServer } from '../../api/testing.ts'
 import { type JsonRecord, readMetadata, readSecret, type VaultClient, writeSecret } from '../../vault/index.ts'
 import { sensitive } from '../../base/sensitive/index.ts'
 import { executeFinish, continueFinish, type FinishPorts } from './execute.ts'

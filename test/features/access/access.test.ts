@@ -5,7 +5,13 @@ import { beforeAll, expect, it } from 'vitest'
 import { surveyLogs } from '../../../src/features/access/model/review.ts'
 import { Usage } from '../../../src/features/access/model/usage.ts'
 import { type AuditRecord, findLogs, readAuditLogs } from '../../../src/core/audit-log/index.ts'
-import { changePerson, requireRecentReview, reviewAccess, type ReviewOptions, showAccess } from '../../../src/index.ts'
+import {
+  changePerson,
+  requireRecentReview,
+  reviewAccess,
+  type ReviewOptions,
+  showAccess,
+} from '../../../src/api/index.ts'
 import { writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -16,7 +16,7 @@ import { adopt } from '../../../src/features/adopt/adopt.ts'
 import { fixFindings } from '../../../src/features/adopt/fix/fix.ts'
 import { undoAdoption } from '../../../src/features/adopt/undo/undo.ts'
 import { describeFailure } from '../../../src/base/findings/failure.ts'
-import { startTestServer } from '../../../src/testing/index.ts'
+import { startTestServer } from '../../../src/api/testing.ts'
 import {
   commit,
   composeWith,

@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { startTestServer } from '../../../src/testing/index.ts'
+import { startTestServer } from '../../../src/api/testing.ts'
 import { filesBelow, searchFolder, searchFor } from '../../support/canary.helper.ts'
 import { newPlace, type Place, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 

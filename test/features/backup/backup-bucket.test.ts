@@ -13,7 +13,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { readKnownDestinations } from '../../../src/core/backups/known-destinations.ts'
 import { openDestination } from '../../../src/core/backups/open-destination.ts'
 import { findBackup } from '../../../src/features/backup/find.ts'
-import { listBackups, restoreBackup, takeBackup } from '../../../src/features/index.ts'
+import { listBackups, restoreBackup, takeBackup } from '../../../src/api/index.ts'
 import { backupsOf } from '../../support/backup.helper.ts'
 import { goodPlace, plenum, useGoodPlace } from '../../support/hub-place.helper.ts'
 

@@ -18,7 +18,7 @@ import { dirname, join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { readFirstKeys } from '../../../src/features/backup/first-keys.ts'
 import { serveInMemoryCopy } from '../../../src/core/runtime/embedded/embedded.ts'
-import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/features/index.ts'
+import { listBackups, planHub, proveBackup, restoreBackup, silent, takeBackup } from '../../../src/api/index.ts'
 import { withVault } from '../../../src/core/runtime/with-vault.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
 import {

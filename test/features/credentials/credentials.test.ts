@@ -12,7 +12,7 @@ import {
   retireCredentials,
   retireSecretIds,
   silent,
-} from '../../../src/features/index.ts'
+} from '../../../src/api/index.ts'
 import { issueDevPair } from '../../../src/base/system/issue-certificate.ts'
 import { readUses } from '../../../src/core/credentials/uses.ts'
 import { warnOfExpiringCredentials } from '../../../src/core/credentials/expiry-warnings.ts'

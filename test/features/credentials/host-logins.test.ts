@@ -20,7 +20,7 @@ import {
 } from '../../../src/features/credentials/host/delivery.ts'
 import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
 import { renewAirflowHost } from '../../../src/features/credentials/host/renew.ts'
-import { listCredentials, silent } from '../../../src/features/index.ts'
+import { listCredentials, silent } from '../../../src/api/index.ts'
 import { revocationSteps } from '../../../src/features/revoke/index.ts'
 import { listSecretIds, writePolicy } from '../../../src/vault/index.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'

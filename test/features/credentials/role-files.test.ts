@@ -5,13 +5,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { inSession, type Session } from '../../../src/core/entries/find.ts'
 import { checkRoleFiles } from '../../../src/core/health/role-files.ts'
 import { checkSecretIds } from '../../../src/core/health/secret-ids.ts'
-import { renewCredentials, retireCredentials } from '../../../src/features/index.ts'
+import { renewCredentials, retireCredentials } from '../../../src/api/index.ts'
 import type { CheckResult } from '../../../src/hub/formats/check-result.ts'
 import { freePort } from '../../ports.helper.ts'
 import { newPlace, type Place, plenum, UP, usePlaces } from '../../support/hub-place.helper.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
-import { verifyOpenHub } from '../../../src/index.ts'
+import { verifyOpenHub } from '../../../src/api/index.ts'
 
 usePlaces()
 useTeamsTarget()

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { entryHistory, importSource, listEntries } from '../../../src/index.ts'
+import { entryHistory, importSource, listEntries } from '../../../src/api/index.ts'
 import { CANARY, EntriesHub } from '../../support/entries.helper.ts'
 import { useTeamsTarget } from '../../support/teams.helper.ts'
 

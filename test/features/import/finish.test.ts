@@ -49,7 +49,7 @@ import { accessOf, loadHub, roleOf } from '../../../src/hub/index.ts'
 import type { Reading } from '../../../src/sources/read/found.ts'
 import type { TextFile } from '../../../src/sources/read/text-files.ts'
 import { fingerprint, sensitive } from '../../../src/base/sensitive/index.ts'
-import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
 import {
   listAllSecrets,
   readSecret,

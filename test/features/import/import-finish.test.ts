@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
 import { listAllSecrets } from '../../../src/vault/index.ts'
 import { type Between, startBetween } from '../../support/between.helper.ts'
 import { type Ran, runPlenum, startPlenum } from '../../support/plenum.helper.ts'

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { mapBounded } from '../../../src/base/concurrency/index.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'
-import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
 import { withoutRecords } from '../../../src/hub/formats/change-records.ts'
 import {
   deleteSecretVersion,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { mapBounded } from '../../../src/base/concurrency/index.ts'
-import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
 import { listAllSecrets, readSecret } from '../../../src/vault/index.ts'
 import { type Ran, runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 

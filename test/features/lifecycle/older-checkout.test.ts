@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isApplied } from '../../../src/index.ts'
+import { isApplied } from '../../../src/api/index.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 

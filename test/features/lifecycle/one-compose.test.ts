@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { startTestServer } from '../../../src/testing/index.ts'
+import { startTestServer } from '../../../src/api/testing.ts'
 import { freePort } from '../../ports.helper.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 

@@ -18,7 +18,7 @@ import {
   planHub,
   silent,
   verifyOpenHub,
-} from '../../../src/index.ts'
+} from '../../../src/api/index.ts'
 import { openTarget, type Target } from '../../support/target.helper.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'plenum-projects-'))

@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { importSource, openHub, planHub, silent } from '../../../src/index.ts'
+import { importSource, openHub, planHub, silent } from '../../../src/api/index.ts'
 import { listAllSecrets, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'
 

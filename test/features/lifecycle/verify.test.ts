@@ -2,7 +2,7 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { type Hub, type HubAccess, type HubRole, accessOf, loadHub } from '../../../src/hub/index.ts'
 import { fingerprintKey, sensitive } from '../../../src/base/sensitive/index.ts'
-import { startTestServer, type TestServer } from '../../../src/testing/index.ts'
+import { startTestServer, type TestServer } from '../../../src/api/testing.ts'
 import {
   appRoleToken,
   deleteSecret,

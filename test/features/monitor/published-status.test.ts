@@ -1,7 +1,7 @@
 /** The sections of `plenum status` that an apply publishes for the web UI. */
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { parseStatus, statusPath, statusText } from '../../../src/hub/formats/status-format.ts'
-import type { Observer } from '../../../src/index.ts'
+import type { Observer } from '../../../src/api/index.ts'
 import { startBetween } from '../../support/between.helper.ts'
 import { tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -7,7 +7,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, type TestContext } from 'vitest'
-import { startTestServer } from '../../../src/testing/index.ts'
+import { startTestServer } from '../../../src/api/testing.ts'
 import { type Child, startChild } from '../../airflow/child.helper.ts'
 import { freePort } from '../../ports.helper.ts'
 import { type AirflowTables, endWriters, sqliteTables } from '../../support/airflow-edits.helper.ts'

@@ -1,6 +1,6 @@
 /** What a project's members can do on a shared Vault. */
 import { expect, it } from 'vitest'
-import { isApplied } from '../../../src/index.ts'
+import { isApplied } from '../../../src/api/index.ts'
 import { tokenOf } from '../../support/people.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'

@@ -3,7 +3,7 @@
  * OpenBao.
  */
 import { expect, it } from 'vitest'
-import { isApplied, type OperationEvent } from '../../../src/index.ts'
+import { isApplied, type OperationEvent } from '../../../src/api/index.ts'
 import { deletePolicy, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { field } from '../../support/target.helper.ts'
 import { PROJECTS, TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'

@@ -10,7 +10,7 @@ import {
   type PersonChange,
   type PersonChanged,
   type PersonOptions,
-} from '../../../src/index.ts'
+} from '../../../src/api/index.ts'
 import { deletePolicy, readAuthMounts, readPolicy, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, readable, tokenOf, unwrap } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'

@@ -1,6 +1,6 @@
 /** Promotes and compares environment variables by name. */
 import { expect, it } from 'vitest'
-import * as plenum from '../../../src/index.ts'
+import * as plenum from '../../../src/api/index.ts'
 import { readSecret } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'
 import { clientOf, HOW, TwoVaults, useTwoVaults } from '../../support/two-vaults.helper.ts'

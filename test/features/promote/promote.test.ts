@@ -4,7 +4,7 @@
  */
 import { readChangeRecord, withoutRecords } from '../../../src/hub/formats/change-records.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Promotion } from '../../../src/index.ts'
+import type { Promotion } from '../../../src/api/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { forgetSession, saveSession } from '../../../src/core/runtime/saved-session.ts'
 import { sensitive } from '../../../src/base/sensitive/index.ts'

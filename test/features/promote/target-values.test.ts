@@ -1,7 +1,7 @@
 /** Tests what a promotion must not put into the target: the source's hosts and secrets, and other branches' entries. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import * as plenum from '../../../src/index.ts'
+import * as plenum from '../../../src/api/index.ts'
 import { environmentPath, leasePath } from '../../../src/hub/access/record-rules.ts'
 import { readSecretVersions } from '../../../src/vault/index.ts'
 import { CANARY, clean } from '../../support/entries.helper.ts'

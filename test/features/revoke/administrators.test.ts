@@ -12,7 +12,7 @@ import { showAccess } from '../../../src/features/access/show.ts'
 import { inviteAirflowHost } from '../../../src/features/credentials/host/invite.ts'
 import { retireSecretIds } from '../../../src/features/credentials/retire-chosen.ts'
 import { readStatus } from '../../../src/features/monitor/status.ts'
-import { changePerson, liftRevocation, listPeople, renewCredentials, revoke } from '../../../src/index.ts'
+import { changePerson, liftRevocation, listPeople, renewCredentials, revoke } from '../../../src/api/index.ts'
 import {
   generateSecretId,
   listAccessors,

@@ -1,6 +1,6 @@
 /** Tests users, groups and roles that were given the hub's policies outside Plenum. Runs against any Vault. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { changePerson, liftRevocation, listPeople, revoke } from '../../../src/index.ts'
+import { changePerson, liftRevocation, listPeople, revoke } from '../../../src/api/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { field } from '../../support/target.helper.ts'
 import { TeamsHub, useTeamsTarget } from '../../support/teams.helper.ts'

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { changePolicies } from '../../../src/core/apply/write-policy.ts'
 import { isApplied } from '../../../src/core/reconcile/plan-and-apply.ts'
 import { withDenial, withoutDenials } from '../../../src/hub/index.ts'
-import { applyHub, changePerson, liftRevocation, listRevocations, revoke } from '../../../src/index.ts'
+import { applyHub, changePerson, liftRevocation, listRevocations, revoke } from '../../../src/api/index.ts'
 import { readPolicy, VaultClient, VaultError, writePolicy } from '../../../src/vault/index.ts'
 import { agreeing, tokenOf } from '../../support/people.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'

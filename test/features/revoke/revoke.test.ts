@@ -13,7 +13,7 @@ import {
   listRevocations,
   revoke,
   type RevokeOptions,
-} from '../../../src/index.ts'
+} from '../../../src/api/index.ts'
 import { endpointOf } from '../../../src/core/runtime/endpoint.ts'
 import { renewCredentials } from '../../../src/features/credentials/renew.ts'
 import { generateSecretId, listSecretIds, readPolicy, revokeAccessor, writePolicy } from '../../../src/vault/index.ts'

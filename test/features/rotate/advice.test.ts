@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse, parseDocument } from 'yaml'
-import { startTestServer } from '../../../src/testing/index.ts'
+import { startTestServer } from '../../../src/api/testing.ts'
 import { newPlace, plenum, usePlaces } from '../../support/hub-place.helper.ts'
 
 usePlaces()

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Client } from 'pg'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { checkRotations, listRotations, revoke, rotateDue } from '../../../src/index.ts'
+import { checkRotations, listRotations, revoke, rotateDue } from '../../../src/api/index.ts'
 import { startMariadb, startMysql } from '../../support/mariadb.helper.ts'
 import { PGBOUNCER, type PoolerOptions, startPgbouncer } from '../../support/pgbouncer.helper.ts'
 import { startPostgres } from '../../support/postgres.helper.ts'

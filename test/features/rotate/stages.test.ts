@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { abandonRotation, importSource, listRotations, rotateDue, sensitive } from '../../../src/index.ts'
+import { abandonRotation, importSource, listRotations, rotateDue, sensitive } from '../../../src/api/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { changesOf } from '../../support/preview.helper.ts'
 import { FIRST, NOW, refused, ROTATED, RotatingHub } from '../../support/rotation.helper.ts'

@@ -17,7 +17,7 @@ import {
   listRotations,
   rotateDue,
   sensitive,
-} from '../../../src/index.ts'
+} from '../../../src/api/index.ts'
 import { CANARY } from '../../support/entries.helper.ts'
 import { runPlenum } from '../../support/plenum.helper.ts'
 import { FIRST, NOW, RotatingHub } from '../../support/rotation.helper.ts'

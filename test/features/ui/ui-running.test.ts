@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { writeRecord } from '../../../src/features/ui/records.ts'
 import { indexPath } from '../../../src/hub/formats/entry-index.ts'
-import { bringUpHere, openHub, serveUi, silent } from '../../../src/index.ts'
+import { bringUpHere, openHub, serveUi, silent } from '../../../src/api/index.ts'
 import { agreeing } from '../../support/people.helper.ts'
 import { runPlenum, startPlenum } from '../../support/plenum.helper.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sensitive, type Sensitive } from '../../../base/sensitive/index.ts'
-import { startTestServer, type TestServer } from '../../../testing/index.ts'
+import { startTestServer, type TestServer } from '../../../api/testing.ts'
 import {
   deleteSecretVersion,
   readSecret,

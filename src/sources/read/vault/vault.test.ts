@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '../../../airflow/index.ts'
 import { sensitive } from '../../../base/sensitive/index.ts'
-import { startTestServer, type TestServer } from '../../../testing/index.ts'
+import { startTestServer, type TestServer } from '../../../api/testing.ts'
 import { ABSENT, type Answer, type Asked, type FakeVault, startFakeVault } from '../../../vault/fake-vault.helper.ts'
 import {
   deleteSecretVersion,

@@ -13,12 +13,12 @@
  *
  * For tests only: any code in the process can get the root token. A server that is not closed keeps the process alive.
  */
-export type { AuditEntry, AuditFilter, AuditedCaller } from './audit-record.ts'
-export type { TestClock } from './clock.ts'
-export { TestServerError, type TestServerErrorCode } from './errors.ts'
-export type { Failure, FailureKind, FailureOptions, FailureScope } from './failures.ts'
-export type { Clear, HubSource, HubValues } from './hub-source.ts'
-export type { Patience, TestCredentials } from './roles.ts'
-export type { TestSecrets, Written } from './secrets.ts'
-export { startTestServer, type TestServer, type TestServerOptions } from './test-server.ts'
+export type { AuditEntry, AuditFilter, AuditedCaller } from '../testing/audit-record.ts'
+export type { TestClock } from '../testing/clock.ts'
+export { TestServerError, type TestServerErrorCode } from '../testing/errors.ts'
+export type { Failure, FailureKind, FailureOptions, FailureScope } from '../testing/failures.ts'
+export type { Clear, HubSource, HubValues } from '../testing/hub-source.ts'
+export type { Patience, TestCredentials } from '../testing/roles.ts'
+export type { TestSecrets, Written } from '../testing/secrets.ts'
+export { startTestServer, type TestServer, type TestServerOptions } from '../testing/test-server.ts'
 export { Sensitive, sensitive } from '../base/sensitive/index.ts'

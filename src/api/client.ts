@@ -1,0 +1,27 @@
+/** The entry point `plenum/client`: reads secrets from Vault. docs/reference/api.md describes it. */
+export {
+  appRoleToken,
+  type AppRoleTokenOptions,
+  fileToken,
+  type Json,
+  openSecrets,
+  type PlainVaultClientOptions,
+  readFields,
+  readSecret,
+  type ReadSecretOptions,
+  type SecretData,
+  type SecretRead,
+  Sensitive,
+  sensitive,
+  type ServiceField,
+  type ServiceOptions,
+  type ServiceSecrets,
+  type TokenProvider,
+  VaultClient,
+  type VaultClientOptions,
+  VaultError,
+  type VaultErrorCode,
+  type VaultUsageCode,
+  VaultUsageError,
+} from '../vault/index.ts'
+export * from './deprecated-client.ts'
