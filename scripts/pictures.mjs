@@ -22,8 +22,6 @@ const options = { cwd, env: { PATH: process.env.PATH, HOME: home }, stdio: ['ign
 const plenum = join(root, 'bin/plenum.js')
 
 execFileSync(process.execPath, [plenum, 'up', '--detach', '--quiet'], options)
-const variable = { ...options, stdio: 'pipe', input: 'made-up-key' }
-execFileSync(process.execPath, [plenum, 'set', 'analytics/MAPS_API_KEY', '--yes'], variable)
 const ui = spawn(process.execPath, [plenum, 'ui', '--port', '0', '--print-link'], options)
 const browser = await startChromium()
 try {

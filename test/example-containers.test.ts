@@ -99,7 +99,7 @@ describe.each(Object.entries(compose.services))('the container %s', (name, servi
       return mount === undefined ? path : join(mount.source, relative(mount.target, path))
     })
     // A project's code finds its role's credential folder next to `dags`, as it does on the host.
-    expect(here).toEqual(name === 'airflow' ? [files.kwargs] : [])
+    expect(here).toEqual(name === 'airflow' ? [files.kwargs, files.folder] : [])
     expect(mounts.find(({ source }) => source === join(folder, 'dags'))?.target).toBe('/opt/airflow/dags')
   })
 })

@@ -19,8 +19,9 @@ services:
     <<: *container
     command: standalone
     environment:
-      AIRFLOW__SECRETS__BACKEND: "airflow.providers.hashicorp.secrets.vault.VaultBackend"
+      AIRFLOW__SECRETS__BACKEND: "plenum_airflow.backend.VaultBackend"
       AIRFLOW__SECRETS__BACKEND_KWARGS_CMD: "cat /opt/airflow/.plenum/credentials/dev/airflow/backend_kwargs.json"
+      PYTHONPATH: /opt/airflow/.plenum/credentials/dev/airflow
       AIRFLOW__CORE__LOAD_EXAMPLES: "False"
     volumes:
       - ./dags:/opt/airflow/dags:ro

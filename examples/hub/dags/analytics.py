@@ -1,7 +1,8 @@
-"""Analytics: a warehouse connection, a JSON variable in Jinja, and the dashboard's token."""
+"""Analytics: a warehouse connection, a JSON variable in Jinja, an environment variable and the dashboard's token."""
 
 from __future__ import annotations
 
+import os
 from datetime import datetime
 
 try:  # Airflow 3
@@ -22,6 +23,8 @@ with DAG(dag_id="analytics_report", start_date=datetime(2026, 1, 1), schedule=No
         warehouse = BaseHook.get_connection("project_analytics_warehouse")
         if warehouse.port != 5439:
             raise ValueError("the port must arrive as a number")
+        if not os.environ["MAPS_API_KEY"]:
+            raise ValueError("the key for maps is empty")
         day = Variable.get("project_analytics_report_day")
         token = read_project_secret("analytics", "dashboards")["api_token"]
         return f"report on {day}, warning at {float(warn_at):.0%}, dashboard token of {len(token)} characters"
