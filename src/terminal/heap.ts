@@ -16,7 +16,7 @@ export function keepHeapSmall(): void {
   setFlagsFromString('--semi-space-growth-factor=1')
 }
 
-/** Limits uncollected garbage to the size of the live heap. Intended for servers. */
+/** Limits uncollected garbage to 70% of the live heap. Intended for servers. */
 export function keepHeapModest(): void {
   setFlagsFromString('--heap-growing-percent=70')
 }

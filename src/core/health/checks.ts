@@ -1,7 +1,7 @@
 /**
  * The list of health checks. `status`, `verify`, `why`, `monitor` and the published status each select from it.
  *
- * Invariant: every view has a result for every check. One that was omitted or denied is `not-checked`.
+ * Invariant: every view has a result for every check without `appliesTo`. If omitted or denied, it is `not-checked`.
  */
 import { readsKwargsCommand } from '../../airflow/settings.ts'
 import type { CheckResult } from '../../hub/formats/check-result.ts'

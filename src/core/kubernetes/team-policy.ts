@@ -57,7 +57,7 @@ ${END}
   return own === '' ? block : `${own}\n\n${block}`
 }
 
-/** Digests of the code that release 19a04125 wrote: for queues, for pods, and for pods with Secrets. */
+/** Digests of the code that release 0.2.0 wrote: for queues, for pods, and for pods with Secrets. */
 const RELEASED_CODE = new Set(['84e7e917f20f1b88', '64f540062f910efe', '360013bc6ad2ee29'])
 
 /** That code does the same as today's, and rewriting it would restart every pod. */

@@ -1,8 +1,8 @@
 /**
  * Finds declared connections and variables that are also set as environment variables.
  *
- * Airflow queries Vault first. If Vault is unreachable, Airflow silently falls back to the environment variable, which
- * may be outdated. Only the names of variables are checked, never their values.
+ * Airflow queries Vault first. With the provider's backend, it silently falls back to the environment variable if Vault
+ * is unreachable, and that value may be outdated. Only the names of variables are checked, never their values.
  */
 import { connectionEnvName, variableEnvName } from '../../airflow/index.ts'
 import {
