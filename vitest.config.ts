@@ -1,5 +1,5 @@
 /**
- * The test suites; CONTRIBUTING.md says what each covers. `unit`, `connections` and `containers` run alone. All others
+ * The suites of docs/contributing/test-suites.md. `unit`, `connections` and `containers` run alone. All others
  * share one pool of workers, in the order of `START_ORDER`.
  */
 import { statSync } from 'node:fs'

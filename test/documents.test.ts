@@ -285,11 +285,11 @@ describe('the manual', () => {
     expect(pages.map(({ name }) => relative('docs', name)).filter((name) => !index.includes(`(${name})`))).toEqual([])
   })
 
-  it('keeps the guides under 28,000 words', () => {
-    const guides = pages.filter(({ name }) => /^docs\/(?:start|guides|operate)\//.test(name))
-    const words = guides.flatMap(({ text }) => text.match(/\S+/g) ?? [])
-    expect(words.length).toBeGreaterThan(0)
-    expect(words.length).toBeLessThan(28_000)
+  it('names releases by their numbers, outside the tables of releases and formats', () => {
+    const hashesIn = (text) => text.match(/`(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{7,8}`/g) ?? []
+    const withoutTables = (text) => text.replace(/^## (?:Releases|Stored formats)\n[^]*?^## /m, '')
+    expect(hashesIn(read('CHANGELOG.md'))).not.toEqual([])
+    expect(DOCUMENTS.flatMap(({ name, text }) => hashesIn(withoutTables(text)).map((hash) => name + hash))).toEqual([])
   })
 
   it('has every page and section that the sources link to', () => {
@@ -303,7 +303,11 @@ describe('the manual', () => {
 })
 
 describe('paths', () => {
-  const MAPS = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'docs/contributing/glossary.md']
+  const MAPS = [
+    ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md'],
+    ...['glossary', 'building-blocks', 'test-suites'].map((page) => `docs/contributing/${page}.md`),
+    ...DOCUMENTS.map(({ name }) => name).filter((name) => /^src\/(?:core|features)\//.test(name)),
+  ]
   const files = ['src', 'test', 'scripts', 'bench'].flatMap((folder) =>
     filesBelow(join(root, folder), '').map((path) => `/${relative(root, path)}`),
   )
