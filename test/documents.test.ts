@@ -233,7 +233,9 @@ describe('examples of plenum.yaml', () => {
 describe('commands', async () => {
   const program = await buildProgram([], process, () => undefined)
   const spans = DOCUMENTS.flatMap(({ name, text }) => captures(text, /`([^`\n]+)`/g).map((code) => ({ name, code })))
-  const lines = BLOCKS.flatMap(({ where, text }) => text.split('\n').map((code) => ({ name: where, code })))
+  const lines = BLOCKS.filter(({ info }) => info !== 'text').flatMap(({ where, text }) =>
+    text.split('\n').map((code) => ({ name: where, code })),
+  )
   const calls = [...spans, ...lines]
     .flatMap(({ name, code }) => code.split(/ \| ssh \S+ |^ssh \S+ /).map((part) => ({ name, code: part })))
     .map(({ name, code }) => ({
