@@ -306,7 +306,9 @@ describe('the manual', () => {
 
 describe('paths', () => {
   const MAPS = [
-    ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md'],
+    'README.md',
+    'ARCHITECTURE.md',
+    'CONTRIBUTING.md',
     ...['glossary', 'building-blocks', 'test-suites'].map((page) => `docs/contributing/${page}.md`),
     ...DOCUMENTS.map(({ name }) => name).filter((name) => /^src\/(?:core|features)\//.test(name)),
   ]
