@@ -201,3 +201,17 @@ it('notices a kwargs file that is newer than the running Airflow', async ({ skip
   utimesSync(file, new Date(), new Date(Date.now() + 5000))
   expect(await probe('2.11', env)).toMatchObject({ changedFiles: [file] })
 })
+
+it('does not ignore an unreadable airflow.cfg where Airflow may run as another user', ({ skip }) => {
+  skip(process.getuid() !== 0, 'needs root')
+  const AIRFLOW_CONFIG = join(tmpdir(), `plenum-closed-${process.pid}.cfg`)
+  writeFileSync(AIRFLOW_CONFIG, '[secrets]\nbackend = other.Backend\n', { mode: 0o600 })
+  onTestFinished(() => rmSync(AIRFLOW_CONFIG))
+  const program = `import os
+from plenum_airflow.probe.settings import Settings, may_miss_settings
+print(may_miss_settings(Settings()))
+os.setuid(1500)
+print(may_miss_settings(Settings()))`
+  const env = { AIRFLOW_CONFIG, PYTHONPATH: join(import.meta.dirname, '../../dist/python') }
+  expect(execFileSync(pythonOf('3.4'), ['-Bc', program], { env, encoding: 'utf8' })).toBe('False\nTrue\n')
+})

@@ -36,3 +36,26 @@ it("keeps what an image's entry point needs without running it, and reverts if a
   const { stdout } = await user.run('ls out; cat .env; docker compose run --rm -T --no-deps db printenv BUOY_TOKEN')
   expect(stdout).toBe(`${kept}kanary-3\n`)
 })
+
+it("asks Airflow although it cannot read its airflow.cfg, which root's airflow-init wrote", async ({ skip }) => {
+  skip(NO_COMPOSE !== undefined, NO_COMPOSE)
+  const user = userWith(
+    project({
+      '.env': 'BUOY_TOKEN=kanary-1\n',
+      'compose.yaml': `services:
+  scheduler:
+    image: apache/airflow:3.4.1
+    command: scheduler
+    env_file: .env
+    environment: { AIRFLOW_CONFIG: /opt/airflow/config/airflow.cfg }
+    volumes: ["./config:/opt/airflow/config", "./dags:/opt/airflow/dags"]
+`,
+    }),
+    `plenum-test-${randomBytes(4).toString('hex')}`,
+  )
+  onTestFinished(() => user.remove())
+  await user.run(`mkdir -m 777 config dags
+    docker compose run --rm -T --user 0 --entrypoint sh scheduler -c 'umask 077; echo "[core]" >$AIRFLOW_CONFIG'`)
+  await user.run('plenum adopt --yes --skip database')
+  expect((await user.run('cat .env')).stdout).toBe('')
+})

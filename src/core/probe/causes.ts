@@ -109,7 +109,10 @@ export function explainFailure({ cause, error, address, folder }: ProbeFailure, 
       'Airflow is not installed for this Python',
       'set airflow_location in plenum.yaml to where Airflow runs',
     ],
-    startup: [`loading Airflow raised ${error}`, seeError],
+    startup: [
+      `loading Airflow raised ${error}`,
+      error === 'PermissionError' ? `check that airflow.cfg is readable there, or ${seeError}` : seeError,
+    ],
   }
   const [text, hint] = explanations[cause]
   return { text, hint }

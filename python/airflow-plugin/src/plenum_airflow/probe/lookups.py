@@ -28,7 +28,16 @@ from .database import database_ids, differing_rows
 from .digest import digests_of
 from .env_vars import EnvVars, remove_env_files
 from .own_backend import forget_options, has_old_option, is_guard_error, is_guarded, reloaded_file, retry_rejected_login
-from .settings import Setting, Settings, changed_files, kwargs_fault, proxy_for, start_times, variables_in_place_of
+from .settings import (
+    Setting,
+    Settings,
+    changed_files,
+    kwargs_fault,
+    may_miss_settings,
+    proxy_for,
+    start_times,
+    variables_in_place_of,
+)
 from .vault import VaultWatch, failure_of
 from .writer import writer_state
 
@@ -201,7 +210,7 @@ def perform_lookups(order: dict[str, Any]) -> dict[str, Any] | None:
     is_for_workers = for_task and settings.place("workers", "secrets_backend") is not None
     section, option = ("workers", "secrets_backend") if is_for_workers else ("secrets", "backend")
     kwargs_setting = settings.find(section, option + "_kwargs")
-    if settings.is_unreadable and not settings.place(section, option):
+    if may_miss_settings(settings) and not settings.place(section, option):
         raise PermissionError(settings.file)
     watch.install()
     try:

@@ -103,6 +103,16 @@ def start_times(names: Sequence[str]) -> Iterator[float]:
             continue  # The process has ended, or belongs to another user.
 
 
+def may_miss_settings(settings: Settings) -> bool:
+    """Whether Airflow may have read a file that this user cannot. Airflow ignores a file that it cannot read itself."""
+    if not settings.is_unreadable:
+        return False
+    # In a container that starts as this user, Airflow has no other user.
+    is_same_user = os.path.isdir("/proc/1") and os.stat("/proc/1").st_uid == os.getuid()
+    changed = os.stat(settings.file).st_ctime
+    return not is_same_user or any(started < changed for started in start_times(("AIRFLOW_HOME", "AIRFLOW_CONFIG")))
+
+
 def changed_files(settings: Settings, kwargs: Setting) -> list[str]:
     """Returns the files with the backend's kwargs that changed after Airflow started. Airflow reads them only once."""
     suffix, place, text = kwargs
