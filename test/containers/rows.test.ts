@@ -55,6 +55,11 @@ it('does not enter the containers without consent', async () => {
   expect(await output('ls config')).toBe('')
 })
 
+it('leaves the database to the real run in a dry run, without steps for the user', async () => {
+  const { left, notes } = await plenum(`${ADOPT} --dry-run`)
+  expect([left, notes.filter(({ kind }) => kind === 'database')]).toMatchObject([[], [{ commands: [] }]])
+})
+
 it('does not replace a secrets backend in an unreadable airflow.cfg', async () => {
   await configure('[secrets]\nbackend = airflow.secrets.local_filesystem.LocalFilesystemBackend')
   expect(await plenum(ADOPT)).toMatchObject({ exit: 1, left: [{ kind: 'wiring' }] })

@@ -241,7 +241,9 @@ function* database({ survey, undefinedIds, held, isFirst }: Planned, options: Pl
   const text = `Airflow's database was not read (${source.why})`
   const commands = [...source.exports, RERUN_ADOPT]
   const isOptional = ids.length === 0 || skip.includes('secrets')
-  if (release !== undefined && live === undefined)
+  if (source.exports.length === 0)
+    yield ['notes', 'database', `${text}. A real run imports its connections and variables`]
+  else if (release !== undefined && live === undefined)
     yield [
       isOptional ? 'notes' : 'left',
       'database',

@@ -47,9 +47,11 @@ export type Database =
   | {
       readonly state: 'unread'
       readonly why: string
-      /** Commands that write the export files, which the next run reads instead of the database. */
+      /** Commands that write the export files for the next run. Empty if only the dry run could not read it. */
       readonly exports: readonly string[]
     }
+
+const DRY_RUN = 'a dry run does not use the containers'
 
 export interface DatabaseOptions extends ConsentOptions {
   /** Called with the name of a `_cmd` setting to confirm that its command may run. */
@@ -70,7 +72,9 @@ export async function readProjectDatabase(
   // A failed export command leaves an empty file, so check the size.
   const isExported = EXPORTS.every((file) => (statSync(project.at(file), { throwIfNoEntry: false })?.size ?? 0) > 0)
   const unread = (why: string): Database =>
-    isExported ? { state: 'exported' } : { state: 'unread', why, exports: exportCommands(project) }
+    isExported
+      ? { state: 'exported' }
+      : { state: 'unread', why, exports: why === DRY_RUN ? [] : exportCommands(project) }
   if (skips) return { state: isExported ? 'exported' : 'skipped' }
   let source: DatabaseSource | string | undefined
   try {
@@ -183,7 +187,7 @@ async function throughContainers(
   try {
     const stack = await stackOf(project, options.signal)
     if (!(await mayHaveData(stack))) return undefined
-    if (options.dryRun === true) return because('adopt uses the containers only without --dry-run')
+    if (options.dryRun === true) return typeof otherwise === 'string' ? DRY_RUN : otherwise
     return await databaseOfStack(stack, options)
   } catch (error) {
     if (error instanceof ImportError && error.code === 'import-containers') return because(error.message)
