@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { Fernet } from '../../src/airflow/index.ts'
 import { sensitive } from '../../src/base/sensitive/index.ts'
+import { freePort } from '../ports.helper.ts'
 import { NO_COMPOSE } from './engine.helper.ts'
 import { type User, userWith } from './user.helper.ts'
 
@@ -56,8 +57,14 @@ it('does not enter the containers without consent', async () => {
 })
 
 it('leaves the database to the real run in a dry run, without steps for the user', async () => {
-  const { left, notes } = await plenum(`${ADOPT} --dry-run`)
-  expect([left, notes.filter(({ kind }) => kind === 'database')]).toMatchObject([[], [{ commands: [] }]])
+  // Nothing listens on the published port, because the container is older than that line.
+  const publish = `sed -i 's/^    image: postgres:16$/&\\n    ports: ["${await freePort()}:5432"]/' compose.yaml`
+  await user.run('cp compose.yaml ~/compose.yaml')
+  onTestFinished(async () => void (await user.run('cp ~/compose.yaml .')))
+  for (const change of ['true', publish]) {
+    const { left, notes } = await plenum(`${change}; ${ADOPT} --dry-run`)
+    expect([left, notes.filter(({ kind }) => kind === 'database')], change).toMatchObject([[], [{ commands: [] }]])
+  }
 })
 
 it('does not replace a secrets backend in an unreadable airflow.cfg', async () => {

@@ -51,6 +51,9 @@ export type Database =
       readonly exports: readonly string[]
     }
 
+/** `isForDryRun` marks a way around the containers, which the real run does not need. */
+type Located = DatabaseSource & { readonly isForDryRun?: true }
+
 const DRY_RUN = 'a dry run does not use the containers'
 
 export interface DatabaseOptions extends ConsentOptions {
@@ -71,12 +74,13 @@ export async function readProjectDatabase(
 ): Promise<Database> {
   // A failed export command leaves an empty file, so check the size.
   const isExported = EXPORTS.every((file) => (statSync(project.at(file), { throwIfNoEntry: false })?.size ?? 0) > 0)
-  const unread = (why: string): Database =>
-    isExported
-      ? { state: 'exported' }
-      : { state: 'unread', why, exports: why === DRY_RUN ? [] : exportCommands(project) }
+  let source: Located | string | undefined
+  const unread = (why: string): Database => {
+    const isLeftToRealRun = typeof source === 'object' ? source.isForDryRun : source === DRY_RUN
+    if (isExported) return { state: 'exported' }
+    return { state: 'unread', why, exports: isLeftToRealRun ? [] : exportCommands(project) }
+  }
   if (skips) return { state: isExported ? 'exported' : 'skipped' }
-  let source: DatabaseSource | string | undefined
   try {
     source = await locateDatabase(project, options, isInstalled)
     if (source === undefined) return { state: isExported ? 'exported' : 'none' }
@@ -129,7 +133,7 @@ async function locateDatabase(
   project: Project,
   options: DatabaseOptions,
   isInstalled: boolean,
-): Promise<DatabaseSource | string | undefined> {
+): Promise<Located | string | undefined> {
   const { kind } = project.deployment
   // Do not guess the port of an Astro project's database. The Astro CLI picks it at each start, and the default port
   // may belong to another project.
@@ -182,12 +186,12 @@ async function throughContainers(
   project: Project,
   options: DatabaseOptions,
   otherwise: DatabaseSource | string,
-): Promise<DatabaseSource | string | undefined> {
+): Promise<Located | string | undefined> {
   const because = (why: string) => (typeof otherwise === 'string' ? `${otherwise}; ${why}` : otherwise)
   try {
     const stack = await stackOf(project, options.signal)
     if (!(await mayHaveData(stack))) return undefined
-    if (options.dryRun === true) return typeof otherwise === 'string' ? DRY_RUN : otherwise
+    if (options.dryRun === true) return typeof otherwise === 'string' ? DRY_RUN : { ...otherwise, isForDryRun: true }
     return await databaseOfStack(stack, options)
   } catch (error) {
     if (error instanceof ImportError && error.code === 'import-containers') return because(error.message)
