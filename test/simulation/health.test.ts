@@ -10,7 +10,7 @@ import type { World } from './world.helper.ts'
 const ALL_BROKEN = { verify: 'broken', status: 'broken', why: 'broken', monitor: 'broken' }
 
 async function outcomesIn(world: World): Promise<Record<string, string>> {
-  return Object.fromEntries(await (await Oracle.watch(world)).checkHealth(true, false))
+  return Object.fromEntries(await (await Oracle.watch(world)).checkHealth(true))
 }
 
 async function must(world: World, line: string): Promise<void> {

@@ -20,6 +20,9 @@ export const INVARIANTS = {
   output: 'no command crashes or prints a secret',
 } as const
 
+/** What an unfinished restore was restoring. */
+export type Restoring = 'everything' | 'entry'
+
 export class Violation extends Error {
   readonly invariant: keyof typeof INVARIANTS
 
@@ -89,29 +92,30 @@ export class Oracle {
    * Runs each health command that must see one of the hub's faults. On a working hub, runs them only if `always` is
    * set. The entries are those of Alice's plenum.yaml, which is the file that the commands read.
    */
-  async checkHealth(always: boolean, isRestoring: boolean): Promise<[View, Outcome][]> {
+  async checkHealth(always: boolean, restoring?: Restoring): Promise<[View, Outcome][]> {
     const { declaration } = this.world.alice
     const entries = entriesOf(declaration).filter(({ project }) => project !== 'platform')
     const faults: Fault[] = []
     for (const entry of entries) faults.push(...(await this.#faultsOf(entry)))
-    const revoked = isRestoring ? await this.access.revokedThatWork(this.values.prod.contents, false) : []
+    const revoked =
+      restoring === 'everything' ? await this.access.revokedThatWork(this.values.prod.contents, false) : []
     faults.push(...revoked.map((text) => ({ kind: 'restore', text }) as const))
     const outcomes: [View, Outcome][] = []
     for (const view of VIEWS) {
       const due = dueIn(view, faults, declaration)
       if (due.length === 0 && (faults.length > 0 || !always)) continue
-      outcomes.push([view, await this.#judge(view, due, entries[0], isRestoring)])
+      outcomes.push([view, await this.#judge(view, due, entries[0], restoring)])
     }
     return outcomes
   }
 
-  async #judge(view: View, due: readonly Fault[], anyEntry: Entry, isRestoring: boolean): Promise<Outcome> {
-    const line = lineOf(view, due[0]?.entry ?? anyEntry, due[0]?.role, isRestoring)
+  async #judge(view: View, due: readonly Fault[], anyEntry: Entry, restoring?: Restoring): Promise<Outcome> {
+    const line = lineOf(view, due[0]?.entry ?? anyEntry, due[0]?.role, restoring === 'everything')
     const ran = await this.world.run({ at: this.world.alice, line })
     this.checkOutput(ran)
     if (ran.status === 2) throw new Error(`plenum ${line} is not a valid check:\n${ran.output}`)
     const problems = ran.status === 0 ? [] : problemsIn(view, ran.stdout)
-    const obstacle = await this.#obstacleOf(view, due, isRestoring)
+    const obstacle = await this.#obstacleOf(view, due, restoring !== undefined)
     const expected = obstacle === undefined ? due : [obstacle]
     const unreported = expected.filter((fault) => !reports(problems, fault)).map(({ text }) => text)
     if (unreported.length > 0)

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { Oracle } from './invariants.helper.ts'
 import { startWorld } from './test-world.helper.ts'
 
 const KEYS = '--recipient ~/backup.pub --shares ~/shares'
@@ -28,6 +29,21 @@ it.each([
   world.alice.declaration = { ...world.alice.declaration, teams }
   for (const line of [move, restore, move]) await must(line)
   expect((await run('status --json')).output).toContain(`${id} has not been tested`)
+})
+
+it("fails `verify` until an entry's killed restore is repeated, while the other commands still find a fault", async () => {
+  const { world, must, restore } = await backedUp()
+  const line = restore.replace('--replace', '--entry warehouse').replace(' --recipient ~/backup.pub', '')
+  await must('rotate warehouse --yes --after 0s')
+  await must('revoke role:project-trading --yes')
+  const killed = await world.run({ at: world.alice, line: `${line} -e prod` }, { cut: { write: 1, arrives: false } })
+  expect(killed.cutAt).toMatch(/warehouse$/)
+  const oracle = await Oracle.watch(world)
+  // The role reads only a service secret, which `why` does not trace.
+  const broken = { verify: 'broken', status: 'broken', monitor: 'broken' }
+  expect(Object.fromEntries(await oracle.checkHealth(true, 'entry'))).toEqual({ ...broken, verify: 'blind' })
+  await must(line)
+  expect(Object.fromEntries(await (await Oracle.watch(world)).checkHealth(true))).toEqual(broken)
 })
 
 it('reapplies the retirement of a secret ID whose role was revoked too', async () => {

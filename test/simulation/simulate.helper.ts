@@ -5,7 +5,7 @@ import { AT_ONCE_STEP } from './at-once-step.helper.ts'
 import { BRANCH_STEPS } from './branch-steps.helper.ts'
 import { ENVIRONMENT_STEPS } from './environment-steps.helper.ts'
 import { CANARY, entriesOf, entryOf, idAt, nameAt } from './hub.helper.ts'
-import { Oracle, requireNone, Violation } from './invariants.helper.ts'
+import { Oracle, requireNone, type Restoring, Violation } from './invariants.helper.ts'
 import { LAYOUT_STEPS } from './layout-steps.helper.ts'
 import type { Change } from './model.helper.ts'
 import type { Cut } from './network.helper.ts'
@@ -83,6 +83,8 @@ class Run {
    * (docs/operate/backup.md).
    */
   #isRestoring = false
+  /** Whether the restore of an entry is unfinished in Alice's checkout, where `verify` must then fail too. */
+  #isRestoringEntry = false
 
   constructor(oracle: Oracle, tally: Tally) {
     this.#oracle = oracle
@@ -127,7 +129,7 @@ class Run {
     }
     if (step.usesGit && at.push()) world.log.push(`${at.name}$ git commit -a && git push`)
     if (own === undefined) await this.#oracle.access.refresh()
-    const health = await this.#oracle.checkHealth(step.serial % 8 === 0 || step.kind === 'repair', this.#isRestoring)
+    const health = await this.#oracle.checkHealth(step.serial % 8 === 0 || step.kind === 'repair', this.#restoring())
     const isBroken = health.some(([, outcome]) => outcome === 'broken')
     const hasIncident = (await this.#oracle.openIncidents()).length > 0
     this.#brokenFor = isBroken ? this.#brokenFor + 1 : 0
@@ -136,6 +138,11 @@ class Run {
       this.#tally.health[view][outcome] += 1
       if (hasIncident && outcome === 'broken') this.#tally.health[view].inIncident += 1
     }
+  }
+
+  #restoring(): Restoring | undefined {
+    if (this.#isRestoring) return 'everything'
+    return this.#isRestoringEntry ? 'entry' : undefined
   }
 
   async repairIfDue(after: Step): Promise<void> {
@@ -179,6 +186,10 @@ class Run {
       this.#isRestoring = true
     }
     if (action.replacesVault !== undefined && !isCut && ran.status === 0) this.#isRestoring = false
+    if (action.at === this.#world.alice && action.line.startsWith('backup restore')) {
+      if (isCut) this.#isRestoringEntry ||= action.replacesVault === undefined
+      else if (ran.status === 0) this.#isRestoringEntry = false
+    }
     const actions = runs.map(([one]) => one)
     await oracle.checkValues(ran, (environment) => this.#change(actions, environment, isCut))
     await oracle.access.refresh()
