@@ -28,7 +28,8 @@ beforeAll(async () => {
   globalAgent.options.ca = readFileSync(snowflake.env['SSL_CERT_FILE'])
 })
 afterAll(() => {
-  globalAgent.options.ca = undefined
+  // Even an undefined `ca` would override that of each request in the files that share this process.
+  delete globalAgent.options.ca
   snowflake.stop()
   rmSync(folder, { recursive: true })
 })
